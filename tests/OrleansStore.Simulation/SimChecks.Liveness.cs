@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Routing;
 using OrleansStore.Verification;
 

@@ -8,7 +8,7 @@ using OrleansStore.Files.Silos;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
-using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Datacenters.Blocks;

@@ -1,44 +1,41 @@
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Diagnostics;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
-using OrleansStore.Service.Watches;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Cuts;
+using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Positions;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Routing;
+using OrleansStore.Service.Wire;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
 /// <summary>Runs all buckets of one process. It loads them on demand, ticks the loaded ones, and connects them to storage, links and callers.</summary>
-/// <remarks>The silo is independent of the engine: all its dependencies come through <see cref="SiloEnvironment"/>. Safe for concurrent use.</remarks>
-public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, IAsyncDisposable
+/// <remarks>
+/// <para>The silo is independent of the engine: all its dependencies come through <see cref="SiloEnvironment"/>. Safe for concurrent use.</para>
+/// <para>The work is done by <see cref="SiloParts"/>. This class defines the order in which they react to a start, a tick, a change and a stop.</para>
+/// </remarks>
+public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, IStoreStatusSource, IAsyncDisposable
 {
-    private static readonly TimeSpan MaxSharedUnloadDelay = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StopPollInterval = TimeSpan.FromMilliseconds(20);
 
-    // Replaced when the topology changes. Only its placement differs.
-    private volatile SiloEnvironment _environment;
-    private readonly ConcurrentDictionary<BucketId, BucketHost> _hosts = new();
-
-    // Hosts whose replica is in memory: they get ticks.
-    private readonly ConcurrentDictionary<BucketId, BucketHost> _active = new();
-
-    // A copy of _active for the tick loop. A dictionary that was once large stays slow to enumerate.
-    private BucketHost[] _ticked = [];
-    private volatile bool _isTickedStale;
-    private readonly ConcurrentDictionary<Task, bool> _background = new();
-    private readonly Lock _gate = new();
-
-    // The buckets that need a turn for received payloads, and for log completions.
-    private readonly TurnGroup _received;
-    private readonly TurnGroup _completed;
-    private IReplicaStorage? _storage;
-    private ITimer? _timer;
-    private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<StoreException> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _isStopping;
-    private volatile ClusterView _clusterView;
+    private readonly IPeerLinks _links;
+    private readonly ILogger _logger;
+    private readonly SiloParts _parts;
+    private readonly Ticker _ticker;
 
     /// <summary>Creates a silo that does not serve yet.</summary>
     /// <param name="environment">The ports.</param>
@@ -54,33 +51,13 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
             throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
-        _environment = environment;
-        _logger = environment.Logger;
-        Options = options;
+        (Options, Gate, _links, _logger) = (options, environment.Gate, environment.Links, environment.Logger);
+        var failures = new FailureReporter(_logger, member => MemberForgot?.Invoke(member), damage => DamageFound?.Invoke(damage));
+        _parts = new SiloParts(environment, options, failures, () => environment.ListReplicasAsync(this));
+        _ticker = new Ticker(_parts.Scheduler, Tick, _logger);
 
-        // Start at a random id, because a peer may still respond to transfers and calls of a previous process.
-        var start = environment.Random.NextUInt64();
-        _lastTransfer = start >> 1;
-        var firstCall = new SplitMix64(start).NextUInt64();
-        _callTag = environment.CallTag ?? CallId.TagOf(firstCall);
-        _lastCall = (uint)firstCall;
-        Messenger = new PeerMessenger(environment.Links) { Epoch = environment.Placement.Topology.Epoch };
-        Metrics = new SiloMetrics(
-            environment.Placement.Topology.Datacenters.Single(datacenter => datacenter.Id == environment.Local).Name,
-            CountReplicas,
-            () => _hosts.Values.Sum(static host => (long)host.QueuedRequests),
-            () => _watches!.Count,
-            () => _storage?.Statistics,
-            () => Memory);
-        _actorCalls = Gate.Actors is { } actors ? new ActorCalls(actors, reason => LogBadPayload(Local, reason)) : null;
-        _missed = new MissedWrites(environment.Placement, environment.Local);
-        _received = new TurnGroup(this);
-        _completed = new TurnGroup(this);
-        _watches = new WatchHub(this);
-        Cuts = new CutTable(options.Raft.TickInterval);
-        Contents = new ContentFeed(_active, Cuts);
-        _moveWaker = new MoveWaker(this, WakeInTurn);
-        _clusterView = ClusterView.Refresh(null, environment, MayLead, refusesWritesWith: null, DatacenterCondition.None, MemoryState.Ample);
+        // Groups hibernate without an unreachable member, and a joining member cannot wake them itself.
+        _parts.Cluster.JoinerReturned += WakeForMembers;
     }
 
     /// <summary>
@@ -93,311 +70,425 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     internal event Action<CorruptionException>? DamageFound;
 
     /// <inheritdoc/>
-    public DatacenterId Local => _environment.Local;
+    public DatacenterId Local => Topology.Local;
 
     /// <inheritdoc/>
-    public MonotonicTime Now => new(_environment.Time.GetElapsedTime(0).Ticks);
+    public MonotonicTime Now => _parts.Clock.Now;
 
     /// <inheritdoc/>
-    public WallTime Wall => new(_environment.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    public WallTime Wall => _parts.Clock.Wall;
+
+    /// <inheritdoc/>
+    public StoreId StoreId => _parts.Storage.StoreId;
 
     /// <summary>The bucket options.</summary>
     public SiloOptions Options { get; }
 
+    /// <summary>The topology epoch that the buckets of this process use.</summary>
+    public Epoch Epoch => Messenger.Epoch;
+
     /// <summary>Whether this datacenter may lead: its clock agrees with the others' and it is not being stopped.</summary>
-    public bool MayLead { get; private set; } = true;
-
-    /// <summary>Cancels storage operations when the silo is disposed of.</summary>
-    internal CancellationToken Stopping => _stopping.Token;
-
-    internal ushort SupportedLevel => _environment.SupportedLevel;
-
-    /// <summary>
-    /// The target placement of the buckets; their logs define the actual members. <see cref="ChangeTopology"/> replaces it, so two reads may differ.
-    /// </summary>
-    internal PlacementMap Placement => _environment.Placement;
-
-    internal IMemberDirectory Members => _environment.Members;
-
-    internal TimeProvider Time => _environment.Time;
-
-    internal IActivationGate Gate => _environment.Gate;
-
-    internal PeerMessenger Messenger { get; }
-
-    internal SiloMetrics Metrics { get; }
-
-    internal ContentFeed Contents { get; }
-
-    internal CutTable Cuts { get; }
-
-    ushort IBucketClient.FeatureFloor => Members.FeatureFloor;
-
-    internal IReplicaStorage Storage => _storage ?? throw new InvalidOperationException("The silo was not started.");
-
-    internal StoreException? StorageFailure => _storage?.Failure;
-
-    /// <summary>The state of the datacenters as of the last refresh.</summary>
-    internal ClusterView ClusterView => _clusterView;
-
-    /// <summary>The resources that this process lacks.</summary>
-    private DatacenterCondition Condition =>
-        (_storage is { Space: not DiskSpaceState.Ample } ? DatacenterCondition.DiskFull : DatacenterCondition.None)
-        | (Memory.State >= MemoryState.Full ? DatacenterCondition.MemoryFull : DatacenterCondition.None);
-
-    private WriteStatus? RefusesWritesWith => _storage is { Space: not DiskSpaceState.Ample } ? WriteStatus.DiskFull : Memory.RefusesWritesWith;
-
-    /// <summary>Starts to serve.</summary>
-    /// <param name="storage">Opened with this silo as its <see cref="ILogCompletions"/>; it must outlive the silo.</param>
-    public void Start(IReplicaStorage storage)
-    {
-        Invariant.Check(_storage is null, "a silo is started once");
-        _storage = storage;
-        RefreshClusterView();
-        foreach (var summary in storage.ListBuckets())
-        {
-            if (IsGone(summary.Bucket))
-            {
-                EraseLater(summary.Bucket, host: null);
-                continue;
-            }
-
-            _stored[summary.Bucket] = summary;
-            Schedule(summary.Bucket, StoredTimes.ToWallTime(summary.DueTime));
-        }
-
-        if (Placement.Topology.Datacenters.Any(datacenter => WasReplaced(datacenter.Id)))
-        {
-            // The previous process may have stopped before all groups had added the new incarnation.
-            OnMembersChanged();
-        }
-
-        CountReach();
-        _timer = _environment.Time.CreateTimer(_ => Tick(), null, Options.Raft.TickInterval, Options.Raft.TickInterval);
-    }
-
-    /// <inheritdoc/>
-    public bool IsReachable(DatacenterId datacenter) => datacenter == Local || _environment.Links.StateOf(datacenter) == LinkState.Up;
-
-    /// <inheritdoc/>
-    public bool HasRoom(DatacenterId datacenter) => _clusterView.ConditionOf(datacenter) == DatacenterCondition.None;
-
-    /// <summary>The status of a bucket's local replica; null if it has not been loaded since the start.</summary>
-    public ReplicaStatus? StatusOf(BucketId bucket) => _hosts.TryGetValue(bucket, out var host) ? host.LastStatus : null;
-
-    /// <summary>Why the local replica of a bucket has stopped; null while it works.</summary>
-    public Exception? FailureOf(BucketId bucket) => _hosts.TryGetValue(bucket, out var host) ? host.Failure : null;
-
-    /// <summary>Whether the local replica of a bucket is in memory.</summary>
-    public bool IsActive(BucketId bucket) => _active.ContainsKey(bucket);
-
-    /// <summary>Whether the local replica of a bucket is awake. A hibernating replica may still be in memory.</summary>
-    public bool IsAwake(BucketId bucket) => _active.TryGetValue(bucket, out var host) && host.IsAwake;
+    public bool MayLead => _parts.Cluster.MayLead;
 
     /// <summary>Completes with the reason when storage has failed permanently. All buckets of this process then stop until it is restarted.</summary>
     public Task<StoreException> Failed => _failed.Task;
 
     /// <summary>The numbers of loaded and awake local replicas.</summary>
-    public BucketActivity Activity => new(_active.Count, _active.Count(static each => each.Value.IsAwake));
+    public BucketActivity Activity => new(_parts.Loaded.All.Count, _parts.Loaded.All.Count(static each => each.Value.IsAwake));
+
+    /// <summary>The progress of bucket moves; null if the topology has never changed or the first check has not finished.</summary>
+    public MoveProgress? Moves => _parts.Rebalancer.Progress;
 
     /// <summary>
-    /// How long a hibernating bucket stays in memory. The time is short with several silos, because a bucket can move to another silo only while it is
-    /// unloaded.
+    /// Describes the resource that this process lacks for writes; null if there is none. It still serves requests, and other datacenters take the writes if
+    /// they can.
     /// </summary>
-    internal TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxSharedUnloadDelay ? MaxSharedUnloadDelay : Options.UnloadAfter;
+    public string? Shortage => _parts.Storage.Current?.Shortage;
+
+    /// <inheritdoc/>
+    public string? NotReadyReason => Readiness.NotReadyReason;
+
+    /// <inheritdoc/>
+    public Readiness Readiness => ReadinessDecider.Decide(GatherFacts());
+
+    ushort IBucketClient.FeatureFloor => Topology.Members.FeatureFloor;
+
+    IChangeSource IBucketClient.Changes => _parts.Watches;
+
+    internal SiloTopology Topology => _parts.Topology;
+
+    internal PlacementMap Placement => Topology.Placement;
+
+    internal ClusterView ClusterView => _parts.Cluster.View;
+
+    internal TimeProvider Time => _parts.Clock.Time;
+
+    internal CancellationToken Stopping => _parts.Work.Stopping;
+
+    internal IActivationGate Gate { get; }
+
+    internal PeerMessenger Messenger => _parts.Messenger;
+
+    internal SnapshotSender SnapshotSender => _parts.SnapshotSender;
+
+    internal SiloMetrics Metrics => _parts.Metrics;
+
+    internal ContentFeed Contents => _parts.Contents;
+
+    internal CutTable Cuts => _parts.Cuts;
+
+    internal MemoryReading Memory => _parts.Memory.Reading;
+
+    internal IReplicaStorage Storage => _parts.Storage.Opened;
+
+    internal StoreException? StorageFailure => _parts.Storage.Failure;
+
+    /// <inheritdoc cref="PositionResponder.IsWithdrawing"/>
+    internal bool IsWithdrawing { get => _parts.PositionResponder.IsWithdrawing; set => _parts.PositionResponder.IsWithdrawing = value; }
+
+    /// <summary>Whether every stored replica is in the memory of this process, so that none has to be read from storage before it votes.</summary>
+    internal bool HasAllInMemory => _parts.Storage.IsOpen && _parts.Storage.ListBuckets().All(IsActive);
+
+    /// <summary>Starts to serve.</summary>
+    /// <param name="storage">Opened with this silo as its <see cref="ILogCompletions"/>; it must outlive the silo.</param>
+    public void Start(IReplicaStorage storage)
+    {
+        _parts.Storage.Attach(storage);
+        _parts.Cluster.Refresh();
+        foreach (var summary in storage.ListBuckets())
+        {
+            if (Topology.IsDeleted(summary.Bucket))
+            {
+                _parts.Eraser.Remove(summary.Bucket, host: null);
+                continue;
+            }
+
+            _parts.Storage.AddFoundAtStart(summary);
+            _parts.DueTimes.Set(summary.Bucket, StoredTimes.ToWallTime(summary.DueTime));
+        }
+
+        if (Topology.WasAnyReplaced())
+        {
+            // The previous process may have stopped before all groups had added the new incarnation.
+            OnMembersChanged();
+        }
+
+        _parts.Quorums.Tick();
+        _ticker.Start(_parts.Clock.Time, Options.Raft.TickInterval);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<CallResult> CallAsync(
+        DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return _parts.Caller.CallAsync(datacenter, bucket, request, context, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<CallResult> RelayAsync(
+        DatacenterId relay, DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        ArgumentOutOfRangeException.ThrowIfEqual(relay, Local);
+        return _parts.Caller.RelayAsync(relay, datacenter, bucket, request, context, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public void UseCarrier(IErrandCarrier carrier) => _parts.Outbox.UseCarrier(carrier);
+
+    /// <inheritdoc/>
+    public bool IsReachable(DatacenterId datacenter) => _parts.Peers.IsReachable(datacenter);
+
+    /// <inheritdoc/>
+    public bool HasRoom(DatacenterId datacenter) => _parts.Cluster.HasRoom(datacenter);
+
+    /// <summary>The status of a bucket's local replica; null if it has not been loaded since the start.</summary>
+    public ReplicaStatus? StatusOf(BucketId bucket) => _parts.Hosts.StatusOf(bucket);
+
+    /// <summary>Why the local replica of a bucket has stopped; null while it works.</summary>
+    public Exception? FailureOf(BucketId bucket) => _parts.Hosts.Find(bucket)?.Failure;
+
+    /// <summary>Whether the local replica of a bucket is in memory.</summary>
+    public bool IsActive(BucketId bucket) => _parts.Loaded.Contains(bucket);
+
+    /// <summary>Whether the local replica of a bucket is awake. A hibernating replica may still be in memory.</summary>
+    public bool IsAwake(BucketId bucket) => _parts.Loaded.IsAwake(bucket);
+
+    /// <inheritdoc/>
+    public ImmutableArray<LinkStatus> Links() => [.. _links.Status()];
+
+    /// <inheritdoc/>
+    public ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync() => new(_parts.Statuses.Find);
+
+    /// <summary>
+    /// Lists this process's view of the datacenter's replicas in bucket order, for the other silos that share its storage. A replica in another process is
+    /// listed as it was last seen here.
+    /// </summary>
+    public IEnumerable<SeenReplica> ListReplicas() => _parts.Statuses.List();
+
+    /// <summary>
+    /// Whether every local replica votes in its group, and its predecessor no longer does. A joining datacenter has then joined, and the store can lose another
+    /// one. Buckets that are moving away count as long as their groups depend on this datacenter. Poll until it returns true.
+    /// </summary>
+    public bool VotesEverywhere() => CountSettled().IsComplete;
+
+    /// <summary>Counts the buckets with a local replica, and those that meet the condition of <see cref="VotesEverywhere"/>.</summary>
+    public JoinProgress CountSettled() => _parts.Settled.Count();
+
+    /// <summary>Collects the readiness facts of this process's buckets without waking any.</summary>
+    public ReadinessFacts GatherFacts() => _parts.Readiness.GatherFacts();
+
+    /// <summary>Queries the topology epoch of every reachable datacenter.</summary>
+    /// <returns>The epochs, including the local one. Datacenters that did not respond are omitted.</returns>
+    public async ValueTask<IReadOnlyDictionary<DatacenterId, Epoch>> AskEpochsAsync() => (await _parts.PeerPositions.QueryAsync())
+        .Where(static answer => answer.Value.Report is not null).Select(static answer => (answer.Key, answer.Value.Report!.Epoch))
+        .Append((Local, Epoch)).ToDictionary();
+
+    /// <summary>Wakes a bucket of this process that has due work. It campaigns if it has no leader.</summary>
+    public void Wake(BucketId bucket) => _parts.Hosts.GetOrAdd(bucket)?.Post(new HostInput.Due());
+
+    /// <summary>Unloads a bucket in any state, for an engine that moves the bucket's actor elsewhere. Requests in flight end with an unknown outcome.</summary>
+    /// <param name="bucket">The bucket; one that is not in memory stays as it is.</param>
+    /// <returns>Completes when its log is closed, or immediately if the silo was not started.</returns>
+    public Task CloseAsync(BucketId bucket) => _parts.Hosts.CloseAsync(bucket);
+
+    /// <summary>
+    /// Reloads the due times of the buckets from storage, because another process that shares it may have written them and stopped. Loaded buckets keep their
+    /// due times.
+    /// </summary>
+    /// <exception cref="StoreException">The storage cannot be reached.</exception>
+    public async Task RefreshDueTimesAsync()
+    {
+        if (_parts.Storage.Current is { } storage)
+        {
+            await storage.RefreshAsync(_parts.Work.Stopping);
+            foreach (var summary in storage.ListBuckets().Where(summary => !_parts.Loaded.Contains(summary.Bucket)))
+            {
+                _parts.DueTimes.Set(summary.Bucket, StoredTimes.ToWallTime(summary.DueTime));
+            }
+        }
+    }
+
+    /// <summary>Starts to delete what shared storage still holds of deleted keyspaces. Only one of the silos that share it should call this.</summary>
+    /// <param name="epoch">The topology that all those silos follow. Nothing is deleted if this silo follows another one.</param>
+    /// <exception cref="StoreException">The storage cannot be reached.</exception>
+    public Task EraseDeletedKeyspacesAsync(Epoch epoch) => _parts.Eraser.SweepSharedAsync(epoch);
+
+    /// <summary>Adopts a new topology. The links must already know its datacenters.</summary>
+    /// <param name="next">The topology; one of an epoch that is not higher is ignored (invariant "epochs only rise").</param>
+    public void ChangeTopology(PlacementMap next)
+    {
+        ArgumentNullException.ThrowIfNull(next);
+        var before = Topology.Adopt(next, () =>
+        {
+            // Close the deleted buckets before other datacenters can see the new epoch.
+            _parts.Eraser.OnTopologyChanged(next);
+            Messenger.Epoch = next.Topology.Epoch;
+            _parts.CatchUp.Reset(next);
+        });
+        if (before is null)
+        {
+            return;
+        }
+
+        // The next tick refreshes the cluster view, so that every awake group checks its membership.
+        _parts.CatchUp.RequestComparison();
+        _parts.Learners.RequestCheck();
+        if (next.Topology.Keyspaces.Any(keyspace => keyspace.Id.Value > before.Topology.LastKeyspace.Value && Topology.HasLostFounder(keyspace)))
+        {
+            // The buckets were woken for that datacenter's new incarnation before these existed.
+            WakeForMembers();
+        }
+
+        var names = string.Join(", ", next.Topology.Datacenters.Select(static datacenter => datacenter.Name));
+        _logger.LogTopologyChanged(next.Topology.Epoch, names);
+    }
+
+    /// <summary>Reports that a datacenter has a new incarnation. Hibernating buckets are woken, a few at a time, so that their groups add it.</summary>
+    public void OnMembersChanged()
+    {
+        _parts.Cluster.Refresh();
+        WakeForMembers();
+    }
+
+    /// <inheritdoc/>
+    public void OnPayload(DatacenterId from, LinkClass linkClass, ReadOnlySpan<byte> payload) => _parts.Dispatcher.OnPayload(from, payload);
+
+    /// <inheritdoc/>
+    public void OnLinkChanged(DatacenterId peer, LinkState state)
+    {
+        _parts.Learners.RequestCheck();
+        if (state != LinkState.Up)
+        {
+            _parts.Cluster.Refresh();
+            _parts.Dispatcher.OnLinkLost(peer);
+            _parts.Loaded.PostToAll(new HostInput.PeerLost(peer));
+            return;
+        }
+
+        // Either side may have gone on without the other.
+        _parts.CatchUp.RequestComparison();
+
+        // Check the clock before this peer can elect a local replica, because a wrong timestamp in the log cannot be undone.
+        var couldLead = MayLead;
+        _parts.Cluster.CheckClock();
+        if (MayLead != couldLead)
+        {
+            _parts.Cluster.Refresh();
+        }
+    }
 
     /// <inheritdoc/>
     public void OnCompleted(in AppendCompletion completion)
     {
-        if (_hosts.TryGetValue(completion.Bucket, out var host))
+        if (_parts.Hosts.Find(completion.Bucket) is { } host)
         {
-            host.Post(new HostInput.Completed(completion), _completed);
+            host.Mailbox.Post(new HostInput.Completed(completion), _parts.TurnsAfterSync);
         }
-        else if (_erasures.TryGetValue(completion.Bucket, out var erasure) && erasure.Writer == completion.Writer)
+        else
         {
-            erasure.Done.TrySetResult(completion.Failure);
-        }
-    }
-
-    /// <inheritdoc/>
-    void ILogCompletions.OnBatchEnd() => _completed.Start();
-
-    void ILogCompletions.OnWritten(TimeSpan waited, TimeSpan took) => Metrics.RecordLogWrite(waited, took);
-
-    /// <inheritdoc/>
-    public void OnCapacity() => PostToActive(new HostInput.Capacity());
-
-    /// <inheritdoc/>
-    public void OnFenced(BucketId bucket, WriterEpoch writer)
-    {
-        if (_hosts.TryGetValue(bucket, out var host))
-        {
-            host.Post(new HostInput.Fenced(writer));
+            _parts.Eraser.OnCompleted(completion);
         }
     }
+
+    /// <inheritdoc/>
+    public void OnCapacity() => _parts.Loaded.PostToAll(new HostInput.Capacity());
+
+    /// <inheritdoc/>
+    public void OnFenced(BucketId bucket, WriterEpoch writer) => _parts.Hosts.Find(bucket)?.Post(new HostInput.Fenced(writer));
 
     /// <inheritdoc/>
     public void OnFailed(StoreException reason)
     {
         if (reason.Code != ErrorCode.Closed)
         {
-            LogStorageFailed(reason);
+            _logger.LogStorageFailed(reason);
             _failed.TrySetResult(reason);
         }
-        foreach (var host in _hosts.Values)
+
+        foreach (var host in _parts.Hosts.All)
         {
             host.Post(new HostInput.Failed(reason));
         }
     }
 
-    /// <summary>Measures memory, disk and links, and publishes the result to the buckets of this process.</summary>
-    private void RefreshClusterView()
+    /// <inheritdoc/>
+    public ValueTask<StopAdvice> AdviseStopAsync() => _parts.StopAdvisor.AdviseAsync();
+
+    /// <inheritdoc cref="IStoreService.PrepareToStop"/>
+    /// <remarks>Has no effect in a datacenter of several silos, which keeps running without this one.</remarks>
+    public void PrepareToStop() => _parts.PositionResponder.IsLeaving = !Gate.IsShared;
+
+    /// <summary>Stops taking requests, hands leadership over to datacenters that can be reached, and waits for what is in flight.</summary>
+    /// <param name="patience">How long to wait. Requests that are still in flight then end with an unknown outcome.</param>
+    /// <returns>Whether everything finished.</returns>
+    public async Task<bool> StopAsync(TimeSpan patience)
     {
-        MeasureMemory();
-        var condition = Condition;
-        _environment.Links.ReportCondition(condition);
-        bool isJoinerBack;
-        lock (_gate)
+        PrepareToStop();
+        _parts.Work.BeginStop();
+        _parts.Cluster.Resign();
+        _parts.Watches.Stop();
+        _parts.Cluster.Refresh();
+        _parts.Loaded.PostToAll(new HostInput.Resign());
+
+        // Raft thesis, section 3.10: a transfer that has not happened within an election timeout will not happen.
+        var (deadline, transferDeadline) = (Now + patience, Now + (Options.Raft.TickInterval * Options.Raft.ElectionTimeoutTicks));
+        while (Now < deadline && (!_parts.Calls.IsEmpty || (Now < transferDeadline && _parts.Loaded.All.Values.Any(CanHandOver))))
         {
-            var last = _clusterView;
-            _clusterView = ClusterView.Refresh(
-                last, _environment, MayLead, RefusesWritesWith, condition, Memory.State, _storage?.Space ?? DiskSpaceState.Ample);
-            isJoinerBack = !ReferenceEquals(last, _clusterView) && Placement.Topology.Datacenters.Any(
-                datacenter => Members.IsJoining(datacenter.Id) && _clusterView.IsReachable(datacenter.Id) && !last.IsReachable(datacenter.Id));
+            await Task.Delay(StopPollInterval, _parts.Clock.Time);
         }
 
-        if (isJoinerBack)
+        return _parts.Calls.IsEmpty;
+
+        bool CanHandOver(BucketHost host) =>
+            host is { IsAwake: true, LastStatus: { Role: RaftRole.Leader } status } && _parts.Cluster.FindSuccessor(host.Bucket, status.Config) is not null;
+    }
+
+    /// <summary>Ends the silo. Its storage may be closed afterwards.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _parts.Work.BeginStop();
+        await _ticker.DisposeAsync();
+        _parts.Watches.Stop();
+        await _parts.Work.CancelAsync();
+
+        // Ticks no longer expire transfers and queries, and background work waits for them.
+        _parts.SnapshotSender.CancelAll();
+        _parts.SnapshotReceiver.CancelAll();
+        _parts.PeerPositions.CancelAll();
+        await _parts.Work.DrainAsync();
+        Metrics.Dispose();
+        _parts.Watches.Dispose();
+        _parts.Work.Dispose();
+        _parts.Calls.AbandonAll();
+    }
+
+    void IPeerHandler.OnBatchEnd() => _parts.Dispatcher.OnBatchEnd();
+
+    void ILogCompletions.OnBatchEnd() => _parts.TurnsAfterSync.Start();
+
+    void ILogCompletions.OnWritten(TimeSpan waited, TimeSpan took) => Metrics.RecordLogWrite(waited, took);
+
+    IBucketAdministration IBucketClient.AdministrationOf(BucketId bucket)
+    {
+        // The constructor checks that the bucket has a replica here. Other buckets must not get an actor.
+        var local = new ReplicaAdministration(this, bucket);
+        return Gate.Actors?.AdministrationOf(bucket) ?? local;
+    }
+
+    internal ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] envelope, CancellationToken unloaded) =>
+        _parts.Requests.ExecuteForActorAsync(bucket, envelope, unloaded);
+
+    internal Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> QueryPositionsAsync(MonotonicTime notBefore) => _parts.PeerPositions.QueryAsync(notBefore);
+
+    internal void Announce(CutMessage message) => _parts.CutAnnouncer.Announce(message);
+
+    internal List<(DatacenterId From, Task<PositionReport?> Report)> AnnounceAndQuery(CutMessage message) => _parts.CutAnnouncer.AnnounceAndQuery(message);
+
+    internal IEnumerable<BucketId> ListStoredBuckets() => _parts.Storage.ListBuckets();
+
+    internal IRandomSource ForkRandom() => _parts.Random.Next();
+
+    internal BucketHost? HostOf(BucketId bucket) => _parts.Hosts.GetOrAdd(bucket);
+
+    internal void WakeLater(BucketId bucket) => _parts.DueTimes.RetrySoon(bucket);
+
+    internal BucketView? ViewOf(BucketId bucket) => _parts.Hosts.Find(bucket)?.TakeView();
+
+    internal MonotonicTime? LeaseEndOf(BucketId bucket) => _parts.Hosts.Find(bucket)?.LeaseEnd();
+
+    private void Tick()
+    {
+        Cuts.Tick(Now);
+        if (_parts.Memory.State >= MemoryState.Full)
         {
-            // Groups hibernate without an unreachable member, and a joining member cannot wake them itself.
-            WakeForMembers();
-        }
-    }
-
-    internal ReplicaTime ReadTime() => new(Now, Wall);
-
-    internal IRandomSource ForkRandom()
-    {
-        lock (_gate)
-        {
-            return new SplitMix64(_environment.Random.NextUInt64());
-        }
-    }
-
-    internal void RunTurn(IThreadPoolWorkItem turn)
-    {
-        if (_environment.Scheduler == TaskScheduler.Default)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
-        }
-        else
-        {
-            Run(turn.Execute);
-        }
-    }
-
-    internal void Run(Action turn) =>
-        Task.Factory.StartNew(turn, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _environment.Scheduler);
-
-    /// <summary>Starts work that may block for long. It is kept until it ends, and stopping waits for it.</summary>
-    internal void RunInBackground(Func<Task> work) => RunOn(_environment.BackgroundScheduler, work);
-
-    /// <summary>Starts non-blocking work on the turn scheduler, so that it does not queue behind blocking work. Stopping waits for it too.</summary>
-    private void RunInTurns(Func<Task> work) => RunOn(_environment.Scheduler, work);
-
-    private void RunOn(TaskScheduler scheduler, Func<Task> work)
-    {
-        var task = Task.Factory.StartNew(ObserveAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler).Unwrap();
-        _background[task] = true;
-        task.ContinueWith(
-            ended => _background.TryRemove(ended, out _), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, scheduler);
-
-        async Task ObserveAsync()
-        {
-            try
-            {
-                await work();
-            }
-            catch (Exception reason)
-            {
-                // Background tasks handle the errors that they can report to a caller. Log all others.
-                LogBackgroundFailed(reason);
-            }
-        }
-    }
-
-    internal void OnHostActivated(BucketHost host)
-    {
-        _active[host.Bucket] = host;
-        _isTickedStale = true;
-    }
-
-    internal void OnHostDeactivated(BucketHost host)
-    {
-        _active.TryRemove(host.Bucket, out _);
-        _isTickedStale = true;
-    }
-
-    internal void OnMemberForgot(BucketId bucket, ReplicaId member)
-    {
-        LogMemberForgot(bucket, new DatacenterId(member.Datacenter), member.Incarnation);
-        MemberForgot?.Invoke(member);
-    }
-
-    internal void OnHostNotLoaded(BucketHost host, StoreException reason) => LogBucketNotLoaded(host.Bucket, reason.Message);
-
-    internal void OnHostTaken(BucketHost host) => LogBucketTaken(host.Bucket);
-
-    internal void OnHostFailed(BucketHost host, Exception reason)
-    {
-        OnHostDeactivated(host);
-        Interlocked.Increment(ref _failedReplicas);
-        LogBucketFailed(host.Bucket, reason);
-        ReportIfDamage(reason);
-    }
-
-    // Without a file, the bytes had a valid checksum. Every replica would then fail at them, and a copy would not help.
-    private void ReportIfDamage(Exception reason)
-    {
-        if (reason is CorruptionException { File: not null } damage)
-        {
-            DamageFound?.Invoke(damage);
-        }
-    }
-
-    /// <summary>Returns the host of a bucket that has a replica here; null for others.</summary>
-    internal BucketHost? HostOf(BucketId bucket)
-    {
-        if (_hosts.TryGetValue(bucket, out var host))
-        {
-            return host;
+            // Writes matter more than a backup.
+            Cuts.DiscardOutdated();
         }
 
-        return MayHold(bucket) ? Add(bucket) : null;
+        _parts.Cluster.CheckClock();
+        _parts.Cluster.Refresh();
+        _parts.Quorums.Tick();
+        _parts.LockedKeys.Tick();
+        _parts.CatchUp.Tick(ReadinessDecider.IsCutOff(_parts.Quorums.Reach));
+        _parts.Rebalancer.Tick();
+        _parts.Learners.Tick();
+        _parts.Loaded.Tick();
+        _parts.Waker.Tick();
+        _parts.Calls.Tick();
+        _parts.HistoryTimer.Tick();
+        _parts.PeerPositions.Tick();
+        _parts.SnapshotSender.Tick(_parts.Peers);
+        _parts.Space.Tick();
     }
 
-    /// <summary>Returns the host for a message from a leader, which may have added this datacenter under a topology that is not known here yet.</summary>
-    internal BucketHost? HostOfMember(BucketId bucket) => HostOf(bucket) ?? (IsBucket(bucket) ? Add(bucket) : null);
-
-    private BucketHost? Add(BucketId bucket)
+    private void WakeForMembers()
     {
-        var host = _hosts.GetOrAdd(bucket, static (id, silo) => new BucketHost(silo, id), this);
-        if (IsBucket(bucket))
+        // Otherwise Start wakes them.
+        if (_parts.Storage.IsOpen)
         {
-            return host;
-        }
-
-        // The keyspace was deleted concurrently. Either this check sees the deletion, or CloseGone sees the host.
-        _hosts.TryRemove(bucket, out _);
-        return null;
-    }
-
-    private bool IsBucket(BucketId bucket) => _storage is not null && Placement.Contains(bucket);
-
-    private void PostToActive(HostInput input)
-    {
-        foreach (var (_, host) in _active)
-        {
-            host.Post(input);
+            _parts.MoveWaker.OnMembersChanged([.. _parts.Storage.ListBuckets()]);
         }
     }
 }

@@ -1,6 +1,8 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Health;
+using OrleansStore.Service.Replicas.Turns;
 
 namespace OrleansStore.Service.Replicas;
 
@@ -68,7 +70,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
         if (!await IsLeaderAsync(target, view, limit))
         {
             await AwaitCaughtUpAsync(target, view.Status.Commit, limit);
-            view = await VisitAsync(limit, (replica, time) => replica.TransferLeadership(time, _silo.Members.Current(target)));
+            view = await VisitAsync(limit, (replica, time) => replica.TransferLeadership(time, _silo.Topology.Members.Current(target)));
             while (!await IsLeaderAsync(target, view, limit))
             {
                 await PauseAsync(limit, ErrorCode.OutcomeUnknown, $"Datacenter {datacenter} did not become the leader of bucket {_bucket.Number} in time. "
@@ -88,7 +90,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
         var end = _silo.Now + ((limit.Deadline - _silo.Now) / 2);
         _silo.Wake(_bucket);
         var view = await VisitAsync(limit);
-        if (view.Status.Leader == ReplicaId.None && _silo.ClusterView.FirstToLead(_silo.LeadersOf(_bucket)) is var first && first != DatacenterId.None)
+        if (view.Status.Leader == ReplicaId.None && _silo.ClusterView.FirstToLead(_silo.Topology.LeadersOf(_bucket)) is var first && first != DatacenterId.None)
         {
             // A request makes that replica campaign at once. The others wait for more than an election timeout.
             await ProbeAsync(first, limit with { Deadline = end });
@@ -106,7 +108,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
 
     private void RequireEligible(DatacenterId target, in ReplicaStatus status)
     {
-        var id = _silo.Members.Current(target);
+        var id = _silo.Topology.Members.Current(target);
         var (code, reason) =
             !_placement.IsHeldBy(_bucket, target) ? (ErrorCode.BadRequest, "it has no replica of the bucket. Choose one of the voters")
             : !status.Config.IsVoter(id) ? (ErrorCode.BadRequest, "its replica does not vote. Choose one of the voters")
@@ -169,7 +171,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
         {
             if (replica is not null)
             {
-                action?.Invoke(replica, _silo.ReadTime());
+                action?.Invoke(replica, new ReplicaTime(_silo.Now, _silo.Wall));
             }
 
             done.TrySetResult(replica is null ? null : new View(
@@ -191,7 +193,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
     {
         var status = view.Status;
         return new BucketDetails(
-            _bucket.Number, _placement.KeyspaceOf(_bucket)?.Name ?? Keyspace.DefaultName, NameOf(_silo.Local), BucketSilo.RoleOf(status),
+            _bucket.Number, _placement.KeyspaceOf(_bucket)?.Name ?? Keyspace.DefaultName, NameOf(_silo.Local), ReplicaStatuses.RoleOf(status),
             status.Leader == ReplicaId.None ? null : NameOf(status.Leader), NameOf(_placement.PrimaryOf(_bucket)),
             [.. status.Config.Voters.Select(NameOf)], [.. status.Config.Learners.Select(NameOf)],
             status.Stateless.Witness == ReplicaId.None ? null : NameOf(status.Stateless.Witness),

@@ -7,6 +7,7 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Tests.Access;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Cuts;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;

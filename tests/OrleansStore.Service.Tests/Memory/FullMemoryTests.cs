@@ -55,7 +55,7 @@ public sealed class FullMemoryTests
         await Task.Delay(TimeSpan.FromMilliseconds(200), _time);
         for (var number = 0U; number < 2 * small; number++)
         {
-            lone.Silo.WakeLater(lone.Silo.HostOf(new BucketId(number))!);
+            lone.Silo.WakeLater(new BucketId(number));
         }
 
         await Task.Delay(TimeSpan.FromSeconds(2), _time);

@@ -3,6 +3,7 @@ using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Tests.Routing;
 using OrleansStore.Service.Wire;
 

@@ -1,7 +1,6 @@
 using OrleansStore.Consensus.Membership;
-using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
-using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Tests.Routing;
 using static OrleansStore.Service.Tests.Replicas.LoneSilo;
 
@@ -29,7 +28,7 @@ public sealed class ClusterViewTests
     {
         var lone = Create(new VirtualTime());
         (lone.Conditions[There], lone.Conditions[Third]) = (there, third);
-        var cluster = ClusterView.Refresh(null, lone.Environment, mayLead: true, refusesWritesWith: null, here, MemoryState.Ample);
+        var cluster = ClusterView.Refresh(null, lone.Silo.Topology, lone.Environment.Links, mayLead: true, refusesWritesWith: null, here, isMemoryShort: false);
 
         Assert.Equal(first, cluster.FirstToLead([There, Here, Third]).Value);
         Assert.Equal(spared, cluster.FindSpared(GroupConfig.Create([IdOf(Here), IdOf(There)], learners: [IdOf(Third)])).Select(member =>

@@ -1,5 +1,5 @@
 using OrleansStore.Consensus.Membership;
-using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Tests.Routing;
 
 namespace OrleansStore.Service.Tests.Replicas;

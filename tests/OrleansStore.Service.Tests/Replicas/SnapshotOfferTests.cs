@@ -4,6 +4,7 @@ using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Tests.Routing;
 using OrleansStore.Service.Tests.Wire;
 using OrleansStore.Service.Wire;
@@ -49,11 +50,11 @@ public sealed class SnapshotOfferTests
         var (older, newer) = (SnapshotAt(lone.Silo, entries[1]), SnapshotAt(lone.Silo, entries[2]));
 
         host.Post(new HostInput.Snapshotted(writer, newer.Metadata, newer));
-        await lone.UntilAsync(() => host.Sendable == newer);
+        await lone.UntilAsync(() => host.Snapshots.Sendable == newer);
         host.Post(new HostInput.Snapshotted(writer, older.Metadata, older));
         await Task.Delay(TimeSpan.FromMilliseconds(50), _time);
 
-        Assert.Equal(newer, host.Sendable);
+        Assert.Equal(newer, host.Snapshots.Sendable);
     });
 
     // A bucket that is taken out of memory while its snapshot is being written may be back, with less applied, before that is done.
@@ -70,7 +71,7 @@ public sealed class SnapshotOfferTests
         lone.Append(new Entry(LoneSilo.Term, entries[^1].Index.Next, EntryType.Normal, default));
         await lone.UntilAsync(() => lone.Silo.IsActive(LoneSilo.Bucket));
         host.Post(new HostInput.Snapshotted(writers[0], ahead.Metadata, ahead));
-        await lone.UntilAsync(() => host.Sendable == ahead);
+        await lone.UntilAsync(() => host.Snapshots.Sendable == ahead);
 
         Assert.Equal(2, writers.Count);
         Assert.Null(host.Failure);
@@ -128,9 +129,9 @@ public sealed class SnapshotOfferTests
         var host = lone.Silo.HostOf(LoneSilo.Bucket)!;
         var snapshot = SnapshotAt(lone.Silo, entries[1]);
         host.Post(new HostInput.Snapshotted(writer, snapshot.Metadata, snapshot));
-        await lone.UntilAsync(() => host.Sendable == snapshot);
+        await lone.UntilAsync(() => host.Snapshots.Sendable == snapshot);
         lone.Sent.Clear();
-        lone.Silo.SendSnapshot(host, new RaftMessage
+        lone.Silo.SnapshotSender.Send(host.Snapshots, new RaftMessage
             { Type = RaftMessageType.InstallSnapshot, From = LoneSilo.IdOf(LoneSilo.Here), To = LoneSilo.IdOf(LoneSilo.There), Term = LoneSilo.Term });
         await lone.UntilAsync(() => lone.Sent.Any(IsOffer));
         return SnapshotTransferCodec.DecodeOffer(lone.Sent.First(IsOffer)).TransferId;

@@ -28,7 +28,7 @@ public sealed class StorageFailureTests
         // Only a tick wakes a bucket for what is due.
         storage.Answer = null;
         var other = new BucketId(1);
-        lone.Silo.WakeLater(lone.Silo.HostOf(other)!);
+        lone.Silo.WakeLater(other);
         await Task.Delay(TimeSpan.FromSeconds(2), _time);
         Assert.True(lone.Silo.IsActive(other));
     });

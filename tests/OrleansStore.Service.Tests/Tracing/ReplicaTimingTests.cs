@@ -3,7 +3,7 @@ using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Peers;
-using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Effects;
 using OrleansStore.Service.Tests.Replicas;
 using OrleansStore.Service.Tests.Routing;
 using OrleansStore.Service.Tests.Wire;

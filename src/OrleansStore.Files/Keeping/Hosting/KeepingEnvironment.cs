@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Copies;
-using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Files.Keeping.Hosting;

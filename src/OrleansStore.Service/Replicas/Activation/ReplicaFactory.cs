@@ -1,0 +1,52 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Consensus;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Resources;
+
+namespace OrleansStore.Service.Replicas.Activation;
+
+/// <summary>Creates a <see cref="BucketReplica"/> from what storage holds. Safe for concurrent use.</summary>
+internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology, RandomForks random, SiloClock clock)
+{
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="id">The incarnation of the replica.</param>
+    /// <param name="loaded">The result of the load.</param>
+    /// <param name="promisedUntil">The end of the lease promise of this process's previous activation; zero if there was none.</param>
+    public BucketReplica Create(BucketId bucket, ReplicaId id, StoredReplica loaded, MonotonicTime promisedUntil)
+    {
+        var stored = loaded.Opened.State;
+        var applied = stored.Snapshot?.Metadata.Index ?? LogIndex.None;
+
+        // Invariant "lease safety". A promise by another process expires one lease duration after its last message, which it sent before this process gained
+        // the claim.
+        var promisedByOthers = loaded.Opened.Claim.HeldSince + options.Raft.LeaseDuration;
+        var start = new RaftStartState
+        {
+            // A snapshot covers only committed entries, so the commit index is at least its index.
+            HardState = stored.HardState.Commit >= applied ? stored.HardState : stored.HardState with { Commit = applied },
+            Compacted = stored.CompactedTo,
+            Entries = stored.Entries.ToArray(),
+            Applied = applied,
+            Config = stored.Snapshot?.Metadata.Config ?? FoundingConfigOf(bucket),
+            PromisedUntil = promisedUntil > promisedByOthers ? promisedUntil : promisedByOthers,
+        };
+        var snapshot = stored.Snapshot is { } descriptor ? new RaftSnapshot(descriptor.Metadata, descriptor.Metadata.Index.Value) : null;
+        return new BucketReplica(
+            options.ForReplica(id, PriorityOf(bucket)), start, loaded.State, snapshot, StoredTimes.ToWallTime(stored.DueTime), random.Next(), clock.Read());
+    }
+
+    // Every replica of a bucket starts from the same configuration, regardless of later changes to datacenters or the ring. Otherwise two replicas could each
+    // lead their own group. A replica that is not a founder is not a member of this configuration, so it neither campaigns nor votes until a leader has brought
+    // it up to date.
+    private GroupConfig FoundingConfigOf(BucketId bucket) =>
+        GroupConfig.Create(topology.Placement.FoundersOf(bucket).ToArray().Select(datacenter => topology.FounderOf(bucket, datacenter)));
+
+    /// <summary>The rank in the campaign order; the last rank if the bucket is about to leave this datacenter.</summary>
+    private int PriorityOf(BucketId bucket)
+    {
+        var ring = topology.Placement.DatacentersOf(bucket);
+        var rank = ring.IndexOf(topology.Local);
+        return rank >= 0 ? rank : ring.Length;
+    }
+}

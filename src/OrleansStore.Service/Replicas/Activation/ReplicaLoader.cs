@@ -1,0 +1,74 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Turns;
+
+namespace OrleansStore.Service.Replicas.Activation;
+
+/// <summary>Reads the replica of one bucket from storage in the background, and holds the engine's permission to keep it in memory.</summary>
+/// <remarks>The result is consumed in a turn, so that only turns change the state of the host.</remarks>
+internal sealed class ReplicaLoader(
+    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, BackgroundWork work, BucketLimits limits)
+{
+    private volatile Task<StoredReplica?>? _finished;
+
+    // Invariant: set exactly while the replica is loading, is in memory, or has failed to load.
+    private IBucketActivation? _permission;
+
+    public BucketId Bucket => bucket;
+
+    /// <summary>Whether a load has ended and its result has not been taken.</summary>
+    public bool HasResult => _finished is not null;
+
+    /// <summary>Loads the replica and schedules a turn. <see cref="ActivationQueue"/> calls this.</summary>
+    /// <returns>A task that completes when the load has succeeded or failed. It never faults.</returns>
+    public async Task RunAsync()
+    {
+        var loading = LoadAsync();
+        await loading.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
+        _finished = loading;
+        mailbox.Schedule();
+    }
+
+    /// <summary>Takes the result of a load that has ended. Both values are null if the load was cancelled, or the engine refused the bucket.</summary>
+    public (StoredReplica? Replica, Exception? Error) TakeResult()
+    {
+        var loading = _finished!;
+        _finished = null;
+        return loading.IsCompletedSuccessfully ? (loading.GetAwaiter().GetResult(), null) : (null, loading.Exception?.InnerException ?? loading.Exception);
+    }
+
+    /// <summary>Tells the engine that the bucket is no longer in memory.</summary>
+    public void ReleasePermission()
+    {
+        var permission = _permission;
+        _permission = null;
+        permission?.Leave();
+    }
+
+    private async Task<StoredReplica?> LoadAsync()
+    {
+        _permission = await gate.EnterAsync(bucket);
+        if (_permission is null || !topology.Placement.Contains(bucket))
+        {
+            return null;
+        }
+
+        var opened = await storage.Opened.OpenAsync(bucket, work.Stopping);
+        try
+        {
+            var state = opened.State.Snapshot is { } snapshot ? await SnapshotLoader.LoadAsync(storage.Opened.Snapshots, snapshot) : BucketState.Create(limits);
+
+            // Invariant "one writer per replica": do not start while an earlier activation may still hold the claim.
+            await opened.Claim.WaitAsync(work.Stopping);
+            return new StoredReplica(opened, state);
+        }
+        catch
+        {
+            opened.Log.Close();
+            throw;
+        }
+    }
+}

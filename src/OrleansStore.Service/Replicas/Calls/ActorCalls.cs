@@ -1,0 +1,49 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Wire;
+
+namespace OrleansStore.Service.Replicas.Calls;
+
+/// <summary>Sends requests to the actors of buckets in other processes of this datacenter, and classifies the results. Safe for concurrent use.</summary>
+/// <remarks>
+/// Invariant "unknown is not failed": a request counts as not sent only if the actor replied so. A failed call counts as lost, because the engine cannot
+/// tell whether it arrived.
+/// </remarks>
+/// <param name="actors">The engine's actors.</param>
+/// <param name="onBadReply">Logs a reply that cannot be decoded.</param>
+internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadReply)
+{
+    /// <summary>
+    /// The number of calls in flight from which further requests are sent in batches instead. A call is faster for a single request, but a batch is cheaper
+    /// for many. infra/docs/design/orleans-engine.md has the measurement.
+    /// </summary>
+    public const int MaxInFlight = 4;
+
+    private int _inFlight;
+
+    /// <summary>Whether a request should be sent to an actor. History requests are long polls, which continue while the replica is unloaded.</summary>
+    public bool CanSend(BucketRequest request, MonotonicTime now) =>
+        Volatile.Read(ref _inFlight) < MaxInFlight && request is not HistoryRequest && request.Deadline <= now + IBucketActors.MaxRequestTimeout
+        && actors.CanExecute;
+
+    /// <summary>Sends an encoded <see cref="ForwardedRequest"/>.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<CallResult> CallAsync(BucketId bucket, byte[] request)
+    {
+        Interlocked.Increment(ref _inFlight);
+        try
+        {
+            return await actors.ExecuteAsync(bucket, request) is { } reply ? ForwardedReplyCodec.Decode(reply).Result : new CallResult(CallStatus.Lost);
+        }
+        catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
+        {
+            onBadReply(reason);
+            return new CallResult(CallStatus.Lost);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _inFlight);
+        }
+    }
+}

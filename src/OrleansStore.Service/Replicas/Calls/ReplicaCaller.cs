@@ -1,0 +1,74 @@
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Effects;
+using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Resources;
+
+namespace OrleansStore.Service.Replicas.Calls;
+
+/// <summary>Calls replicas: those of this process through their mailboxes, others through their actors or the links. Safe for concurrent use.</summary>
+internal sealed class ReplicaCaller(
+    PendingCalls calls, RequestPoster poster, PeerMessenger messenger, PeerFeatures peers, SiloTopology topology, IActivationGate gate, ActorCalls? actors,
+    SiloClock clock)
+{
+    /// <inheritdoc cref="IBucketClient.CallAsync"/>
+    public ValueTask<CallResult> CallAsync(
+        DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken)
+    {
+        var isLocal = datacenter == topology.Local;
+        if (PeerFeatures.NeedsCoordination(request) && !isLocal && peers.IsReachable(datacenter) && !peers.CanRead(datacenter, request))
+        {
+            // No member of the bucket supports these requests until all members do.
+            var refusal = new WriteResult(WriteStatus.NotUpgraded, Revision.None);
+            return new(new CallResult(CallStatus.Answered, request switch
+            {
+                PartRequest => new BucketReply(0) { Vote = new Vote(VoteStatus.None, refusal) },
+                QueryRequest => new BucketReply(0) { Query = refusal },
+                _ => new BucketReply(0, Write: refusal),
+            }));
+        }
+
+        if (request.After != LogIndex.None && !peers.CanRead(datacenter, request))
+        {
+            // Redirect to the leader, which can serve the read without the caller's position.
+            return new(new CallResult(CallStatus.Answered, Refusals.NotLeader(request)));
+        }
+
+        if (isLocal && gate.IsHere(bucket))
+        {
+            return calls.RunAsync(datacenter, request, id => poster.TryPostLocal(bucket, id, request, context.Trace?.Context), cancellationToken);
+        }
+
+        return isLocal && CanUseActor(bucket, request)
+            ? calls.RunAsync(datacenter, request, id => TrySendToActor(bucket, id, request, context), cancellationToken)
+            : calls.RunAsync(datacenter, request, id => TrySend(datacenter, DatacenterId.None, bucket, id, request, context), cancellationToken);
+    }
+
+    /// <inheritdoc cref="IBucketClient.RelayAsync"/>
+    public ValueTask<CallResult> RelayAsync(
+        DatacenterId relay, DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        calls.RunAsync(relay, request, id => TrySend(relay, datacenter, bucket, id, request, context), cancellationToken);
+
+    private bool CanUseActor(BucketId bucket, BucketRequest request) =>
+        actors?.CanSend(request, clock.Now) == true && topology.Placement.Contains(bucket) && topology.Placement.IsHeldBy(bucket, topology.Local);
+
+    private bool TrySend(DatacenterId to, DatacenterId destination, BucketId bucket, ulong id, BucketRequest request, RequestContext context) =>
+        peers.IsReachable(to) && peers.CanRead(to, request) && messenger.TrySendRequest(to, id, bucket, request, context, destination, clock.Now);
+
+    private bool TrySendToActor(BucketId bucket, ulong id, BucketRequest request, RequestContext context)
+    {
+        if (messenger.EncodeRequest(id, bucket, request, context, clock.Now) is not { } envelope)
+        {
+            return false;
+        }
+
+        // The task does not fault. The pending call ends at its deadline if the actor takes longer.
+        _ = CallActorAsync(bucket, id, envelope);
+        return true;
+    }
+
+    private async Task CallActorAsync(BucketId bucket, ulong id, byte[] envelope) =>
+        calls.Complete(topology.Local, id, await actors!.CallAsync(bucket, envelope));
+}

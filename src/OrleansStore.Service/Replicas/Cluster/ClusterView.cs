@@ -1,0 +1,186 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Service.Peers;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Cluster;
+
+/// <summary>
+/// The state of the datacenters as this process sees it: which ones it reaches, their incarnations, what they lack, and whether this one may lead and take
+/// writes.
+/// </summary>
+/// <remarks>Immutable. <see cref="ClusterMonitor"/> replaces it when something has changed, so a bucket detects "no change" by comparing references.</remarks>
+internal sealed class ClusterView
+{
+    private readonly DatacenterView[] _datacenters;
+
+    private ClusterView(
+        Epoch epoch, DatacenterView[] datacenters, bool isMemoryShort, bool mayLead, WriteStatus? refusesWritesWith, DiskSpaceState space, ushort featureFloor)
+    {
+        Epoch = epoch;
+        FeatureFloor = featureFloor;
+        Space = space;
+        _datacenters = datacenters;
+        IsMemoryShort = isMemoryShort;
+        MayLead = mayLead;
+        RefusesWritesWith = refusesWritesWith;
+    }
+
+    /// <summary>The topology epoch of this view.</summary>
+    public Epoch Epoch { get; }
+
+    /// <summary>Whether buckets that sleep are to leave memory at once.</summary>
+    public bool IsMemoryShort { get; }
+
+    /// <summary>As <see cref="Engine.IMemberDirectory.FeatureFloor"/>.</summary>
+    public ushort FeatureFloor { get; }
+
+    /// <summary>Whether the replicas here may lead.</summary>
+    public bool MayLead { get; }
+
+    /// <summary>The state of the local disk space.</summary>
+    public DiskSpaceState Space { get; }
+
+    /// <summary>The status with which writes are refused; null if they are accepted.</summary>
+    public WriteStatus? RefusesWritesWith { get; }
+
+    /// <summary>Reads the present state.</summary>
+    /// <param name="last">The last view; null for none.</param>
+    /// <param name="topology">The datacenters and their incarnations.</param>
+    /// <param name="links">The links to the other datacenters.</param>
+    /// <param name="mayLead">Whether the replicas here may lead.</param>
+    /// <param name="refusesWritesWith">The status with which writes are refused.</param>
+    /// <param name="condition">The resources that this process lacks.</param>
+    /// <param name="isMemoryShort">Whether sleeping buckets should be unloaded immediately.</param>
+    /// <param name="space">The state of the local disk space.</param>
+    /// <returns><paramref name="last"/> itself if nothing is different.</returns>
+    public static ClusterView Refresh(
+        ClusterView? last, SiloTopology topology, IPeerLinks links, bool mayLead, WriteStatus? refusesWritesWith, DatacenterCondition condition,
+        bool isMemoryShort, DiskSpaceState space = DiskSpaceState.Ample)
+    {
+        var current = topology.Placement.Topology;
+        var (epoch, members) = (current.Epoch, current.Datacenters);
+        var seen = new DatacenterView[members.Length];
+        for (var i = 0; i < seen.Length; i++)
+        {
+            var id = members[i].Id;
+            var isLocal = id == topology.Local;
+            var isReachable = isLocal || links.StateOf(id) == LinkState.Up;
+            seen[i] = new DatacenterView(id, isReachable, topology.Members.Current(id), isLocal ? condition : links.ConditionOf(id));
+        }
+
+        var floor = topology.Members.FeatureFloor;
+        var isSame = last is not null && last.Epoch == epoch && last.FeatureFloor == floor && last.IsMemoryShort == isMemoryShort && last.MayLead == mayLead
+            && last.RefusesWritesWith == refusesWritesWith && last.Space == space && last._datacenters.AsSpan().SequenceEqual(seen);
+        return isSame ? last! : new ClusterView(epoch, seen, isMemoryShort, mayLead, refusesWritesWith, space, floor);
+    }
+
+    /// <summary>Whether a datacenter can be reached without the help of another; true for the local one.</summary>
+    public bool IsReachable(DatacenterId datacenter) => Find(datacenter).IsReachable;
+
+    /// <summary>The incarnation of a datacenter; <see cref="ReplicaId.None"/> if it is unknown.</summary>
+    public ReplicaId Current(DatacenterId datacenter) => Find(datacenter).Current;
+
+    /// <summary>The condition that a datacenter, including the local one, last reported.</summary>
+    public DatacenterCondition ConditionOf(DatacenterId datacenter) => Find(datacenter).Condition;
+
+    /// <summary>
+    /// The datacenter that should campaign first for a leaderless bucket: the first reachable one in ring order with free capacity, or else the first reachable
+    /// one. <see cref="DatacenterId.None"/> if none is reachable.
+    /// </summary>
+    /// <param name="ring">The datacenters of the bucket, in ring order.</param>
+    public DatacenterId FirstToLead(ReadOnlySpan<DatacenterId> ring)
+    {
+        var first = DatacenterId.None;
+        foreach (var datacenter in ring)
+        {
+            var view = Find(datacenter);
+            if (!view.IsReachable)
+            {
+                continue;
+            }
+
+            if (view.Condition == DatacenterCondition.None)
+            {
+                return datacenter;
+            }
+
+            first = first == DatacenterId.None ? datacenter : first;
+        }
+
+        return first;
+    }
+
+    /// <summary>
+    /// The members that get a low election priority, because their datacenters lack resources. Empty unless a reachable voter with free capacity can lead
+    /// instead.
+    /// </summary>
+    public IReadOnlyCollection<ReplicaId> FindSpared(GroupConfig config, StatelessMembers? stateless = null)
+    {
+        List<ReplicaId> spared = [];
+        var hasOther = false;
+        foreach (var member in config.Members)
+        {
+            var view = Find(new DatacenterId(member.Datacenter));
+            if (view.Condition != DatacenterCondition.None)
+            {
+                spared.Add(member);
+            }
+            else
+            {
+                hasOther |= view.IsReachable && view.Current == member && config.IsVoter(member) && stateless?.Contains(member) != true;
+            }
+        }
+
+        return hasOther ? spared : [];
+    }
+
+    /// <summary>The members whose datacenter is unreachable, or has a new incarnation. A former incarnation never responds again.</summary>
+    public List<ReplicaId> FindUnreachable(GroupConfig config)
+    {
+        List<ReplicaId> unreachable = [];
+        foreach (var member in config.Members)
+        {
+            var view = Find(new DatacenterId(member.Datacenter));
+            if (!view.IsReachable || view.Current != member)
+            {
+                unreachable.Add(member);
+            }
+        }
+
+        return unreachable;
+    }
+
+    /// <summary>
+    /// Whether a majority of the voters has memory for writes that grow the bucket. Without one, such a write would time out waiting for its commit.
+    /// </summary>
+    public bool HasMajorityMemory(GroupConfig config)
+    {
+        var (voters, full) = (0, 0);
+        foreach (var member in config.Members)
+        {
+            if (config.IsVoter(member))
+            {
+                voters++;
+                full += (ConditionOf(new DatacenterId(member.Datacenter)) & DatacenterCondition.MemoryFull) != 0 ? 1 : 0;
+            }
+        }
+
+        return full == 0 || voters - full > voters / 2;
+    }
+
+    private DatacenterView Find(DatacenterId datacenter)
+    {
+        foreach (var view in _datacenters)
+        {
+            if (view.Id == datacenter)
+            {
+                return view;
+            }
+        }
+
+        return default;
+    }
+
+    private readonly record struct DatacenterView(DatacenterId Id, bool IsReachable, ReplicaId Current, DatacenterCondition Condition);
+}

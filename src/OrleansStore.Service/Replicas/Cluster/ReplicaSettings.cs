@@ -1,0 +1,81 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Placement;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Cluster;
+
+/// <summary>Keeps the settings of one replica in line with the cluster view and with the policy of its keyspace. Used only in the bucket's turns.</summary>
+internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, ClusterMonitor cluster)
+{
+    // The inputs from which the settings were last derived. Invariant: equal references mean that nothing has changed.
+    private GroupConfig? _config;
+    private StatelessMembers? _logOnlyMembers;
+    private PlacementMap? _placement;
+
+    /// <summary>The view that was last applied to the replica; null before its first activation.</summary>
+    public ClusterView? View { get; private set; }
+
+    /// <summary>Whether the latest view was applied. The tick loop may read this outside of a turn.</summary>
+    public bool IsCurrent => ReferenceEquals(View, cluster.View);
+
+    /// <summary>Forgets what was applied, because a new replica was loaded.</summary>
+    public void Reset() => (View, _placement) = (null, null);
+
+    /// <summary>Updates what the replica knows of the other datacenters and of this process.</summary>
+    /// <returns>False if neither the view nor the members of the group have changed.</returns>
+    public bool TryApplyView(BucketReplica replica)
+    {
+        var (view, config, logOnly) = (cluster.View, replica.Config, replica.State.Stateless);
+        if (ReferenceEquals(view, View) && ReferenceEquals(config, _config) && ReferenceEquals(logOnly, _logOnlyMembers))
+        {
+            return false;
+        }
+
+        (View, _config, _logOnlyMembers) = (view, config, logOnly);
+        replica.RefusesWritesWith = view.RefusesWritesWith ?? (view.HasMajorityMemory(config) ? null : WriteStatus.MemoryFull);
+        replica.RefusesDeletes = view.Space == DiskSpaceState.Critical;
+        replica.IsSpaceShort = view.Space != DiskSpaceState.Ample;
+        replica.IsMemoryShort = view.IsMemoryShort;
+        replica.MayLead = view.MayLead;
+        replica.FeatureFloor = view.FeatureFloor;
+        replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);
+        replica.CampaignsFirst = view.FirstToLead(topology.LeadersOf(bucket)) == topology.Local;
+        replica.Spared = view.FindSpared(config, logOnly);
+        replica.Unreachable = view.FindUnreachable(config);
+        return true;
+    }
+
+    /// <summary>Called before each request rather than on the next tick, because a caller may write immediately after changing the policy.</summary>
+    public void ApplyPolicy(BucketReplica replica)
+    {
+        var placement = topology.Placement;
+        if (!ReferenceEquals(placement, _placement) && (_placement = placement).KeyspaceOf(bucket) is { Rules: var rules } keyspace)
+        {
+            replica.Policy = new BucketPolicy(keyspace.Changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes);
+            replica.AwaitsAllVoters = rules.AwaitsAllVoters;
+        }
+    }
+
+    /// <summary>
+    /// Returns the replica in the primary datacenter. If the bucket is about to leave this datacenter, returns the first eligible replica that stays, so that
+    /// the local one can give up leadership.
+    /// </summary>
+    private ReplicaId FindPreferredLeader(ClusterView view, GroupConfig config, StatelessMembers logOnly)
+    {
+        var ring = topology.LeadersOf(bucket);
+        if (!ring.Contains(topology.Local))
+        {
+            foreach (var datacenter in ring)
+            {
+                if (view.IsReachable(datacenter) && config.IsVoter(view.Current(datacenter)) && !logOnly.Contains(view.Current(datacenter)))
+                {
+                    return view.Current(datacenter);
+                }
+            }
+        }
+
+        return view.Current(ring[0]);
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using OrleansStore.Placement;
+using OrleansStore.Service.Engine;
+
+namespace OrleansStore.Service.Replicas.Cluster;
+
+/// <summary>The topology that this process follows, and what it knows of the buckets that are still moving towards it. Safe for concurrent use.</summary>
+internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members, PlacementMap initial)
+{
+    // Held while a new topology is being adopted.
+    private readonly Lock _gate = new();
+
+    // Buckets whose group is known to no longer include this datacenter in the current topology.
+    private readonly ConcurrentDictionary<BucketId, bool> _departed = new();
+
+    // The last known voters of the buckets that are still moving.
+    private readonly ConcurrentDictionary<BucketId, DatacenterId[]> _voters = new();
+    private volatile PlacementMap _placement = initial;
+
+    /// <summary>The datacenter of this process.</summary>
+    public DatacenterId Local => local;
+
+    /// <summary>The current incarnation of this datacenter.</summary>
+    public ReplicaId LocalReplica => members.Current(local);
+
+    public IMemberDirectory Members => members;
+
+    /// <summary>The target placement of the buckets; their logs define the actual members. It can be replaced at any time, so two reads may differ.</summary>
+    public PlacementMap Placement => _placement;
+
+    /// <summary>The buckets that have moved away from this datacenter.</summary>
+    public IEnumerable<BucketId> Departed => _departed.Keys;
+
+    /// <summary>Adopts a topology if its epoch is higher (invariant "epochs only rise").</summary>
+    /// <param name="next">The new topology.</param>
+    /// <param name="complete">Runs once <see cref="Placement"/> returns the new topology, and before <see cref="ReadAdopted"/> does.</param>
+    /// <returns>The previous topology; null if the new one was ignored.</returns>
+    public PlacementMap? Adopt(PlacementMap next, Action complete)
+    {
+        lock (_gate)
+        {
+            var before = _placement;
+            if (next.Topology.Epoch <= before.Topology.Epoch)
+            {
+                return null;
+            }
+
+            foreach (var bucket in next.AllBuckets.Where(before.Contains))
+            {
+                // Assume the old voters until a move check finds the current ones.
+                if (!before.DatacentersOf(bucket).SequenceEqual(next.DatacentersOf(bucket)))
+                {
+                    _voters.TryAdd(bucket, before.DatacentersOf(bucket).ToArray());
+                }
+            }
+
+            _placement = next;
+
+            // No move is pending for deleted buckets.
+            foreach (var bucket in _voters.Keys.Where(bucket => !next.Contains(bucket)))
+            {
+                _voters.TryRemove(bucket, out _);
+            }
+
+            complete();
+            _departed.Clear();
+            return before;
+        }
+    }
+
+    /// <summary>As <see cref="Placement"/>, but waits until a concurrent adoption is complete. A peer that sees the epoch relies on that.</summary>
+    public PlacementMap ReadAdopted()
+    {
+        lock (_gate)
+        {
+            return _placement;
+        }
+    }
+
+    /// <summary>Whether the group of a bucket is known to no longer include this datacenter.</summary>
+    public bool HasDeparted(BucketId bucket) => _departed.ContainsKey(bucket);
+
+    /// <summary>The last known voters of a bucket that is moving; null for other buckets.</summary>
+    public DatacenterId[]? VotersWhileMoving(BucketId bucket) => _voters.GetValueOrDefault(bucket);
+
+    public void RecordVoters(BucketId bucket, DatacenterId[] voters) => _voters[bucket] = voters;
+
+    /// <summary>Records that a bucket has reached its target in the given placement.</summary>
+    /// <returns>Whether this call is the first to find that the group no longer includes this datacenter.</returns>
+    public bool RecordArrival(PlacementMap placement, BucketId bucket)
+    {
+        lock (_gate)
+        {
+            // The topology may have changed since the query, and the bucket may be moving back.
+            if (_placement != placement)
+            {
+                return false;
+            }
+
+            _voters.TryRemove(bucket, out _);
+            return !placement.IsHeldBy(bucket, local) && _departed.TryAdd(bucket, true);
+        }
+    }
+
+    /// <summary>Whether the keyspace of a bucket was deleted. An unknown keyspace does not count, because it may just have been created.</summary>
+    public bool IsDeleted(BucketId bucket) => bucket.Keyspace.Value <= Placement.Topology.LastKeyspace.Value && !Placement.Contains(bucket);
+
+    /// <summary>The buckets that should have a voter in this datacenter.</summary>
+    public IEnumerable<BucketId> ListOwnBuckets() => Placement.AllBuckets.Where(bucket => Placement.DatacentersOf(bucket).Contains(local));
+
+    /// <summary>The datacenters that may lead a bucket, in order of preference: its voters without the witness.</summary>
+    public ReadOnlySpan<DatacenterId> LeadersOf(BucketId bucket)
+    {
+        var placement = Placement;
+        return placement.DatacentersOf(bucket)[..^(placement.LayoutOf(bucket).Witness == DatacenterId.None ? 0 : 1)];
+    }
+
+    /// <summary>The founding replica of a bucket in a datacenter, if that datacenter is a founder.</summary>
+    public ReplicaId FounderOf(BucketId bucket, DatacenterId datacenter) =>
+        Placement.KeyspaceOf(bucket) is { } keyspace ? keyspace.FounderOf(datacenter) : members.Founding(datacenter);
+
+    /// <summary>Whether this datacenter still has the incarnation that it had when a bucket was founded.</summary>
+    public bool HasFoundingIncarnation(BucketId bucket) => LocalReplica == FounderOf(bucket, local);
+
+    /// <summary>Whether the incarnation of any datacenter differs from one that may have founded a bucket.</summary>
+    public bool WasAnyReplaced() => Placement.Topology.Datacenters.Any(datacenter => WasReplaced(datacenter.Id));
+
+    /// <summary>Whether one of the incarnations that founded a keyspace has been replaced.</summary>
+    public bool HasLostFounder(Keyspace keyspace) => keyspace.Founders.Any(founder => members.Current(new DatacenterId(founder.Datacenter)) != founder);
+
+    private bool WasReplaced(DatacenterId datacenter) =>
+        members.Current(datacenter) is var current
+        && (current != members.Founding(datacenter) || Placement.Topology.Keyspaces.Any(keyspace => keyspace.FounderOf(datacenter) != current));
+}

@@ -1,0 +1,101 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Effects;
+
+/// <summary>The stored log of one bucket and the claim on it. It queues the writes that storage cannot accept yet. Used only in the bucket's turns.</summary>
+internal sealed class LogWriter(BucketId bucket, Mailbox mailbox, SiloStorage storage, IActivationGate gate, SiloClock clock)
+{
+    // Writes that storage could not accept yet, in order. Invariant: while this is not empty, later writes queue behind them.
+    private readonly Queue<ReplicaWrite> _blocked = new();
+    private IReplicaLog? _log;
+
+    // The ownership lease that allows this activation to send and serve. Invariant: not null while a replica is in memory.
+    private IReplicaClaim? _claim;
+
+    /// <summary>Identifies the activation that opened the log last.</summary>
+    public WriterEpoch Writer { get; private set; }
+
+    /// <summary>Whether no other activation of this replica can be acting now (invariant "one writer per replica").</summary>
+    public bool HoldsClaim => _claim is { } claim && claim.IsHeldAt(clock.Now);
+
+    public bool HasBlockedWrites => _blocked.Count > 0;
+
+    public void Open(OpenedReplica opened) => (_log, _claim, Writer) = (opened.Log, opened.Claim, opened.Log.Writer);
+
+    /// <summary>Gives up the claim and drops the blocked writes. Writes that storage has accepted still become durable.</summary>
+    public void Close()
+    {
+        var log = _log;
+        (_log, _claim) = (null, null);
+        _blocked.Clear();
+        log?.Close();
+    }
+
+    /// <summary>Passes writes to storage, or queues them.</summary>
+    /// <returns>The error with which the replica must stop; null if there is none.</returns>
+    public StoreException? Append(List<ReplicaWrite> writes)
+    {
+        StoreException? failure = null;
+        for (var i = 0; i < writes.Count && failure is null; i++)
+        {
+            if (HasBlockedWrites || !TryAppend(writes[i], freesSpace: false, out failure))
+            {
+                _blocked.Enqueue(writes[i]);
+            }
+        }
+
+        return failure;
+    }
+
+    /// <summary>Passes the blocked writes to storage, as far as it accepts them now.</summary>
+    /// <returns>The error with which the replica must stop; null if there is none.</returns>
+    public StoreException? RetryBlocked()
+    {
+        // Entries that a snapshot or a compaction has made obsolete are queued ahead of the write that frees their space.
+        var freesSpace = _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
+        StoreException? failure = null;
+        while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace, out failure))
+        {
+            _blocked.Dequeue();
+        }
+
+        return failure;
+    }
+
+    /// <returns>False if the write must wait for queue capacity or disk space.</returns>
+    private bool TryAppend(in ReplicaWrite write, bool freesSpace, out StoreException? failure)
+    {
+        failure = null;
+        var status = _log!.TryAppend(
+            new LogAppend
+            {
+                HardState = write.HardState,
+                InstalledSnapshot = write.InstalledSnapshot,
+                Entries = write.Entries,
+                CompactedTo = write.CompactedTo,
+                MakesRoom = freesSpace,
+                DueTime = write.DueTime is { } due ? StoredTimes.ToDueTime(due.At) : null,
+            },
+            write.Token);
+        switch (status)
+        {
+            case AppendStatus.Queued:
+                return true;
+            case AppendStatus.Throttled or AppendStatus.DiskFull:
+                return false;
+            case AppendStatus.Fenced when gate.IsShared:
+                // The claim ended with the writer, so the rest of the turn sends nothing.
+                mailbox.Post(new HostInput.Fenced(Writer));
+                return true;
+            default:
+                // A newer activation owns the storage, or storage has failed. This activation must stop (invariants "one writer per replica" and "a failed
+                // fsync is final").
+                failure = storage.Failure ?? new StoreException(ErrorCode.WriterFenced, $"The storage refused a write of bucket {bucket}: {status}.");
+                return true;
+        }
+    }
+}

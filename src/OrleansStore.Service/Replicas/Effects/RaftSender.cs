@@ -1,0 +1,63 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Consensus.Messages;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
+
+namespace OrleansStore.Service.Replicas.Effects;
+
+/// <summary>Sends the Raft messages of all buckets of this process. Every message of a replica passes through here. Safe for concurrent use.</summary>
+internal sealed class RaftSender(PeerMessenger messenger, SnapshotSender snapshots, ClusterMonitor cluster, SiloClock clock)
+{
+    /// <summary>Sends the messages in a replica's effects, and reports to the replica the appends and snapshots that were dropped locally.</summary>
+    /// <param name="replica">The replica, in its turn.</param>
+    /// <param name="source">Its bucket and snapshots.</param>
+    /// <param name="holdsClaim">Whether the activation still holds its claim. If not, all messages are dropped (invariant "one writer per replica").</param>
+    /// <param name="heartbeats">Collects heartbeats and their responses; null to send them individually.</param>
+    public void SendAll(BucketReplica replica, BucketSnapshots source, bool holdsClaim, HeartbeatBatch? heartbeats)
+    {
+        foreach (var message in replica.Effects.Messages)
+        {
+            if (holdsClaim)
+            {
+                Send(replica, source, message, heartbeats);
+            }
+            else
+            {
+                ReportDropped(replica, source, message);
+            }
+        }
+    }
+
+    private void Send(BucketReplica replica, BucketSnapshots source, in RaftMessage message, HeartbeatBatch? heartbeats)
+    {
+        if (cluster.View.Current(new DatacenterId(message.To.Datacenter)) != message.To)
+        {
+            // The recipient is a former incarnation, so no replica would accept the message.
+            return;
+        }
+
+        if (message.Type == RaftMessageType.InstallSnapshot)
+        {
+            snapshots.Send(source, message);
+        }
+        else if (heartbeats?.TryAdd(source.Bucket, message) != true && !messenger.TrySend(source.Bucket, message))
+        {
+            ReportDropped(replica, source, message);
+        }
+    }
+
+    private void ReportDropped(BucketReplica replica, BucketSnapshots source, in RaftMessage message)
+    {
+        if (message.Type == RaftMessageType.InstallSnapshot)
+        {
+            source.ReportNotSent(message);
+        }
+        else if (message.Type == RaftMessageType.Append)
+        {
+            // The leader switches to probing instead of filling the window with more appends.
+            replica.ReportUnreachable(clock.Read(), message.To);
+        }
+    }
+}

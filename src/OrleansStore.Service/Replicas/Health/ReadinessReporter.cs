@@ -1,0 +1,39 @@
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Peers;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Upkeep;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Health;
+
+/// <summary>Collects the facts from which <see cref="ReadinessDecider"/> decides, without waking any bucket. Safe for concurrent use.</summary>
+internal sealed class ReadinessReporter(
+    QuorumMonitor quorums, LockedKeyMonitor lockedKeys, CatchUpCheck catchUp, FailureReporter failures, ClusterMonitor cluster, SiloTopology topology,
+    PeerFeatures peers, IPeerLinks links, SiloStorage storage, BackgroundWork work)
+{
+    public ReadinessFacts GatherFacts() => new()
+    {
+        IsStopping = work.IsStopping,
+        IsStorageOpen = storage.IsOpen,
+        StorageFailure = storage.Failure?.Message,
+        StorageImpediment = storage.Current?.Impediment,
+        Buckets = quorums.Reach,
+        LockedKeys = lockedKeys.Found,
+        CatchUp = catchUp.State,
+        OlderReleases = [.. topology.Placement.Topology.Datacenters.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
+        FailedReplicas = failures.FailedReplicas,
+        Unreachable =
+        [
+            .. links.Status().Where(static link => link.State != LinkState.Up).Select(link => new UnreachableDatacenter(NameOf(link.Peer), link.Reason)),
+        ],
+        IsDiskFull = storage.Space != DiskSpaceState.Ample,
+        IsMemoryShort = cluster.View.IsMemoryShort,
+        ClockComplaint = cluster.ClockSkew,
+    };
+
+    private bool IsOlderRelease(DatacenterId datacenter) =>
+        datacenter != topology.Local && peers.IsReachable(datacenter) && !peers.SupportsPositions(datacenter);
+
+    private string NameOf(DatacenterId datacenter) => topology.Placement.Topology.Find(datacenter)?.Name ?? datacenter.ToString();
+}

@@ -1,0 +1,45 @@
+using OrleansStore.Buckets.History;
+using OrleansStore.Consensus;
+using OrleansStore.Service.Replicas.Cuts;
+
+namespace OrleansStore.Service.Replicas.Hosts;
+
+/// <summary>Tells the file system which buckets of this process need a keeper, and what changes in them. It wakes no bucket. Safe for concurrent use.</summary>
+/// <remarks>A bucket that needs a keeper does not hibernate and is always due. So it gets a leader after a restart or a failure without any request.</remarks>
+/// <param name="loaded">The hosts whose replica is in memory.</param>
+/// <param name="cuts">The cuts of the running backups.</param>
+internal sealed class ContentFeed(LoadedHosts loaded, CutTable cuts)
+{
+    /// <summary>
+    /// Raised when a leader has applied a change in <see cref="NamespaceId.Contents"/>, with the key and its new record, or null for a removal. Changes
+    /// before its term are not reported. Handlers run in the bucket's turn, and must not block or throw.
+    /// </summary>
+    public event Action<BucketId, StoreKey, StoreRecord?>? Changed;
+
+    /// <summary>A running backup needs the blocks of the files that existed at this time; null if none is running.</summary>
+    public WallTime? BackupTime => cuts.OldestBegan;
+
+    /// <summary>Lists the buckets that this process leads and that have block records, trash entries or leftovers, in ascending order.</summary>
+    public List<(BucketId Bucket, Term Term)> ListLed()
+    {
+        List<(BucketId Bucket, Term Term)> led = [];
+        foreach (var (bucket, host) in loaded.All)
+        {
+            if (host.LastStatus is { Role: RaftRole.Leader, NeedsKeeper: true } status)
+            {
+                led.Add((bucket, status.Term));
+            }
+        }
+
+        led.Sort(static (left, right) => left.Bucket.CompareTo(right.Bucket));
+        return led;
+    }
+
+    public void Report(BucketId bucket, List<ChangeEvent> changes)
+    {
+        foreach (var change in changes)
+        {
+            Changed?.Invoke(bucket, change.StoreKey, change.Kind == ChangeKind.Put ? change.Record.ToRecord() : null);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Activation;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Cuts;
+using OrleansStore.Service.Replicas.Effects;
+using OrleansStore.Service.Replicas.History;
+using OrleansStore.Service.Replicas.Membership;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Turns;
+
+namespace OrleansStore.Service.Replicas.Hosts;
+
+/// <summary>The collaborators that all hosts of a process share. A host keeps one reference to them, because there can be tens of thousands of hosts.</summary>
+/// <remarks>None of them knows the silo. Those that work in the background report to the bucket's <see cref="Mailbox"/>.</remarks>
+internal sealed class HostServices
+{
+    private static readonly TimeSpan MaxSharedUnloadDelay = TimeSpan.FromMinutes(1);
+
+    public required SiloOptions Options { get; init; }
+
+    /// <inheritdoc cref="SiloEnvironment.SupportedLevel"/>
+    public required ushort SupportedLevel { get; init; }
+
+    public required IActivationGate Gate { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    public required SiloClock Clock { get; init; }
+
+    public required BackgroundWork Work { get; init; }
+
+    public required SiloStorage Storage { get; init; }
+
+    public required MemoryMonitor Memory { get; init; }
+
+    public required SiloMetrics Metrics { get; init; }
+
+    public required FailureReporter Failures { get; init; }
+
+    public required SiloTopology Topology { get; init; }
+
+    public required ClusterMonitor Cluster { get; init; }
+
+    public required TurnScheduler Scheduler { get; init; }
+
+    public required LoadedHosts Loaded { get; init; }
+
+    public required ActivationQueue Activations { get; init; }
+
+    public required ReplicaFactory Replicas { get; init; }
+
+    public required DueTimes DueTimes { get; init; }
+
+    public required RaftSender RaftSender { get; init; }
+
+    public required SnapshotSaver SnapshotSaver { get; init; }
+
+    public required OutboxCourier Outbox { get; init; }
+
+    public required ContentFeed Contents { get; init; }
+
+    public required CutTable Cuts { get; init; }
+
+    public required CopySlots CopySlots { get; init; }
+
+    public required HistoryPollTimer HistoryTimer { get; init; }
+
+    /// <summary>
+    /// How long a hibernating bucket stays in memory. The time is short with several silos, because a bucket can move to another silo only while it is
+    /// unloaded.
+    /// </summary>
+    public TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxSharedUnloadDelay ? MaxSharedUnloadDelay : Options.UnloadAfter;
+}

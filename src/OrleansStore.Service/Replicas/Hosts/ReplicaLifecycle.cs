@@ -1,0 +1,170 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Service.Replicas.Activation;
+using OrleansStore.Service.Replicas.Cuts;
+using OrleansStore.Service.Replicas.Effects;
+using OrleansStore.Service.Replicas.History;
+using OrleansStore.Service.Replicas.Membership;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Turns;
+
+namespace OrleansStore.Service.Replicas.Hosts;
+
+/// <summary>The transitions between the <see cref="HostState"/>s of one bucket. It starts and ends the host's parts in order. Used only in turns.</summary>
+/// <remarks>
+/// <code>
+///   Inactive --BeginLoading--> Activating --TryStart--> Active --Unload, ForceUnload--> Inactive
+///                                  '-- refused, or storage unreachable --> Inactive
+///   any state --Fail--> Failed
+/// </code>
+/// </remarks>
+internal sealed class ReplicaLifecycle(
+    BucketId bucket, Mailbox mailbox, HostServices services, LogWriter log, PendingReplies replies, HistoryPolls history, MembershipDriver membership,
+    BucketSnapshots snapshots, CutParticipant cuts, SleepTimer sleep)
+{
+    private readonly ReplicaLoader _loader = new(bucket, mailbox, services.Gate, services.Topology, services.Storage, services.Work, services.Options.Limits);
+
+    // The lease promise of the last activation, which the next one must keep (invariant "lease safety").
+    private MonotonicTime _promisedUntil;
+    private LogIndex? _leftUpTo;
+
+    public HostState State { get; private set; } = HostState.Inactive;
+
+    /// <summary>The replica; null unless the bucket is active.</summary>
+    public BucketReplica? Replica { get; private set; }
+
+    /// <summary>Why the bucket failed; null while it has not.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>Whether <see cref="TryStart"/> can be called.</summary>
+    public bool HasFinishedLoading => _loader.HasResult;
+
+    /// <summary>Queues the load of the replica. A turn is scheduled when it has finished.</summary>
+    public void BeginLoading()
+    {
+        State = HostState.Activating;
+        services.Activations.Enqueue(_loader);
+    }
+
+    /// <summary>Starts the replica that was loaded.</summary>
+    /// <returns>Null if the bucket has failed, or is inactive again. In the second case, <see cref="ReleasePermission"/> must follow.</returns>
+    public BucketReplica? TryStart(ReplicaId id)
+    {
+        switch (_loader.TakeResult())
+        {
+            case ({ } loaded, _):
+                log.Open(loaded.Opened);
+                snapshots.Reset(loaded.State.IsHollow ? null : loaded.Opened.State.Snapshot);
+                Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
+                Replica.LeftUpTo = _leftUpTo;
+                State = HostState.Active;
+                break;
+            case (_, StoreException error) when error.IsTransient || IsTakenOver(error):
+                services.Logger.LogBucketNotLoaded(bucket, error.Message);
+                State = HostState.Inactive;
+                break;
+            case (_, { } error):
+                Fail(error);
+                break;
+            default:
+                State = HostState.Inactive;
+                break;
+        }
+
+        return Replica;
+    }
+
+    /// <inheritdoc cref="ReplicaLoader.ReleasePermission"/>
+    public void ReleasePermission() => _loader.ReleasePermission();
+
+    /// <summary>Sets <see cref="BucketReplica.LeftUpTo"/>, also for later activations: this one may have been refused, or may end before it is done.</summary>
+    public void Vacate(LogIndex commit)
+    {
+        _leftUpTo = commit;
+        Replica?.LeftUpTo = commit;
+    }
+
+    /// <summary>Unloads an active bucket that has no pending requests.</summary>
+    public void Unload()
+    {
+        var replica = Replica!;
+        _promisedUntil = replica.PromisedUntil;
+        membership.ReleaseSlot();
+        history.OnUnloaded(replica, mayMoveToOtherProcess: services.Gate.IsShared);
+        cuts.OnUnloaded();
+        Replica = null;
+        sleep.Cancel();
+        log.Close();
+        mailbox.Trim();
+        State = HostState.Inactive;
+        services.Loaded.Remove(bucket);
+        ReleasePermission();
+    }
+
+    /// <summary>
+    /// Unloads the bucket even if it is awake. Pending writes still become durable, and the next activation reads them. Pending requests end with an unknown
+    /// outcome.
+    /// </summary>
+    public void ForceUnload()
+    {
+        if (Replica is not null)
+        {
+            replies.AbandonAll();
+            Unload();
+
+            // The bucket may not have finished the due work for which it was woken.
+            sleep.RegisterDueTime();
+        }
+    }
+
+    /// <summary>Ends this activation after a storage error. A bucket that another process has taken over may come back; any other error is final.</summary>
+    public void UnloadOrFail(StoreException reason)
+    {
+        if (IsTakenOver(reason))
+        {
+            services.Logger.LogBucketTaken(bucket);
+            ForceUnload();
+        }
+        else
+        {
+            Fail(reason);
+        }
+    }
+
+    public void FailIf(StoreException? reason)
+    {
+        if (reason is not null)
+        {
+            Fail(reason);
+        }
+    }
+
+    /// <summary>Stops the replica. It neither votes nor serves until the process is restarted (invariant "a failed fsync is final").</summary>
+    public void Fail(Exception reason)
+    {
+        if (State == HostState.Failed)
+        {
+            return;
+        }
+
+        membership.ReleaseSlot();
+        (State, Failure) = (HostState.Failed, reason);
+        if (Replica is { } replica)
+        {
+            // It may have stopped because it lacks entries itself.
+            services.Failures.ReportLostEntries(bucket, replica);
+        }
+
+        Replica = null;
+        log.Close();
+        replies.AbandonAll();
+        history.RefuseAll();
+        services.Loaded.Remove(bucket);
+        services.Failures.ReportFailed(bucket, reason);
+        ReleasePermission();
+    }
+
+    // A single-process datacenter cannot lose a bucket legitimately. Fencing then means an operational error, and reopening would make two processes fence each
+    // other forever.
+    private bool IsTakenOver(StoreException reason) => reason.Code == ErrorCode.WriterFenced && services.Gate.IsShared;
+}

@@ -1,0 +1,93 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Service.Replicas.Cluster;
+
+namespace OrleansStore.Service.Replicas.Membership;
+
+/// <summary>Has the leader of one bucket move its group to the members and the witness that the topology assigns. Used only in the bucket's turns.</summary>
+/// <param name="bucket">The bucket.</param>
+/// <param name="id">The local replica.</param>
+/// <param name="topology">The target placement.</param>
+/// <param name="slots">The copy slots of the process.</param>
+/// <param name="maxWaitAwake">How long a group stays awake while it waits for a copy slot or for the target datacenter.</param>
+internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopology topology, CopySlots slots, TimeSpan maxWaitAwake)
+{
+    // The configuration that was found to match the topology under the last view.
+    private GroupConfig? _settledConfig;
+
+    // Since when this leader has waited for a copy slot or for the target datacenter; null if it is not waiting.
+    private MonotonicTime? _waitingSince;
+    private bool _holdsSlot;
+
+    /// <summary>Makes the next step check the members again, because the view has changed.</summary>
+    public void Invalidate() => _settledConfig = null;
+
+    /// <summary>Lets a waiting group stay awake for the full time again.</summary>
+    public void RestartWait() => _waitingSince = null;
+
+    /// <summary>Proposes the next change, if the replica leads and one is due.</summary>
+    public void Step(BucketReplica replica, ReplicaTime time, ClusterView view)
+    {
+        var config = replica.Config;
+        if (ReferenceEquals(config, _settledConfig))
+        {
+            return;
+        }
+
+        if (!replica.IsAwakeLeader)
+        {
+            ReleaseSlot();
+            _waitingSince = null;
+            return;
+        }
+
+        var placement = topology.Placement;
+        var wanted = placement.DatacentersOf(bucket);
+        var learners = placement.LearnersOf(bucket);
+        var (witness, hasItsMembers) = (view.Current(placement.LayoutOf(bucket).Witness), MembershipStep.IsSettled(config, wanted, view, learners));
+        replica.FollowWitness(time, witness, hasItsMembers);
+
+        // Propose one change at a time. Repeated proposals would only lengthen the log, and then no replica could take over from a leader whose disk is full. A
+        // leader that may lack its records leaves the change to its successor, because it could end up as the only voter.
+        var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(id)
+            ? null
+            : MembershipStep.Next(config, wanted, view, replica.IsCaughtUp, id, learners);
+        if (change is not null && (!MembershipStep.Moves(config, change) || TryBeginCopy(replica, time, view, change.Changes[0].Id)))
+        {
+            replica.ProposeConfigChange(time, change);
+        }
+        else if (_holdsSlot && replica.CanChangeMembers && !IsCopying(replica, view))
+        {
+            // Release the slot, so that other buckets do not wait for an unreachable datacenter.
+            ReleaseSlot();
+        }
+
+        // A group that has waited for long may sleep. The silo wakes it again when it is its turn.
+        var isSettled = hasItsMembers && replica.State.Stateless.IsSettled(config, witness);
+        var isWaiting = !isSettled && !_holdsSlot && MembershipStep.Assess(config, wanted, view, learners) is MoveNeed.Copy or MoveNeed.Newcomer;
+        _waitingSince = isWaiting ? _waitingSince ?? time.Now : null;
+        replica.IsChangingMembers = !isSettled && (_waitingSince is not { } since || time.Now - since < maxWaitAwake);
+        if (isSettled)
+        {
+            _settledConfig = config;
+            ReleaseSlot();
+        }
+    }
+
+    public void ReleaseSlot()
+    {
+        if (_holdsSlot)
+        {
+            _holdsSlot = false;
+            slots.Release();
+        }
+    }
+
+    private static bool IsCopying(BucketReplica replica, ClusterView view) =>
+        replica.Config.Learners.Any(learner => view.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner));
+
+    private bool TryBeginCopy(BucketReplica replica, ReplicaTime time, ClusterView view, ReplicaId newcomer) =>
+        view.IsReachable(new DatacenterId(newcomer.Datacenter)) && TryTakeSlot() && replica.TryExpect(time, newcomer);
+
+    private bool TryTakeSlot() => _holdsSlot = _holdsSlot || slots.TryTake();
+}

@@ -1,0 +1,160 @@
+using OrleansStore.Placement;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Membership;
+using OrleansStore.Service.Replicas.Positions;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Turns;
+
+namespace OrleansStore.Service.Replicas.Moves;
+
+/// <summary>Drives bucket moves after a topology change: it wakes idle groups, releases replicas that have moved away, and reports the progress.</summary>
+/// <remarks>The leader of each group makes the membership changes itself (<see cref="MembershipDriver"/>).</remarks>
+internal sealed class Rebalancer(
+    PeriodicCheck check, PeerPositions peerPositions, LocalPositions localPositions, MoveWaker waker, HostTable hosts, LoadedHosts loaded,
+    SiloTopology topology, SiloClock clock)
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly MoveEstimate _estimate = new();
+
+    // The set is replaced, never modified.
+    private volatile HashSet<BucketId> _stillVoting = [];
+    private volatile MoveProgress? _progress;
+
+    /// <summary>The progress of the moves; null if the topology has never changed, or the first check of the current one has not finished.</summary>
+    public MoveProgress? Progress => _progress is { } progress && progress.Epoch == topology.Placement.Topology.Epoch ? progress : null;
+
+    /// <summary>
+    /// The moving buckets whose group has, or may have, a voter in this datacenter, as of the last check. Null like <see cref="Progress"/>, because the result
+    /// for an earlier topology is obsolete and its buckets may be deleted.
+    /// </summary>
+    public IReadOnlySet<BucketId>? StillVoting => Progress is null ? null : _stillVoting;
+
+    public void Tick()
+    {
+        waker.Tick(clock.Now);
+
+        // A check exchanges the positions of all buckets, so a long move is checked less often than a short one.
+        if (!topology.Placement.HasChanged || !check.IsDue() || (Progress is { } last && !check.IsDue(MoveEstimate.ExtraDelayAfter(last))))
+        {
+            return;
+        }
+
+        if (Progress is not { IsComplete: true })
+        {
+            check.Start(CheckAsync);
+        }
+        else if (topology.Departed.Any(loaded.IsAwake))
+        {
+            check.Start(CloseDepartedAsync);
+        }
+    }
+
+    private static LogIndex FindLeastCommit(PlacementMap placement, BucketId bucket, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
+        placement.DatacentersOf(bucket).ToArray().Min(holder => others[holder].Report![bucket].Commit);
+
+    /// <summary>
+    /// Counts the target replicas of a bucket that report the given state in this topology. A replica is settled if it has applied the target configuration
+    /// and holds no later one. A replica that is down or does not know the topology yet counts for neither state.
+    /// </summary>
+    private static int CountTargets(PlacementMap placement, BucketId bucket, Func<DatacenterId, PositionReport?> reportOf, bool isSettled)
+    {
+        var count = 0;
+        foreach (var target in placement.DatacentersOf(bucket))
+        {
+            count += reportOf(target) is { } report && report.Epoch == placement.Topology.Epoch && report[bucket].IsSettled == isSettled ? 1 : 0;
+        }
+
+        return count;
+    }
+
+    /// <summary>Closes removed replicas that a late message from a former leader has woken. No leader would let them hibernate again.</summary>
+    private async Task CloseDepartedAsync()
+    {
+        try
+        {
+            foreach (var bucket in topology.Departed.Where(loaded.IsAwake))
+            {
+                await hosts.CloseAsync(bucket);
+            }
+        }
+        catch (Exception reason) when (SiloStorage.IsTransient(reason))
+        {
+            // The next pass tries again.
+        }
+        finally
+        {
+            check.Finish(CheckInterval);
+        }
+    }
+
+    private async Task CheckAsync()
+    {
+        try
+        {
+            var placement = topology.Placement;
+            var others = await peerPositions.QueryAsync();
+            var own = await localPositions.GetRecentAsync();
+            Func<DatacenterId, PositionReport?> reportOf = datacenter => datacenter == topology.Local ? own : others.GetValueOrDefault(datacenter).Report;
+            var arrived = 0;
+            HashSet<BucketId> stillVoting = [];
+            foreach (var bucket in placement.AllBuckets)
+            {
+                var hasLog = own[bucket].Last > LogIndex.None;
+                if (CountTargets(placement, bucket, reportOf, isSettled: true) < placement.DatacentersOf(bucket).Length)
+                {
+                    FollowMoving(placement, bucket, hasLog, reportOf, stillVoting);
+                    continue;
+                }
+
+                arrived++;
+                if (topology.RecordArrival(placement, bucket) && hasLog)
+                {
+                    // Keep its term, vote and last entry, so that it cannot come back as a replica that never voted.
+                    hosts.GetOrAddAsMember(bucket)?.Post(new HostInput.Vacate(FindLeastCommit(placement, bucket, others)));
+                }
+                else if (topology.HasDeparted(bucket) && loaded.IsAwake(bucket))
+                {
+                    // A replica that has not learned of its removal would campaign forever.
+                    await hosts.CloseAsync(bucket);
+                }
+            }
+
+            _stillVoting = stillVoting;
+            var progress = new MoveProgress(placement.Topology.Epoch, arrived, placement.AllBuckets.Length);
+            _progress = progress with { Remaining = _estimate.Update(progress, clock.Now) };
+        }
+        catch (Exception reason) when (SiloStorage.IsTransient(reason))
+        {
+            // The next pass tries again.
+        }
+        finally
+        {
+            check.Finish(CheckInterval);
+        }
+    }
+
+    /// <summary>Records the voters of a bucket that has not arrived, and wakes its group if that can help.</summary>
+    private void FollowMoving(PlacementMap placement, BucketId bucket, bool hasLog, Func<DatacenterId, PositionReport?> reportOf, HashSet<BucketId> stillVoting)
+    {
+        var voters = KnownVoters.Of(placement, bucket, reportOf);
+        if (!voters.IsEmpty)
+        {
+            topology.RecordVoters(bucket, voters.ToArray());
+        }
+
+        if (voters.IsEmpty || voters.Contains(topology.Local))
+        {
+            stillVoting.Add(bucket);
+        }
+
+        // A replica that is not a founder and has never heard from a leader cannot act for its group.
+        var canAct = hasLog || (placement.FoundersOf(bucket).Contains(topology.Local) && topology.HasFoundingIncarnation(bucket));
+        if (canAct && !loaded.IsAwake(bucket) && CountTargets(placement, bucket, reportOf, isSettled: false) > 0)
+        {
+            waker.OnUnsettled(bucket, hasLog, voters);
+        }
+    }
+}

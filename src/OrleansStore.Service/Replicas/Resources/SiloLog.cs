@@ -1,0 +1,74 @@
+using Microsoft.Extensions.Logging;
+
+namespace OrleansStore.Service.Replicas.Resources;
+
+/// <summary>Log messages for the operator. They are never written per request, and never contain stored data.</summary>
+internal static partial class SiloLog
+{
+    [LoggerMessage(1, LogLevel.Error, "Storage failed; every bucket of this datacenter stops until the process is restarted")]
+    public static partial void LogStorageFailed(this ILogger logger, Exception reason);
+
+    [LoggerMessage(2, LogLevel.Error, "Bucket {Bucket} stops until the process is restarted")]
+    public static partial void LogBucketFailed(this ILogger logger, BucketId bucket, Exception reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "This datacenter does not lead: {Skew}")]
+    public static partial void LogClockSkew(this ILogger logger, string skew);
+
+    [LoggerMessage(4, LogLevel.Information, "This datacenter can lead again: its clock agrees with the others")]
+    public static partial void LogClockAgrees(this ILogger logger);
+
+    [LoggerMessage(5, LogLevel.Warning, "A snapshot of bucket {Bucket} failed; the bucket keeps serving and will retry")]
+    public static partial void LogSnapshotNotTaken(this ILogger logger, BucketId bucket, Exception reason);
+
+    [LoggerMessage(11, LogLevel.Warning, "This datacenter refuses all writes except deletes, and hands over its leaderships: {Shortage}")]
+    public static partial void LogSpaceShort(this ILogger logger, string shortage);
+
+    [LoggerMessage(12, LogLevel.Information, "This datacenter has enough disk space again and accepts writes")]
+    public static partial void LogSpaceAmple(this ILogger logger);
+
+    [LoggerMessage(13, LogLevel.Debug, "A snapshot of bucket {Bucket} waits for disk space: {Reason}")]
+    public static partial void LogNoSpaceForSnapshot(this ILogger logger, BucketId bucket, string reason);
+
+    [LoggerMessage(6, LogLevel.Warning, "An invalid payload from datacenter {Datacenter} was dropped")]
+    public static partial void LogBadPayload(this ILogger logger, DatacenterId datacenter, Exception reason);
+
+    [LoggerMessage(
+        7, LogLevel.Warning, "The transfer of a snapshot of bucket {Bucket} with datacenter {Datacenter} ended early; it resumes when it is next needed")]
+    public static partial void LogTransferEnded(this ILogger logger, BucketId bucket, DatacenterId datacenter, Exception reason);
+
+    [LoggerMessage(8, LogLevel.Error, "A background task failed")]
+    public static partial void LogBackgroundFailed(this ILogger logger, Exception reason);
+
+    [LoggerMessage(9, LogLevel.Warning, "Bucket {Bucket} could not be loaded; the next request for it tries again: {Reason}")]
+    public static partial void LogBucketNotLoaded(this ILogger logger, BucketId bucket, string reason);
+
+    [LoggerMessage(
+        14,
+        LogLevel.Error,
+        "Datacenter {Datacenter}, incarnation {Incarnation}, lacks entries of bucket {Bucket} that it had acknowledged. "
+        + "Its data was put back to an earlier time, so it must join the store again")]
+    public static partial void LogMemberForgot(this ILogger logger, BucketId bucket, DatacenterId datacenter, ulong incarnation);
+
+    [LoggerMessage(
+        15,
+        LogLevel.Warning,
+        "Memory is used up: {Used} of {Limit} MiB. Writes that grow the store are refused until you delete records or add memory. "
+        + "Reads and deletes still work")]
+    public static partial void LogMemoryFull(this ILogger logger, long used, long limit);
+
+    [LoggerMessage(16, LogLevel.Information, "Memory is available again: {Used} of {Limit} MiB are in use. All writes are accepted")]
+    public static partial void LogMemoryFree(this ILogger logger, long used, long limit);
+
+    [LoggerMessage(10, LogLevel.Information, "Bucket {Bucket} was taken over by another process of this datacenter")]
+    public static partial void LogBucketTaken(this ILogger logger, BucketId bucket);
+
+    [LoggerMessage(18, LogLevel.Information, "The topology changed to epoch {Epoch}, with {Datacenters}")]
+    public static partial void LogTopologyChanged(this ILogger logger, Epoch epoch, string datacenters);
+
+    [LoggerMessage(
+        17,
+        LogLevel.Error,
+        "{Lost} of {Total} buckets have lost the majority of their replicas permanently, because datacenters were replaced before others had joined. "
+        + "Restore their records from an export")]
+    public static partial void LogBucketsLost(this ILogger logger, int lost, int total);
+}

@@ -1,0 +1,50 @@
+using OrleansStore.Diagnostics;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Resources;
+
+/// <summary>The silo's access to its storage, which is opened only after the silo was created and its links are up.</summary>
+internal sealed class SiloStorage
+{
+    // Written only while the silo starts.
+    private readonly Dictionary<BucketId, BucketSummary> _foundAtStart = [];
+
+    /// <summary>The storage; null until the silo is started.</summary>
+    public IReplicaStorage? Current { get; private set; }
+
+    /// <summary>The storage of a silo that was started.</summary>
+    public IReplicaStorage Opened => Current ?? throw new InvalidOperationException("The silo was not started.");
+
+    public bool IsOpen => Current is not null;
+
+    /// <summary>Why the storage has failed permanently; null while it works.</summary>
+    public StoreException? Failure => Current?.Failure;
+
+    public DiskSpaceState Space => Current?.Space ?? DiskSpaceState.Ample;
+
+    public StoreId StoreId => Current?.Identity.StoreId ?? StoreId.None;
+
+    /// <summary>The stored state of the buckets at startup. It is current for those that have not been loaded since.</summary>
+    public IReadOnlyDictionary<BucketId, BucketSummary> FoundAtStart => _foundAtStart;
+
+    /// <summary>Whether an error means that the storage is unreachable, which readiness reports, or is closing.</summary>
+    public static bool IsTransient(Exception reason) => reason is StoreException or IOException or OperationCanceledException;
+
+    public void Attach(IReplicaStorage storage)
+    {
+        Invariant.Check(Current is null, "a silo is started once");
+        Current = storage;
+    }
+
+    public void AddFoundAtStart(BucketSummary summary) => _foundAtStart[summary.Bucket] = summary;
+
+    /// <summary>The buckets of which the storage holds anything.</summary>
+    public IEnumerable<BucketId> ListBuckets() => (Current?.ListBuckets() ?? []).Select(static summary => summary.Bucket);
+
+    /// <summary>The durable commit index of each stored bucket.</summary>
+    public Dictionary<BucketId, LogIndex> ListCommits() =>
+        (Current?.ListBuckets() ?? []).ToDictionary(static summary => summary.Bucket, static summary => summary.HardState.Commit);
+
+    /// <summary>The size of a bucket's newest snapshot; 0 if it has none.</summary>
+    public long SnapshotBytesOf(BucketId bucket) => Current?.Snapshots.Newest(bucket)?.SizeBytes ?? 0;
+}

@@ -1,0 +1,218 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Replicas.Activation;
+using OrleansStore.Service.Replicas.Calls;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Cuts;
+using OrleansStore.Service.Replicas.Effects;
+using OrleansStore.Service.Replicas.Health;
+using OrleansStore.Service.Replicas.History;
+using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Inbound;
+using OrleansStore.Service.Replicas.Membership;
+using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Moves;
+using OrleansStore.Service.Replicas.Positions;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Replicas.Upkeep;
+using OrleansStore.Service.Watches;
+
+namespace OrleansStore.Service.Replicas;
+
+/// <summary>Creates the parts of a <see cref="BucketSilo"/> and connects them.</summary>
+/// <remarks>Only the silo uses this class. A part receives its collaborators through its constructor.</remarks>
+internal sealed class SiloParts
+{
+    public SiloParts(SiloEnvironment environment, SiloOptions options, FailureReporter failures, Func<ValueTask<IEnumerable<SeenReplica>>> listReplicas)
+    {
+        var (gate, links, logger) = (environment.Gate, environment.Links, environment.Logger);
+        var (local, initial, seed) = (environment.Local, environment.Placement.Topology, environment.Random.NextUInt64());
+
+        // The process and its view of the cluster.
+        Scheduler = new TurnScheduler(environment.Scheduler);
+        Clock = new SiloClock(environment.Time);
+        Random = new RandomForks(environment.Random);
+        Work = new BackgroundWork(environment.Scheduler, environment.BackgroundScheduler, logger);
+        Memory = new MemoryMonitor(environment.ReadMemory, logger);
+        Metrics = new SiloMetrics(initial.Datacenters.Single(each => each.Id == local).Name, () => Storage.Current?.Statistics, () => Memory.Reading);
+        Topology = new SiloTopology(local, environment.Members, environment.Placement);
+        Peers = new PeerFeatures(local, links);
+        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, environment.IsMemoryShort, logger);
+        Messenger = new PeerMessenger(links) { Epoch = initial.Epoch };
+
+        // The buckets.
+        Loaded = new LoadedHosts(Messenger);
+        DueTimes = new DueTimes(Clock);
+        HistoryTimer = new HistoryPollTimer(Clock);
+        Outbox = new OutboxCourier(Work);
+        TurnsAfterSync = new TurnGroup(Scheduler);
+        Cuts = new CutTable(options.Raft.TickInterval);
+        Contents = new ContentFeed(Loaded, Cuts);
+        SnapshotSender = new SnapshotSender(
+            Storage, Messenger, Topology, new CopyRateLimit(options.CopyBytesPerSecond, Clock), Clock, Work, failures, logger, lastTransferId: seed >> 1);
+        Hosts = new HostTable(Topology, Storage, CreateHostServices(environment, options, failures));
+
+        // The traffic with callers and peers.
+        var ids = new CorrelationIds(environment.CallTag, new SplitMix64(seed).NextUInt64());
+        Calls = new PendingCalls(ids, Clock, Work, Storage);
+        var poster = new RequestPoster(Hosts, Calls, Messenger, Topology, Scheduler, Clock);
+        var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => logger.LogBadPayload(local, reason)) : null;
+        Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
+        Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, logger);
+        SnapshotReceiver = new SnapshotReceiver(Storage, Messenger, environment.Members, Memory, Work, logger);
+        var localPositions = new LocalPositions(Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
+        PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
+        PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);
+        CutAnnouncer = new CutAnnouncer(Cuts, PeerPositions, localPositions, Messenger, Peers, Topology, gate, Clock);
+        Dispatcher = CreateDispatcher(logger);
+
+        // Upkeep and health.
+        Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);
+        CatchUp = new CatchUpCheck(NewCheck(), PeerPositions, localPositions, Waker, Topology, Peers, Clock);
+        Learners = new LearnerCheck(NewCheck(), PeerPositions, localPositions, Waker, Loaded, Topology);
+        Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
+        Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
+        MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
+        Rebalancer = new Rebalancer(NewCheck(), PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
+        Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
+        Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate);
+        Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
+        LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
+        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);
+        StopAdvisor = new StopAdvisor(PeerPositions, localPositions, Topology, Storage, Clock);
+        Watches = new WatchHub(
+            new WatchedBuckets(Caller, PeerPositions, localPositions, Waker, Topology, Peers, Storage, gate, Work, Clock, options.MaxWatches));
+        Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);
+
+        PeriodicCheck NewCheck() => new(Clock, Work, Storage);
+    }
+
+    public SiloStorage Storage { get; } = new();
+
+    public TurnScheduler Scheduler { get; }
+
+    public SiloClock Clock { get; }
+
+    public RandomForks Random { get; }
+
+    public BackgroundWork Work { get; }
+
+    public MemoryMonitor Memory { get; }
+
+    public SiloMetrics Metrics { get; }
+
+    public SiloTopology Topology { get; }
+
+    public PeerFeatures Peers { get; }
+
+    public ClusterMonitor Cluster { get; }
+
+    public PeerMessenger Messenger { get; }
+
+    public LoadedHosts Loaded { get; }
+
+    public DueTimes DueTimes { get; }
+
+    public HistoryPollTimer HistoryTimer { get; }
+
+    public OutboxCourier Outbox { get; }
+
+    public TurnGroup TurnsAfterSync { get; }
+
+    public CutTable Cuts { get; }
+
+    public ContentFeed Contents { get; }
+
+    public SnapshotSender SnapshotSender { get; }
+
+    public HostTable Hosts { get; }
+
+    public PendingCalls Calls { get; }
+
+    public ReplicaCaller Caller { get; }
+
+    public RequestReceiver Requests { get; }
+
+    public SnapshotReceiver SnapshotReceiver { get; }
+
+    public PeerPositions PeerPositions { get; }
+
+    public PositionResponder PositionResponder { get; }
+
+    public CutAnnouncer CutAnnouncer { get; }
+
+    public PeerDispatcher Dispatcher { get; }
+
+    public BucketWaker Waker { get; }
+
+    public CatchUpCheck CatchUp { get; }
+
+    public LearnerCheck Learners { get; }
+
+    public SpaceReclaimer Space { get; }
+
+    public BucketEraser Eraser { get; }
+
+    public MoveWaker MoveWaker { get; }
+
+    public Rebalancer Rebalancer { get; }
+
+    public SettledReplicas Settled { get; }
+
+    public ReplicaStatuses Statuses { get; }
+
+    public QuorumMonitor Quorums { get; }
+
+    public LockedKeyMonitor LockedKeys { get; }
+
+    public ReadinessReporter Readiness { get; }
+
+    public StopAdvisor StopAdvisor { get; }
+
+    public WatchHub Watches { get; }
+
+    private HostServices CreateHostServices(SiloEnvironment environment, SiloOptions options, FailureReporter failures) => new()
+    {
+        Options = options,
+        SupportedLevel = environment.SupportedLevel,
+        Gate = environment.Gate,
+        Logger = environment.Logger,
+        Clock = Clock,
+        Work = Work,
+        Storage = Storage,
+        Memory = Memory,
+        Metrics = Metrics,
+        Failures = failures,
+        Topology = Topology,
+        Cluster = Cluster,
+        Scheduler = Scheduler,
+        Loaded = Loaded,
+        Activations = new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations),
+        Replicas = new ReplicaFactory(options, Topology, Random, Clock),
+        DueTimes = DueTimes,
+        RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Clock),
+        SnapshotSaver = new SnapshotSaver(Storage, Work, options.MaxConcurrentSnapshots, environment.Logger),
+        Outbox = Outbox,
+        Contents = Contents,
+        Cuts = Cuts,
+        CopySlots = new CopySlots(options.MaxMovingBuckets),
+        HistoryTimer = HistoryTimer,
+    };
+
+    private PeerDispatcher CreateDispatcher(ILogger logger) => new()
+    {
+        Raft = new RaftReceiver(Hosts, Topology.Members, Messenger, Scheduler),
+        Requests = Requests,
+        Calls = Calls,
+        SnapshotSender = SnapshotSender,
+        SnapshotReceiver = SnapshotReceiver,
+        PeerPositions = PeerPositions,
+        PositionResponder = PositionResponder,
+        Cuts = Cuts,
+        Hosts = Hosts,
+        Storage = Storage,
+        Clock = Clock,
+        Logger = logger,
+    };
+}

@@ -1,0 +1,145 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.Snapshots;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Memory;
+using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Wire;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Snapshots;
+
+/// <summary>Receives snapshots from other datacenters: stages the chunks, verifies and commits the file, loads it, and passes it to the replica.</summary>
+/// <remarks>Safe for concurrent use.</remarks>
+internal sealed class SnapshotReceiver(
+    SiloStorage storage, PeerMessenger messenger, IMemberDirectory members, MemoryMonitor memory, BackgroundWork work, ILogger logger)
+{
+    private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
+
+    /// <param name="from">The sending datacenter.</param>
+    /// <param name="offer">The offer.</param>
+    /// <param name="recipient">The replica of the bucket; null if it does not exist or has failed.</param>
+    public void OnOffer(DatacenterId from, SnapshotOffer offer, SnapshotRecipient? recipient)
+    {
+        var (bucket, transfer, snapshot) = (offer.Snapshot.Bucket, offer.TransferId, offer.Snapshot);
+        if (recipient is null || work.IsStopping || !storage.Opened.Snapshots.HasRoomFor(snapshot.SizeBytes) || !HasMemoryFor(snapshot)
+            || offer.To != recipient.Id || offer.From != members.Current(from))
+        {
+            // The snapshot is unwanted, or there is no space for it. The remaining space is reserved for the log (invariant "a failed fsync is final").
+            messenger.TrySendProgress(from, bucket, transfer, 0, SnapshotTransferStatus.Refused);
+            return;
+        }
+
+        if (recipient.Status is { } status && status.Commit >= snapshot.Metadata.Index && !status.Stateless.Unfilled.Contains(recipient.Id))
+        {
+            // The replica already has this state. It must report its position, because the leader's log may be too short to find it by probing.
+            recipient.Mailbox.Post(new HostInput.Unneeded(offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value)));
+            messenger.TrySendProgress(from, bucket, transfer, 0, SnapshotTransferStatus.Refused);
+            return;
+        }
+
+        var reception = new SnapshotReception(from, offer);
+        if (_receptions.TryGetValue(bucket, out var previous))
+        {
+            if (previous.From == from && previous.Transfer == transfer)
+            {
+                // A repeated offer: the response to the first one may have been lost.
+                messenger.TrySendProgress(from, bucket, transfer, previous.NextOffset, SnapshotTransferStatus.Accepted);
+                return;
+            }
+
+            // A new offer means that the leader has abandoned the old transfer. The received bytes stay on disk, and the new transfer resumes after them.
+            previous.Cancel();
+        }
+
+        _receptions[bucket] = reception;
+        work.RunBlocking(async () =>
+        {
+            if (previous is not null)
+            {
+                await previous.Ended;
+            }
+
+            await ReceiveAsync(recipient.Mailbox, reception);
+        });
+    }
+
+    public void OnChunk(DatacenterId from, SnapshotChunk chunk)
+    {
+        if (_receptions.TryGetValue(chunk.Bucket, out var reception) && reception.From == from && reception.Transfer == chunk.TransferId)
+        {
+            reception.Add(chunk.Offset, chunk.Bytes, maxBytes: 2 * SnapshotSender.WindowBytes);
+        }
+    }
+
+    public void CancelFrom(DatacenterId datacenter)
+    {
+        foreach (var reception in _receptions.Values.Where(reception => reception.From == datacenter))
+        {
+            reception.Cancel();
+        }
+    }
+
+    public void CancelAll()
+    {
+        foreach (var reception in _receptions.Values)
+        {
+            reception.Cancel();
+        }
+    }
+
+    /// <summary>If memory is critical, a snapshot must be no larger than the one that it replaces.</summary>
+    private bool HasMemoryFor(SnapshotDescriptor snapshot) =>
+        memory.State < MemoryState.Critical || snapshot.SizeBytes <= storage.SnapshotBytesOf(snapshot.Bucket);
+
+    private async Task ReceiveAsync(Mailbox mailbox, SnapshotReception reception)
+    {
+        var (bucket, status) = (reception.Snapshot.Bucket, SnapshotTransferStatus.Failed);
+        try
+        {
+            status = await StageAsync(mailbox, reception) ? SnapshotTransferStatus.Complete : SnapshotTransferStatus.Failed;
+        }
+        catch (Exception reason) when (reason is StoreException or CorruptionException or IOException or UnknownStateFormatException)
+        {
+            logger.LogTransferEnded(bucket, reception.From, reason);
+        }
+        finally
+        {
+            _receptions.TryRemove(new KeyValuePair<BucketId, SnapshotReception>(bucket, reception));
+            reception.EndNow();
+            messenger.TrySendProgress(reception.From, bucket, reception.Transfer, reception.Snapshot.SizeBytes, status);
+        }
+    }
+
+    /// <returns>False if the transfer was cancelled, or the snapshot has no records.</returns>
+    private async Task<bool> StageAsync(Mailbox mailbox, SnapshotReception reception)
+    {
+        await using var file = await storage.Opened.Snapshots.ReceiveAsync(reception.Snapshot, CancellationToken.None);
+        Acknowledge(reception, file.NextOffset);
+        while (file.NextOffset < reception.Snapshot.SizeBytes)
+        {
+            if (await reception.NextAsync() is not { } chunk)
+            {
+                return false;
+            }
+
+            // A chunk at another offset is a duplicate or follows a gap. The progress message tells the sender where to continue.
+            await file.TryWriteAsync(chunk.Offset, chunk.Data, CancellationToken.None);
+            Acknowledge(reception, file.NextOffset);
+        }
+
+        // This may be newer than the announced snapshot. Take the index and the state from the same one.
+        var snapshot = await file.CommitAsync();
+        var state = await SnapshotLoader.LoadAsync(storage.Opened.Snapshots, snapshot);
+        mailbox.Post(new HostInput.Received(reception.Offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value), snapshot, state));
+        return !state.IsHollow;
+    }
+
+    private void Acknowledge(SnapshotReception reception, long nextOffset)
+    {
+        reception.NextOffset = nextOffset;
+        messenger.TrySendProgress(reception.From, reception.Snapshot.Bucket, reception.Transfer, nextOffset, SnapshotTransferStatus.Accepted);
+    }
+}

@@ -1,0 +1,204 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using OrleansStore.Consensus.Messages;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Wire;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Snapshots;
+
+/// <summary>Sends snapshots to other datacenters: offers each one, sends its chunks within a window, and resumes at the receiver's offset.</summary>
+/// <remarks>Safe for concurrent use. The first transfer id is random, because a peer may still respond to the transfers of a previous process.</remarks>
+internal sealed class SnapshotSender(
+    SiloStorage storage, PeerMessenger messenger, SiloTopology topology, CopyRateLimit rateLimit, SiloClock clock, BackgroundWork work,
+    FailureReporter failures, ILogger logger, ulong lastTransferId)
+{
+    /// <summary>
+    /// The bytes of one snapshot that may be in flight. This fills a link with a high bandwidth-delay product, and is small next to the bulk queue.
+    /// </summary>
+    public const long WindowBytes = 16 * ISnapshotReceiver.MaxChunkBytes;
+
+    // The limit of concurrent transfers to one datacenter. Each holds a file open and reads all of it before sending the first byte.
+    private const int MaxTransfersPerPeer = 8;
+
+    // A transfer is abandoned if the receiver is silent for this long. The receiver keeps its bytes, so the next transfer resumes.
+    private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(10);
+
+    // Offers and chunks that are not acknowledged within this time are sent again.
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<TransferKey, SnapshotSending> _transfers = new();
+    private readonly ConcurrentDictionary<DatacenterId, SemaphoreSlim> _slots = new();
+    private ulong _lastTransferId = lastTransferId;
+
+    /// <summary>Starts to send a leader's snapshot, and posts the result to its mailbox. One transfer per bucket and receiver runs at a time.</summary>
+    public void Send(BucketSnapshots source, RaftMessage message)
+    {
+        var peer = new DatacenterId(message.To.Datacenter);
+        var sending = new SnapshotSending(Interlocked.Increment(ref _lastTransferId), message);
+        var key = new TransferKey(source.Bucket, peer);
+        if (source.Sendable is null || !_transfers.TryAdd(key, sending))
+        {
+            source.ReportNotSent(message);
+            return;
+        }
+
+        work.RunBlocking(async () =>
+        {
+            var isDelivered = false;
+            var slots = _slots.GetOrAdd(peer, static _ => new SemaphoreSlim(MaxTransfersPerPeer));
+            await slots.WaitAsync();
+
+            // Read this after the wait, because storage deletes older snapshots.
+            var snapshot = source.Sendable;
+            try
+            {
+                isDelivered = snapshot is not null && await SendAsync(source.Bucket, peer, snapshot, sending);
+            }
+            catch (Exception reason) when (reason is StoreException or CorruptionException or IOException)
+            {
+                logger.LogTransferEnded(source.Bucket, peer, reason);
+                failures.ReportIfDamage(reason);
+                if (reason is CorruptionException)
+                {
+                    source.Mailbox.Post(new HostInput.Visit(replica => replica?.DamagedSnapshot = snapshot!.Metadata.Index));
+                }
+            }
+            finally
+            {
+                slots.Release();
+                _transfers.TryRemove(key, out _);
+                source.Mailbox.Post(new HostInput.Sent(message.To, message.Term, isDelivered, snapshot?.Metadata.Index ?? LogIndex.None));
+            }
+        });
+    }
+
+    public void OnProgress(DatacenterId from, SnapshotProgress progress)
+    {
+        if (!_transfers.TryGetValue(new TransferKey(progress.Bucket, from), out var sending) || sending.Id != progress.TransferId)
+        {
+            return;
+        }
+
+        if (progress.Status == SnapshotTransferStatus.Accepted)
+        {
+            sending.Acknowledge(progress.NextOffset, clock.Now);
+        }
+        else
+        {
+            sending.End(isDelivered: progress.Status == SnapshotTransferStatus.Complete);
+        }
+    }
+
+    /// <summary>Abandons the transfers that have timed out or whose receiver is unreachable, and lets the others retry a full link.</summary>
+    public void Tick(PeerFeatures peers)
+    {
+        foreach (var (key, sending) in _transfers)
+        {
+            if (work.IsStopping || sending.SilenceAt(clock.Now) > SilenceTimeout || !peers.IsReachable(key.Peer))
+            {
+                sending.End(isDelivered: false);
+            }
+            else
+            {
+                sending.Signal();
+            }
+        }
+    }
+
+    public void CancelAll()
+    {
+        foreach (var sending in _transfers.Values)
+        {
+            sending.End(isDelivered: false);
+        }
+    }
+
+    private async Task<bool> SendAsync(BucketId bucket, DatacenterId peer, SnapshotDescriptor snapshot, SnapshotSending sending)
+    {
+        await OfferAsync(peer, snapshot, sending);
+        if (sending.Read().IsEnded)
+        {
+            return sending.Read().IsDelivered;
+        }
+
+        // Open it only after the offer is accepted, because opening reads the whole snapshot.
+        await using var reader = await storage.Opened.Snapshots.OpenAsync(snapshot, CancellationToken.None);
+        sending.Expect(clock.Now);
+        var chunk = new byte[ISnapshotReceiver.MaxChunkBytes];
+        var (next, confirmed, advancedAt) = (-1L, -1L, MonotonicTime.Zero);
+        while (true)
+        {
+            var (acknowledged, isEnded, isDelivered, changed) = sending.Read();
+            if (isEnded)
+            {
+                return isDelivered;
+            }
+
+            var isOverdue = acknowledged == confirmed && clock.Now - advancedAt > ResendAfter;
+            if (next < 0 || acknowledged < confirmed || acknowledged > next || isOverdue)
+            {
+                // Continue from the receiver's offset after its response to the offer, after an unexpected offset, and after a timeout.
+                next = acknowledged;
+                advancedAt = clock.Now;
+            }
+
+            advancedAt = acknowledged > confirmed ? clock.Now : advancedAt;
+            confirmed = acknowledged;
+            if (next >= snapshot.SizeBytes || next - acknowledged >= WindowBytes)
+            {
+                await changed;
+                continue;
+            }
+
+            var length = await reader.ReadStoredAsync(next, chunk, CancellationToken.None);
+            if (rateLimit.Reserve(length) is { Ticks: > 0 } pause)
+            {
+                // The pause does not count towards the receiver's timeout.
+                var silence = sending.SilenceAt(clock.Now);
+                sending.ExpectNothing();
+                await Task.WhenAny(Task.Delay(pause, clock.Time, work.Stopping));
+                sending.Expect(sending.Read().Acknowledged == acknowledged ? clock.Now + -silence : clock.Now);
+                advancedAt += pause;
+            }
+
+            if (messenger.TrySendChunk(peer, bucket, sending.Id, next, chunk.AsMemory(0, length)))
+            {
+                next += length;
+            }
+            else
+            {
+                // The queue of the link is full. The next tick signals a change, which retries the chunk.
+                await changed;
+            }
+        }
+    }
+
+    /// <summary>Repeats the offer until the receiver has returned its offset, or the transfer has ended.</summary>
+    private async Task OfferAsync(DatacenterId peer, SnapshotDescriptor snapshot, SnapshotSending sending)
+    {
+        sending.Expect(clock.Now);
+        for (MonotonicTime? offeredAt = null; ;)
+        {
+            var (acknowledged, isEnded, _, changed) = sending.Read();
+            if (isEnded || acknowledged >= 0)
+            {
+                sending.ExpectNothing();
+                return;
+            }
+
+            if (offeredAt is null || clock.Now - offeredAt.Value > ResendAfter)
+            {
+                offeredAt = clock.Now;
+                messenger.TrySend(peer, SnapshotOffer.For(topology.Placement.Topology.Epoch, sending.Id, snapshot, sending.Message));
+            }
+
+            await changed;
+        }
+    }
+
+    private readonly record struct TransferKey(BucketId Bucket, DatacenterId Peer);
+}

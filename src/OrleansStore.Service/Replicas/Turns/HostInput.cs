@@ -1,0 +1,88 @@
+using OrleansStore.Buckets.Errands;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+using OrleansStore.Consensus.Messages;
+using OrleansStore.Service.Tracing;
+using OrleansStore.Storage;
+
+namespace OrleansStore.Service.Replicas.Turns;
+
+/// <summary>An item in the mailbox of a bucket.</summary>
+internal abstract record HostInput
+{
+    /// <summary>Whether it wakes a bucket that is not in memory. Ticks, link changes and late completions do not.</summary>
+    public virtual bool Wakes => false;
+
+    /// <param name="Content">The request.</param>
+    /// <param name="QueuedAt">When it was added to the mailbox.</param>
+    /// <param name="Reply">Receives the reply.</param>
+    public sealed record Request(BucketRequest Content, MonotonicTime QueuedAt, Action<BucketReply> Reply) : HostInput
+    {
+        /// <summary>Measures the steps of the request; null if it is not traced.</summary>
+        public ReplicaTrace? Trace { get; init; }
+
+        public override bool Wakes => true;
+    }
+
+    public sealed record Message(RaftMessage Content) : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
+    /// <summary>A snapshot was announced that is no newer than what is committed here.</summary>
+    public sealed record Unneeded(RaftMessage Content) : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
+    public sealed record Received(RaftMessage Content, SnapshotDescriptor Snapshot, BucketState State) : HostInput;
+
+    public sealed record Due : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
+    /// <summary>The bucket has moved away, so the replica frees its space.</summary>
+    public sealed record Vacate(LogIndex Commit) : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
+    /// <summary>Runs an action in a turn. Its argument is null if the replica could not be loaded.</summary>
+    public sealed record Visit(Action<BucketReplica?> Action) : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
+    /// <summary>The process is about to stop, so the replica hands over leadership.</summary>
+    public sealed record Resign : HostInput;
+
+    /// <summary>Unloads the bucket in any state.</summary>
+    public sealed record Leave(TaskCompletionSource Done) : HostInput;
+
+    public sealed record Tick : HostInput
+    {
+        public static readonly Tick Instance = new();
+    }
+
+    /// <summary>Some waiting history requests have reached their deadline.</summary>
+    public sealed record HistoryDue : HostInput;
+
+    public sealed record Completed(AppendCompletion Completion) : HostInput;
+
+    public sealed record Fenced(WriterEpoch Writer) : HostInput;
+
+    public sealed record Capacity : HostInput;
+
+    public sealed record Snapshotted(WriterEpoch Writer, SnapshotMetadata Metadata, SnapshotDescriptor? Snapshot, bool IsHollow = false) : HostInput;
+
+    public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered, LogIndex Index = default) : HostInput;
+
+    /// <summary>A delivery of outbox messages has ended.</summary>
+    public sealed record Delivered(BucketId Target, ErrandMark? Performed) : HostInput;
+
+    public sealed record PeerLost(DatacenterId Datacenter) : HostInput;
+
+    public sealed record Failed(Exception Reason) : HostInput;
+}

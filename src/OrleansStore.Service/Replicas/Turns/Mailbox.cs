@@ -1,0 +1,123 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace OrleansStore.Service.Replicas.Turns;
+
+/// <summary>The input queue of one bucket, and the right to run its next turn. It uses almost no memory while empty, as it is for most buckets.</summary>
+/// <remarks>Any thread may post. Only the holder of the turn may take inputs.</remarks>
+/// <param name="turn">Processes the inputs, and calls <see cref="ReleaseTurn"/> afterwards.</param>
+/// <param name="scheduler">Runs the turns.</param>
+internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
+{
+    private readonly Lock _gate = new();
+    private Queue<HostInput>? _inputs;
+
+    // 1 while a turn runs or is scheduled. The thread that sets it owns the state of the bucket.
+    private int _isTurnReserved;
+    private int _queuedRequests;
+
+    /// <summary>
+    /// Whether the mailbox is empty. The lock makes earlier additions visible to this thread, and this thread's earlier writes visible to later producers.
+    /// </summary>
+    public bool IsEmpty => Count == 0;
+
+    /// <summary>The number of waiting inputs.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _inputs?.Count ?? 0;
+            }
+        }
+    }
+
+    /// <summary>The number of requests that were posted and have not been processed, including those that a backup has deferred.</summary>
+    public int QueuedRequests => Volatile.Read(ref _queuedRequests);
+
+    /// <summary>Adds an input, and schedules a turn unless one is running or scheduled.</summary>
+    public void Post(HostInput input)
+    {
+        Add(input);
+        Schedule();
+    }
+
+    /// <summary>Adds an input, and lets a group schedule the turn.</summary>
+    public void Post(HostInput input, TurnGroup group)
+    {
+        Add(input);
+        if (TryReserveTurn())
+        {
+            group.Add(turn);
+        }
+    }
+
+    /// <summary>Posts a request, unless the given number of requests is already queued. <see cref="CountProcessedRequest"/> must follow.</summary>
+    public bool TryPost(HostInput.Request request, int maxRequests)
+    {
+        if (QueuedRequests >= maxRequests)
+        {
+            return false;
+        }
+
+        Interlocked.Increment(ref _queuedRequests);
+        Post(request);
+        return true;
+    }
+
+    public void CountProcessedRequest() => Interlocked.Decrement(ref _queuedRequests);
+
+    /// <summary>Schedules a turn unless one is running or scheduled.</summary>
+    public void Schedule()
+    {
+        if (TryReserveTurn())
+        {
+            scheduler.RunTurn(turn);
+        }
+    }
+
+    /// <summary>Reserves the next turn for the caller, who must run it.</summary>
+    public bool TryReserveTurn() => Interlocked.Exchange(ref _isTurnReserved, 1) == 0;
+
+    /// <summary>
+    /// Ends a turn. The caller must check for inputs afterwards: a producer adds its input first and then tries to reserve the turn, so one of the two sees
+    /// the other.
+    /// </summary>
+    public void ReleaseTurn() => Interlocked.Exchange(ref _isTurnReserved, 0);
+
+    /// <summary>Returns the next input without removing it.</summary>
+    public bool TryPeek([MaybeNullWhen(false)] out HostInput input)
+    {
+        lock (_gate)
+        {
+            input = _inputs is { Count: > 0 } inputs ? inputs.Peek() : null;
+            return input is not null;
+        }
+    }
+
+    /// <summary>Removes the input that <see cref="TryPeek"/> has returned.</summary>
+    public void Drop()
+    {
+        lock (_gate)
+        {
+            _inputs!.Dequeue();
+        }
+    }
+
+    /// <summary>Releases the queue's memory if the mailbox is empty.</summary>
+    public void Trim()
+    {
+        lock (_gate)
+        {
+            _inputs = _inputs is { Count: > 0 } inputs ? inputs : null;
+        }
+    }
+
+    private void Add(HostInput input)
+    {
+        lock (_gate)
+        {
+            (_inputs ??= new Queue<HostInput>()).Enqueue(input);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Positions;
+using OrleansStore.Service.Replicas.Resources;
+
+namespace OrleansStore.Service.Replicas.Upkeep;
+
+/// <summary>Wakes hibernating groups whose asynchronous replicas missed writes. A learner cannot wake its group, so the voters check.</summary>
+internal sealed class LearnerCheck(
+    PeriodicCheck check, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, LoadedHosts loaded, SiloTopology topology)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private volatile bool _mayLag = true;
+
+    /// <summary>Has a later tick check the learners. May be called on any thread.</summary>
+    public void RequestCheck() => _mayLag = true;
+
+    public void Tick()
+    {
+        if (!_mayLag || !check.IsDue())
+        {
+            return;
+        }
+
+        // Clear the flag first, so that a link that changes during the check triggers another one.
+        _mayLag = false;
+        if (topology.Placement.Topology.Keyspaces.Any(
+            keyspace => !keyspace.Layout.Asynchronous.IsEmpty && keyspace.Layout.Synchronous.Contains(topology.Local)))
+        {
+            check.Start(CheckAsync);
+        }
+    }
+
+    private async Task CheckAsync()
+    {
+        try
+        {
+            var placement = topology.Placement;
+            var own = await localPositions.GetRecentAsync();
+            var others = await peerPositions.QueryAsync();
+            foreach (var bucket in placement.AllBuckets.Where(bucket => placement.LayoutOf(bucket).Synchronous.Contains(topology.Local)))
+            {
+                foreach (var learner in placement.LearnersOf(bucket))
+                {
+                    if (others.TryGetValue(learner, out var answer) && (answer.Report is null || answer.Report[bucket].Commit < own[bucket].Last))
+                    {
+                        _mayLag = true;
+                        if (answer.Report is not null && !loaded.IsAwake(bucket))
+                        {
+                            waker.Wake(bucket);
+                        }
+                    }
+                }
+            }
+        }
+        catch (Exception reason) when (SiloStorage.IsTransient(reason))
+        {
+            _mayLag = true;
+        }
+        finally
+        {
+            check.Finish(Interval);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.Security.Claims;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Calls;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Positions;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Upkeep;
+using OrleansStore.Service.Watches;
+
+namespace OrleansStore.Service.Replicas;
+
+/// <summary>Gives watches the history of the local replicas, or of a remote replica if this datacenter has none. Safe for concurrent use.</summary>
+internal sealed class WatchedBuckets(
+    ReplicaCaller caller, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
+    SiloStorage storage, IActivationGate gate, BackgroundWork work, SiloClock clock, int maxWatches) : IWatchedBuckets
+{
+    private static readonly ClaimsPrincipal Anonymous = new();
+
+    public StoreId StoreId => storage.StoreId;
+
+    public MonotonicTime Now => clock.Now;
+
+    public WallTime Wall => clock.Wall;
+
+    public TimeProvider Time => clock.Time;
+
+    public int MaxWatches => maxWatches;
+
+    public bool UsesTimedTokens => topology.Members.FeatureFloor > FeatureLevels.Coordination;
+
+    public bool IsDeleted(BucketId bucket) => topology.IsDeleted(bucket);
+
+    public bool IsNear(BucketId bucket) => SourceOf(bucket) == topology.Local && gate.IsHere(bucket);
+
+    public void Run(Func<Task> task) => work.Run(task);
+
+    public void Wake(BucketId bucket) => waker.Wake(bucket);
+
+    public async ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken) =>
+        (await CallSourceAsync(bucket, request, cancellationToken)).Reply.History ?? HistoryAnswer.Unavailable;
+
+    public async ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken) =>
+        (await CallSourceAsync(bucket, request, cancellationToken)).Reply.Page is { Status: ReadStatus.Found } page ? page : null;
+
+    public async ValueTask<LogEnds> FindEndsAsync()
+    {
+        if (!storage.IsOpen)
+        {
+            throw new StoreException(ErrorCode.Unavailable, "The storage of this datacenter is not open yet.", isTransient: true);
+        }
+
+        // A datacenter may respond with slightly older, cached positions.
+        var queriedAt = new MonotonicTime(Now.Ticks - LocalPositions.MaxAge.Ticks);
+        var others = await peerPositions.QueryAsync();
+        return new LogEnds(queriedAt, topology.Placement, topology.Local, await localPositions.GetRecentAsync(), others);
+    }
+
+    private ValueTask<CallResult> CallSourceAsync(BucketId bucket, BucketRequest request, CancellationToken cancellationToken) => SourceOf(bucket) is { } source
+        ? caller.CallAsync(source, bucket, request, new RequestContext(request.Deadline - Now, Anonymous), cancellationToken)
+        : new(new CallResult(CallStatus.NotSent));
+
+    /// <summary>The datacenter whose replica is read; null if none is available.</summary>
+    private DatacenterId? SourceOf(BucketId bucket)
+    {
+        var (placement, local, voters) = (topology.Placement, topology.Local, topology.VotersWhileMoving(bucket));
+        var holders = voters is not null ? voters : placement.DatacentersOf(bucket);
+        var witness = holders.Length > 1 ? placement.LayoutOf(bucket).Witness : DatacenterId.None;
+        if (local != witness && (holders.Contains(local) || (voters is null && placement.LearnersOf(bucket).Contains(local))))
+        {
+            return local;
+        }
+
+        foreach (var holder in holders)
+        {
+            if (holder != witness && peers.IsReachable(holder) && peers.SupportsHistory(holder))
+            {
+                return holder;
+            }
+        }
+
+        return null;
+    }
+}
