@@ -66,6 +66,9 @@ public sealed class ArchitectureTests
     public void Sources_AreShort() => AssertNone(SourceRules.CheckLength(Files));
 
     [Fact]
+    public void Types_AreShort_UnlessListed() => AssertNone(TypeSizeRule.Check(Files, TypeSizeRule.Oversized));
+
+    [Fact]
     public void Sources_StandInTheFolderOfTheirNamespace() => AssertNone(SourceRules.CheckNamespaces(Files, Products));
 
     [Fact]
