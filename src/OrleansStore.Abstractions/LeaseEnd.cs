@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>What happens to the records of a <see cref="LocalLease"/> when it ends. The values are stored: append only, 0 is never valid.</summary>
+/// <summary>The effect of the end of a <see cref="LocalLease"/> on its records. The values are stored: append only, 0 is never valid.</summary>
 internal enum LeaseEnd : byte
 {
     /// <summary>The records are deleted.</summary>

@@ -12,7 +12,7 @@ namespace OrleansStore;
 /// <para>The nonce distinguishes successive leases with the same id.</para>
 /// </remarks>
 /// <param name="TimeToLive">From <see cref="StoreLimits.MinLeaseTimeToLive"/> to <see cref="MaxTimeToLive"/>, or <see cref="Endless"/>.</param>
-/// <param name="End">What happens to its records when it ends.</param>
+/// <param name="End">The effect of its end on its records.</param>
 /// <param name="LockDelay">How long each of its keys has a <see cref="OrleansStore.LockDelay"/> record after the end; up to <see cref="MaxLockDelay"/>.</param>
 internal readonly record struct LocalLease(TimeSpan TimeToLive, LeaseEnd End = LeaseEnd.Delete, TimeSpan LockDelay = default)
 {
