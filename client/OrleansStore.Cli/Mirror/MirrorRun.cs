@@ -1,6 +1,5 @@
 using OrleansStore.Cli.Mirror.Sources;
 using OrleansStore.Cli.Sessions;
-using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Mirror;
 
