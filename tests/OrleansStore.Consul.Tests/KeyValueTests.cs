@@ -114,6 +114,7 @@ public sealed class KeyValueTests(ConsulStore store)
     [InlineData("PUT", "txn", """[{"KV":{"Verb":"set","Key":"refused"}},{"Node":{"Verb":"set"}}]""", 400, "Node")]
     [InlineData("PUT", "txn", """[{"KV":{"Verb":"set","Key":"refused","Value":"%"}}]""", 400, "base64")]
     [InlineData("PUT", "txn", """[{"KV":{"Verb":"set","Key":"\ud800"}}]""", 400, "Unicode")]
+    [InlineData("PUT", "txn", """[{"KV":{"Verb":"set","Key":"refused","Namespace":"team"}}]""", 400, "namespaces")]
     [InlineData("PUT", "txn", "", 400, "decode failed")]
     [InlineData("PUT", "session/create", """{"TTL":"9s"}""", 500, "Invalid Session TTL")]
     [InlineData("PUT", "session/create", """{"Node":"unknown"}""", 500, "Missing node registration")]

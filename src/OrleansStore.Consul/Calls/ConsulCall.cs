@@ -55,7 +55,7 @@ internal sealed class ConsulCall(Exchange exchange, FrontContext front, string o
     }
 
     /// <summary>Decodes the end of the path, which is required.</summary>
-    /// <param name="name">What it is, for the error message.</param>
+    /// <param name="name">The name of the argument, for the error message.</param>
     public string ReadArgument(string name) =>
         ReadArgumentBytes() is { Length: > 0 } bytes ? Encoding.UTF8.GetString(bytes) : throw ConsulException.BadRequest($"Missing {name}");
 

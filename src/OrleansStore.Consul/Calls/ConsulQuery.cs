@@ -58,12 +58,16 @@ internal sealed class ConsulQuery(HttpRequest request)
             throw ConsulException.Unsupported($"the parameter {unsupported}");
         }
 
-        string?[] tenants = [Text("ns"), Text("partition"), request.Headers["X-Consul-Namespace"], request.Headers["X-Consul-Partition"]];
-        if (Array.Exists(tenants, static name => name is not (null or "" or "default")))
-        {
-            throw ConsulException.Unsupported("namespaces or partitions other than default");
-        }
-
+        RequireDefaultTenant(Text("ns"), Text("partition"), request.Headers["X-Consul-Namespace"], request.Headers["X-Consul-Partition"]);
         _ = (Index, Wait, Consistency);
+    }
+
+    /// <summary>Refuses the names of namespaces, partitions and peers. Ignoring them would mix the data of different tenants.</summary>
+    public static void RequireDefaultTenant(params string?[] names)
+    {
+        if (Array.Exists(names, static name => name is not (null or "" or "default")))
+        {
+            throw ConsulException.Unsupported("namespaces, partitions or peers");
+        }
     }
 }

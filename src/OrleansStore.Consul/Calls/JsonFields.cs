@@ -23,6 +23,9 @@ internal sealed class JsonFields
                 _members[Decode(() => member.Name).Replace("_", "", StringComparison.Ordinal)] = member.Value;
             }
         }
+
+        // Services, checks, sessions and operations can all name a tenant.
+        ConsulQuery.RequireDefaultTenant(Text("Namespace"), Text("Partition"), Text("PeerName"));
     }
 
     /// <summary>Whether no member has a value other than Go's zero value, which typed clients send for what they leave out.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansStore.Consul.Dns;
 
-/// <summary>What a name in the domain <c>consul</c> asks for.</summary>
+/// <summary>A parsed name in the domain <c>consul</c>.</summary>
 /// <param name="Kind">The kind of lookup.</param>
 /// <param name="Subject">The name of the service or node, or the address in hexadecimal.</param>
 internal sealed record ConsulName(NameKind Kind, string Subject = "")

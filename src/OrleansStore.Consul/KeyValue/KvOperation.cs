@@ -6,7 +6,7 @@ using OrleansStore.Consul.Sessions;
 namespace OrleansStore.Consul.KeyValue;
 
 /// <summary>An operation on keys, named by its verb in a transaction. A request to <c>/v1/kv</c> that writes is one such operation.</summary>
-/// <param name="Verb">What it does.</param>
+/// <param name="Verb">The kind of operation.</param>
 /// <param name="Key">The key, or the prefix of a tree.</param>
 internal sealed record KvOperation(string Verb, byte[] Key)
 {
