@@ -52,6 +52,18 @@ public sealed class ServiceTests(ConsulStore store)
         Assert.Equal((200, "null"), await store.SendAsync("GET", "catalog/node/db"));
     }
 
+    [Fact]
+    public async Task SkipNodeUpdate_NeedsNoAddress_IfTheNodeExists()
+    {
+        const string Registration = """{"Node":"kept","SkipNodeUpdate":true,"Service":{"Service":"added"}}""";
+        Assert.Equal((400, "Must provide address"), await store.SendAsync("PUT", "catalog/register", Registration));
+        await store.SendAsync("PUT", "catalog/register", """{"Node":"kept","Address":"127.0.0.8"}""");
+
+        Assert.Equal((200, "true"), await store.SendAsync("PUT", "catalog/register", Registration));
+
+        Assert.Equal("127.0.0.8", Assert.Single((await store.Client.Catalog.Service("added")).Response).Address);
+    }
+
     [LinuxFact]
     public async Task TwoMachines_MayUseTheSameServiceId()
     {

@@ -9,8 +9,13 @@ internal static class CatalogHandler
     public static async Task RegisterAsync(ConsulCall call)
     {
         var body = await call.ReadFieldsAsync();
-        var skipsNode = body.Flag("SkipNodeUpdate");
-        var node = new RegistryNode(ReadNodeName(body), body.Text("Address") ?? (skipsNode ? "" : throw ConsulException.BadRequest("Must provide address")))
+        var (name, address, skipsNode) = (ReadNodeName(body), body.Text("Address"), body.Flag("SkipNodeUpdate"));
+        if (address is null && skipsNode)
+        {
+            address = (await call.Registry.GetNodeAsync(name, default, call.Enter(isWrite: false), call.Aborted)).Value?.Node.Address;
+        }
+
+        var node = new RegistryNode(name, address ?? throw ConsulException.BadRequest("Must provide address"))
         {
             Id = body.Text("ID") ?? "",
             Datacenter = ReadDatacenter(call, body) ?? "",
