@@ -12,26 +12,32 @@ namespace OrleansStore.Discovery.Checks;
 /// Each write requires that the duty still exists in the state that it replaces, so two runners that overlap for a moment do no harm. The time until a
 /// deregistration counts from when this runner first saw the check critical. An outage of the store therefore never uses up that time.
 /// </remarks>
-internal sealed partial class CheckRunner(CheckEnvironment environment, string datacenter)
+internal sealed partial class CheckRunner(CheckEnvironment environment, string datacenter) : IDisposable
 {
-    private static readonly TimeSpan ScanInterval = TimeSpan.FromMilliseconds(200);
+    // Thousands of checks fail together if a network does. Their writes must leave room for the requests of callers.
+    private const int MaxConcurrentWrites = 32;
+
     private static readonly TimeSpan MinProbeInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly SemaphoreSlim _writes = new(MaxConcurrentWrites);
 
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await using var tasks = new TaskSet<Duty>(PerformAsync);
-        for (RegistryState? seen = null; ; await Task.Delay(ScanInterval, environment.Time, cancellationToken))
+        for (RegistryState? seen = null; ;)
         {
-            if (environment.View.State is var state && !ReferenceEquals(state, seen))
-            {
-                seen = state;
-                await tasks.KeepAsync(Duty.Of(state, datacenter));
-            }
+            var (state, started) = (environment.View.State, environment.Time.GetTimestamp());
+            var duties = ReferenceEquals(state, seen) ? null : Duty.Of(seen = state, datacenter);
+            var pause = Duty.PauseAfter(environment.Time.GetElapsedTime(started));
+            await (duties is null ? Task.CompletedTask : tasks.KeepAsync(duties));
+            await Task.Delay(pause, environment.Time, cancellationToken);
         }
     }
+
+    public void Dispose() => _writes.Dispose();
 
     private async Task PerformAsync(Duty duty, CancellationToken cancellationToken)
     {
@@ -59,6 +65,7 @@ internal sealed partial class CheckRunner(CheckEnvironment environment, string d
         for (; duty.FindCheck(environment.View.State.NodeOf(duty.Node)) is { } check; await Task.Delay(interval, time, cancellationToken))
         {
             var (status, output) = await environment.Prober.ProbeAsync(check, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
             environment.Metrics.CountProbe(status);
             if (results.Add(check, status, output, written is { } last ? time.GetElapsedTime(last) : TimeSpan.MaxValue)
                 && await TryEditAsync(duty, Record, cancellationToken) == true)
@@ -92,6 +99,7 @@ internal sealed partial class CheckRunner(CheckEnvironment environment, string d
     /// <summary>Returns whether the edit was made, or null if the store did not serve it.</summary>
     private async Task<bool?> TryEditAsync(Duty duty, Func<NodeState, HealthCheck, NodeState?> edit, CancellationToken cancellationToken)
     {
+        await _writes.WaitAsync(cancellationToken);
         try
         {
             return await environment.Writer.EditAsync(
@@ -105,6 +113,10 @@ internal sealed partial class CheckRunner(CheckEnvironment environment, string d
         {
             LogNotWritten(environment.Log, duty.CheckId, duty.Node, refusal.Message);
             return null;
+        }
+        finally
+        {
+            _writes.Release();
         }
     }
 

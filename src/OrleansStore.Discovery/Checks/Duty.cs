@@ -25,6 +25,12 @@ internal enum DutyKind
 /// <param name="Period">The interval of the probes, or the time until the deregistration.</param>
 internal readonly record struct Duty(DutyKind Kind, string Node, string CheckId, Revision Created, TimeSpan Period)
 {
+    private static readonly TimeSpan MinScanPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxScanPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns the pause after a scan for duties. A scan visits every check, so a large registry that keeps changing gets fewer.</summary>
+    public static TimeSpan PauseAfter(TimeSpan scan) => TimeSpan.FromTicks(Math.Clamp(20 * scan.Ticks, MinScanPause.Ticks, MaxScanPause.Ticks));
+
     /// <summary>Returns the datacenters that have checks which need a runner now, or will when a time to live passes.</summary>
     public static HashSet<string> DatacentersOf(RegistryState state) =>
     [

@@ -21,7 +21,6 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan QueueTime = TimeSpan.FromHours(1);
-    private static readonly TimeSpan ScanPause = TimeSpan.FromMilliseconds(200);
 
     private TimeProvider Time => environment.Time;
 
@@ -32,11 +31,12 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
         while (true)
         {
             using var subscription = environment.View.Signals.Subscribe(Topic.Everything);
-            await campaigns.KeepAsync(Duty.DatacentersOf(environment.View.State));
+            var started = Time.GetTimestamp();
+            var datacenters = Duty.DatacentersOf(environment.View.State);
+            var pause = Duty.PauseAfter(Time.GetElapsedTime(started));
+            await campaigns.KeepAsync(datacenters);
             await subscription.Signaled.WaitAsync(stopping);
-
-            // The scan visits every check, so a burst of changes gets only one.
-            await Task.Delay(ScanPause, Time, stopping);
+            await Task.Delay(pause, Time, stopping);
         }
     }
 
@@ -86,7 +86,8 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
         LogStarted(environment.Log, environment.Store.Router.Datacenter, datacenter);
         environment.Metrics.AddRunners(1);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = new CheckRunner(environment, datacenter).RunAsync(stop.Token);
+        using var runner = new CheckRunner(environment, datacenter);
+        var running = runner.RunAsync(stop.Token);
         try
         {
             for (var confirmed = Time.GetTimestamp(); !running.IsCompleted && Time.GetElapsedTime(confirmed) < LockTimeToLive;)

@@ -58,11 +58,12 @@ internal sealed record RegistryState
             var record = change.Kind == RecordChangeKind.Put ? change.Record : null;
             if (change.Key == RegistryKeys.Version)
             {
-                state = state with { Revision = change.Revision };
+                state = state.Reach(change.Revision);
             }
             else if (RegistryKeys.Parse(change.Key) is var (node, kind, id))
             {
-                state = state.Apply(node, kind, id, record, topics);
+                // After a restore, the version of a node may be newer than that of the registry.
+                state = (kind == RecordKind.Version ? state.Reach(change.Revision) : state).Apply(node, kind, id, record, topics);
             }
         }
 
@@ -81,6 +82,8 @@ internal sealed record RegistryState
         };
         return instanceId is null ? [] : instanceId.Length == 0 ? node.Instances.Values : node.Instances.TryGetValue(instanceId, out var one) ? [one] : [];
     }
+
+    private RegistryState Reach(Revision revision) => revision > Revision ? this with { Revision = revision } : this;
 
     private RegistryState Apply(string name, RecordKind kind, string id, StoreRecord? record, HashSet<Topic> topics)
     {

@@ -17,8 +17,9 @@ internal sealed class RegistryStore(StoreRouter root, TimeProvider time)
     /// <summary>The router of the default keyspace.</summary>
     public KeyspaceRouter Router => root.DefaultKeyspace;
 
-    /// <summary>The keyspace, if this process knows it and it can hold a registry. No other datacenter is asked.</summary>
-    public KeyspaceRouter? Known => Router.Open(RegistryKeys.Keyspace) is { Map.BucketCount.Value: 1 } router ? router : null;
+    /// <summary>The keyspace, if this process knows it, it can hold a registry, and it is not being restored. No other datacenter is asked.</summary>
+    public KeyspaceRouter? Known =>
+        Router.Open(RegistryKeys.Keyspace) is { Map: { BucketCount.Value: 1 } map } router && map.Topology.FindRestore(map.Keyspace) is null ? router : null;
 
     /// <summary>Returns the context for the registry's own steps. Leases that it grants belong to the root token, so that no user can end them.</summary>
     public static RequestContext OwnContext(TimeSpan timeout) => new(timeout, InternalPrincipal.Administration) { UsesFrontRecords = true };

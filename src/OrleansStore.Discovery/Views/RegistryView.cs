@@ -114,6 +114,13 @@ internal sealed partial class RegistryView(RegistryStore store, TimeProvider tim
         var listing = _token is null ? RegistryState.Empty : null;
         await foreach (var change in keyspace.Service.StreamAsync(request, RegistryStore.OwnContext(FaultDelay), stopping))
         {
+            if (store.Known != keyspace)
+            {
+                // A restore has begun. Its records arrive in the order of their keys, so the states in between are not consistent.
+                _token = null;
+                return;
+            }
+
             HashSet<Topic> topics = [];
             switch (change.Kind)
             {

@@ -44,6 +44,16 @@ public sealed class RegistryStateTests
         }
     }
 
+    // A writer waits until the view has the revision of its node, and a restore may give that record the latest one.
+    [Fact, Trait("Category", "Unit")]
+    public void Listing_ReachesTheRevisionOfEveryNode()
+    {
+        var node = new RegistryNode("n", "a");
+        RecordChange[] records = [Change(RegistryKeys.Of("n", RecordKind.Version), node, 9), Change(RegistryKeys.Version, node, 7)];
+
+        Assert.Equal(new Revision(9), RegistryState.Empty.Apply(new(new(9), default, [.. records]), []).Revision);
+    }
+
     [Fact, Trait("Category", "Unit")]
     public void StoredForm_NeverChanges()
     {
