@@ -37,6 +37,9 @@ internal sealed partial class KeyspaceRouter
     /// <summary>Whether this keyspace has not been deleted, as far as this process knows.</summary>
     public bool Exists => IsDefault || _default.FindKeyspace(_map.Keyspace) is not null;
 
+    /// <summary>Whether a backup is being loaded into this keyspace.</summary>
+    public bool IsBeingRestored => _map is var map && !map.Topology.Restores.IsEmpty && map.Topology.FindRestore(map.Keyspace) is not null;
+
     /// <summary>Completes when this process has adopted another topology. Only the router of the default keyspace follows the topology.</summary>
     public Task NextTopology
     {
