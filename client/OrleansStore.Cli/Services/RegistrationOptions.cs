@@ -9,7 +9,7 @@ internal sealed class RegistrationOptions
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly Argument<string> _address = new("address") { Description = "Where the instance listens, as HOST:PORT." };
+    private readonly Argument<string> _address = new("address") { Description = "The address of the instance, as HOST:PORT." };
     private readonly Option<string?> _id = NewOption.Text("--id", "ID", "The id of the instance. Default: its address.");
     private readonly Option<string[]> _tags = NewOption.Texts("--tag", "TAG", "A label by which callers can select instances.");
     private readonly Option<string[]> _metadata = NewOption.Texts("--meta", "KEY=VALUE", "An entry of its metadata.");

@@ -5,7 +5,7 @@ using OrleansStore.Discovery.Model;
 namespace OrleansStore.Discovery.Checks;
 
 /// <summary>The networks that HTTP and TCP checks may call. Every connection of a check is opened here.</summary>
-/// <remarks>Whoever registers a check makes the store call an address, so no network is allowed unless the operator names it.</remarks>
+/// <remarks>A check makes the store call an address, so no network is allowed unless the operator names it.</remarks>
 internal sealed class AllowedNetworks(IReadOnlyList<IPNetwork> networks)
 {
     private const string Advice = "The operator allows networks with --check-networks.";

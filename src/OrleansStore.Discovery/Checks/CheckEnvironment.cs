@@ -5,6 +5,6 @@ using OrleansStore.Discovery.Writes;
 
 namespace OrleansStore.Discovery.Checks;
 
-/// <summary>What the runners of one process share.</summary>
+/// <summary>The objects that the runners of one process share.</summary>
 internal sealed record CheckEnvironment(
     RegistryStore Store, RegistryView View, RegistryWriter Writer, Prober Prober, RegistryMetrics Metrics, TimeProvider Time, ILogger Log);

@@ -1,6 +1,6 @@
 namespace OrleansStore.Discovery.Model;
 
-/// <summary>What sets the status of a check. The values are stored, so they never change.</summary>
+/// <summary>The source of a check's status. The values are stored, so they never change.</summary>
 internal enum CheckKind
 {
     /// <summary>Only a caller sets the status, and it never expires.</summary>

@@ -4,7 +4,7 @@ namespace OrleansStore.Discovery.Model;
 
 /// <summary>The definition and the last result of a health check.</summary>
 /// <param name="Id">The id, which is unique within the node.</param>
-/// <param name="Kind">What sets the status.</param>
+/// <param name="Kind">The source of the status.</param>
 internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
 {
     public string Name { get; init; } = "";
