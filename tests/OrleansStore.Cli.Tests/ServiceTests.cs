@@ -46,7 +46,7 @@ public sealed class ServiceTests(RealStore real)
     [InlineData("register", "a", "host")]
     [InlineData("register", "a", "host:0")]
     [InlineData("register", "a/b", "host:1")]
-    [InlineData("register", "..", "host:1")]
+    [InlineData("register", ".", "host:1")]
     [InlineData("register", "a", "host:1", "--meta", "x")]
     [InlineData("register", "a", "host:1", "--interval", "5s")]
     [InlineData("register", "a", "host:1", "--deregister-after", "5s")]

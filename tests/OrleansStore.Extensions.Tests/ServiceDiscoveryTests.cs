@@ -4,7 +4,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Extensions.Tests;
 
-/// <summary>The HTTP clients send nothing. Their handler answers with the URL that service discovery has chosen.</summary>
+/// <summary>Most HTTP clients here send nothing. Their handler answers with the URL that service discovery has chosen.</summary>
 [Trait("Category", "Integration")]
 public sealed class ServiceDiscoveryTests : StoreTest
 {
@@ -29,6 +29,17 @@ public sealed class ServiceDiscoveryTests : StoreTest
         await Until.TrueAsync("only a is used", async () => (await SendAsync(http, "http://orders/", 3)).All(static url => url == "http://127.0.0.1:81/"));
         await Registry.RegisterAsync(new("orders", "a", 83) { Address = "localhost", Metadata = new Dictionary<string, string> { ["scheme"] = "http" } });
         await Until.TrueAsync("a has moved", async () => await SendAsync(http, "https+http://orders/", 1) is ["http://localhost:83/"]);
+    }
+
+    [Fact]
+    public async Task Request_ReachesARealServer_AndFailsWithoutAnInstance()
+    {
+        await Registry.RegisterAsync(new("orders", "a", Store.Address.Port));
+        var http = Services(Patient, static services => services.AddOrleansStoreServiceDiscovery().AddHttpClient("orders").AddServiceDiscovery())
+            .GetRequiredService<IHttpClientFactory>().CreateClient("orders");
+
+        Assert.Contains("orders", await http.GetStringAsync(new Uri("http://orders/v1/services")));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => http.GetStringAsync(new Uri("http://billing/")));
     }
 
     [Fact]

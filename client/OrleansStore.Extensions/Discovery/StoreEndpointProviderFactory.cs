@@ -62,7 +62,7 @@ internal sealed class StoreEndpointProviderFactory(
 
             var (instances, changed) = await service.ReadAsync(cancellationToken).ConfigureAwait(false);
             endpoints.AddChangeToken(changed);
-            foreach (var endpoint in EndpointSelection.Select(instances, query.IncludedSchemes, query.EndpointName, options))
+            foreach (var endpoint in InstanceSelection.Select(instances, query.IncludedSchemes, query.EndpointName, options))
             {
                 endpoints.Endpoints.Add(endpoint);
             }

@@ -4,7 +4,7 @@ using OrleansStore.Extensions.Discovery;
 namespace OrleansStore.Extensions.Tests;
 
 [Trait("Category", "Unit")]
-public sealed class EndpointSelectionTests
+public sealed class InstanceSelectionTests
 {
     // As the store lists them: the nearest datacenter first.
     private static readonly ServiceInstanceInfo[] Instances = [Instance(1, "dc1", weight: 0), Instance(2, "dc2"), Instance(3, "dc2"), Instance(4, "dc3")];
@@ -23,7 +23,7 @@ public sealed class EndpointSelectionTests
         Select([Instance(1, "dc1", weight: 65_535), Instance(2, "dc1")], new()).CountBy(static endpoint => endpoint));
 
     private static IEnumerable<string> Select(ServiceInstanceInfo[] instances, StoreServiceDiscoveryOptions options) =>
-        EndpointSelection.Select(instances, ["http"], tag: null, options).Select(static each => $"a:{((System.Net.DnsEndPoint)each.EndPoint).Port}");
+        InstanceSelection.Select(instances, ["http"], tag: null, options).Select(static each => $"a:{((System.Net.DnsEndPoint)each.EndPoint).Port}");
 
     private static ServiceInstanceInfo Instance(int port, string datacenter, int weight = 1) => new()
     {

@@ -6,7 +6,7 @@ using OrleansStore.Client;
 namespace OrleansStore.Extensions.Discovery;
 
 /// <summary>Chooses the endpoints over which the framework rotates.</summary>
-internal static class EndpointSelection
+internal static class InstanceSelection
 {
     // The framework knows no weights, so an instance appears several times. This bounds how often.
     private const int MaxShare = 20;
