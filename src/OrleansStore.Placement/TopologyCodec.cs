@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Numerics;
 using System.Text;
 using OrleansStore.Diagnostics;
-using OrleansStore.Placement.Hashing;
 using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Placement;
@@ -63,7 +62,7 @@ internal static class TopologyCodec
     private const int ChecksumBytes = 4;
 
     // The ASCII bytes "OrleansStoretopo". This key differs from the one for key hashes.
-    private const ulong HashKey0 = KeyHash.Key0;
+    private const ulong HashKey0 = KeyPlacement.Key0;
     private const ulong HashKey1 = 0x6f706f7465726f74UL;
 
     private static ReadOnlySpan<byte> Magic => "OSTP"u8;

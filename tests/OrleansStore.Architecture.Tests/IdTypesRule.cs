@@ -22,8 +22,8 @@ internal static class IdTypesRule
         // A setting that the topology stores.
         "OrleansStore.AccessMode",
 
-        // Pure functions that several projects share: the checksum of stored formats, and the collection of validation errors.
-        "OrleansStore.Castagnoli", "OrleansStore.Diagnostics.Validation",
+        // Pure functions that several projects share: the checksum of stored formats, the hash of keys, and the collection of validation errors.
+        "OrleansStore.Castagnoli", "OrleansStore.SipHash24", "OrleansStore.KeyPlacement", "OrleansStore.Diagnostics.Validation",
     ];
 
     /// <summary>Checks the types of the abstractions that an assembly uses.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
-using OrleansStore.Placement.Hashing;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Placement.Tests;

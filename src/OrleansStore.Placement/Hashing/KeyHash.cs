@@ -16,9 +16,6 @@ namespace OrleansStore.Placement.Hashing;
 /// <param name="Value">The raw hash. Its top bits are the bucket number.</param>
 public readonly record struct KeyHash(ulong Value)
 {
-    internal const ulong Key0 = 0x53736e61656c724fUL;
-    internal const ulong Key1 = 0x79656b2d65726f74UL;
-
     /// <summary>Hashes a key. Allocates nothing.</summary>
     /// <param name="space">The namespace of the key.</param>
     /// <param name="key">The whole key. The method extracts its partition key.</param>
@@ -29,7 +26,7 @@ public readonly record struct KeyHash(ulong Value)
     public static KeyHash Of(NamespaceId space, ReadOnlySpan<byte> key) =>
         space == NamespaceId.System && LockToken.TryGetName(key, out var name) ? Of(NamespaceId.Default, name)
         : space == NamespaceId.Contents ? FileHash.Expand(FileHash.BitsIn(key))
-        : new(SipHash24.Hash(Key0, Key1, space == NamespaceId.Files ? NamespaceId.Default.Value : space.Value, PartitionKey.Of(key)));
+        : new(KeyPlacement.Hash(space == NamespaceId.Files ? NamespaceId.Default : space, key));
 
     /// <summary>Whether all keys with a prefix have the hash of that prefix, so that they share a bucket.</summary>
     internal static bool IsFixedBy(NamespaceId space, ReadOnlySpan<byte> prefix) =>

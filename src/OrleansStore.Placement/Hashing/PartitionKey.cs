@@ -12,25 +12,11 @@ namespace OrleansStore.Placement.Hashing;
 /// </remarks>
 public static class PartitionKey
 {
-    private const byte Open = (byte)'{';
-    private const byte Close = (byte)'}';
-
     /// <summary>Whether all keys that begin with a prefix have the same partition key, so that they share a bucket.</summary>
     /// <param name="prefix">The common prefix of the keys.</param>
     public static bool IsNamedBy(ReadOnlySpan<byte> prefix) => Of(prefix).Length < prefix.Length;
 
     /// <summary>Returns the part of <paramref name="key"/> that is hashed: a slice of the same memory, nothing is copied.</summary>
     /// <param name="key">Any bytes. The result is empty only for an empty key, which callers cannot write.</param>
-    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> key)
-    {
-        var open = key.IndexOf(Open);
-        if (open < 0)
-        {
-            return key;
-        }
-
-        var inside = key[(open + 1)..];
-        var length = inside.IndexOf(Close);
-        return length > 0 ? inside[..length] : key;
-    }
+    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> key) => KeyPlacement.PartitionKeyOf(key);
 }

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Numerics;
 using System.Runtime.InteropServices;
-using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Placement.Rings;
 
@@ -60,7 +59,7 @@ internal static class RegionSpread
             if (FindNeighbour(own, id, goal) < 0)
             {
                 BinaryPrimitives.WriteInt64LittleEndian(pair, ((long)bucket << 16) | id.Value);
-                var score = NegativeLog(SipHash24.Hash(KeyHash.Key0, KeyHash.Key0, pair)) / (ulong)weight;
+                var score = NegativeLog(SipHash24.Hash(KeyPlacement.Key0, KeyPlacement.Key0, pair)) / (ulong)weight;
                 (found, best) = score < best ? (id, score) : (found, best);
             }
         }

@@ -18,7 +18,7 @@ internal sealed class VirtualNodes
     private const int Max = 4096;
 
     // The ASCII bytes "OrleansStorering", so that tokens use a different hash key than record keys.
-    private const ulong Key0 = KeyHash.Key0;
+    private const ulong Key0 = KeyPlacement.Key0;
     private const ulong Key1 = 0x676e697265726f74UL;
 
     private readonly BucketCount _bucketCount;

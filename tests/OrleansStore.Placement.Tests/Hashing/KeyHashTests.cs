@@ -43,7 +43,7 @@ public sealed class KeyHashTests
     [Fact, Trait("Category", "Unit")]
     public void Key_IsTheDocumentedText()
     {
-        Assert.Equal("OrleansStore-key", Encoding.ASCII.GetString([.. BitConverter.GetBytes(KeyHash.Key0), .. BitConverter.GetBytes(KeyHash.Key1)]));
+        Assert.Equal("OrleansStore-key", Encoding.ASCII.GetString([.. BitConverter.GetBytes(KeyPlacement.Key0), .. BitConverter.GetBytes(KeyPlacement.Key1)]));
     }
 
     [Theory, Trait("Category", "Unit")]

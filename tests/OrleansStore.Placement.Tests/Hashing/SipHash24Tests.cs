@@ -1,5 +1,3 @@
-using OrleansStore.Placement.Hashing;
-
 namespace OrleansStore.Placement.Tests.Hashing;
 
 public sealed class SipHash24Tests

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace OrleansStore.Placement.Hashing;
+namespace OrleansStore;
 
 /// <summary>SipHash-2-4 with 64 bits of output (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Allocates nothing.</summary>
 /// <remarks>
