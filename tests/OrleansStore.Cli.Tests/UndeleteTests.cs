@@ -60,7 +60,9 @@ public sealed class UndeleteTests(RealStore own) : IClassFixture<RealStore>
         }
 
         await store.DeletePrefixAsync("b/"u8.ToArray());
-        for (var i = 0; i < 5; i++)
+
+        // Recent changes may take four times the size of the history.
+        for (var i = 0; i < 15; i++)
         {
             (await store.PutAsync(StoreKey.FromText("b/{report}"), new byte[20_000])).ThrowIfNotApplied();
         }
