@@ -6,7 +6,7 @@ namespace OrleansStore.Client;
 /// </summary>
 public enum EndpointSelection
 {
-    /// <summary>The first healthy endpoint in <see cref="StoreClientOptions.Endpoints"/>.</summary>
+    /// <summary>The first healthy endpoint in <see cref="StoreClientOptions.Endpoints"/>. See also <see cref="StoreClientOptions.PrefersLeaders"/>.</summary>
     Ordered = 1,
 
     /// <summary>The endpoint with the lowest network latency, which is measured periodically. Endpoints with similar latency keep their order.</summary>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Client.Typed;
 using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
@@ -13,7 +15,7 @@ public static class GetManyExtensions
 
     private const int MaxConcurrentReads = 16;
 
-    /// <summary>Reads the records of many keys, up to 16 at a time.</summary>
+    /// <summary>Reads the records of many keys. Over HTTP, one request reads up to 256 of them.</summary>
     /// <remarks>Each key is read on its own, so the records need not be from one instant. For a consistent view, read them in a transaction.</remarks>
     /// <param name="store">The store.</param>
     /// <param name="keys">At most <see cref="MaxKeys"/> keys. A key may appear more than once.</param>
@@ -24,12 +26,14 @@ public static class GetManyExtensions
     /// <exception cref="StoreException">A read was refused or was not served before its deadline. There is no partial result.</exception>
     public static ValueTask<ImmutableArray<StoreItem?>> GetManyAsync(
         this IStore store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
-        ReadAllAsync(keys, (key, stop) => NotNull(store).GetAsync(key, options, stop), cancellationToken);
+        ReadAllAsync(NotNull(store), keys, options, static item => item, store.GetAsync, cancellationToken);
 
     /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
     public static ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync<T>(
         this IStore<T> store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
-        ReadAllAsync(keys, (key, stop) => NotNull(store).GetAsync(key, options, stop), cancellationToken);
+        NotNull(store) is TypedStore<T> typed
+            ? ReadAllAsync(typed.Store, keys, options, typed.Read, store.GetAsync, cancellationToken)
+            : ReadAllAsync(batching: null, keys, options, static _ => null, store.GetAsync, cancellationToken);
 
     /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
@@ -66,17 +70,22 @@ public static class GetManyExtensions
         store.GetManyAsync(keys, options: null, cancellationToken);
 
     private static async ValueTask<ImmutableArray<TItem>> ReadAllAsync<TItem>(
-        IEnumerable<StoreKey> keys, Func<StoreKey, CancellationToken, ValueTask<TItem>> read, CancellationToken cancellationToken)
+        IStore? batching, IEnumerable<StoreKey> keys, ReadOptions? options, Func<StoreItem?, TItem> convert,
+        Func<StoreKey, ReadOptions?, CancellationToken, ValueTask<TItem>> read, CancellationToken cancellationToken)
     {
-        var wanted = NotNull(keys).Take(MaxKeys + 1).ToArray();
+        ImmutableArray<StoreKey> wanted = [.. NotNull(keys).Take(MaxKeys + 1)];
         if (wanted.Length > MaxKeys)
         {
             throw new ArgumentException($"One call reads at most {MaxKeys} keys. Split the keys, or use a scan.", nameof(keys));
         }
 
+        var batched = batching is IForwardingStore { Transport: { SupportsBatches: true } transport } && options?.Revision is null
+            ? await transport.ExecuteAsync(new Request.GetBatch(wanted, options), cancellationToken).ConfigureAwait(false)
+            : new BatchedRead[wanted.Length];
         var items = new TItem[wanted.Length];
         var parallelism = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, wanted.Length, parallelism, async (index, stop) => items[index] = await read(wanted[index], stop).ConfigureAwait(false))
+        await Parallel.ForAsync(0, wanted.Length, parallelism, async (index, stop) =>
+            items[index] = batched[index].IsRead ? convert(batched[index].Item) : await read(wanted[index], options, stop).ConfigureAwait(false))
             .ConfigureAwait(false);
         return ImmutableCollectionsMarshal.AsImmutableArray(items);
     }

@@ -71,8 +71,15 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
     }
 
     private HttpStore(StoreClientOptions options, HandlerFactory handlers, TimeProvider time, ILogger<HttpStore> logger)
-        : this(options, handlers.Create(options.MaxConnectionsPerEndpoint), LockedRandom.Create(), time, logger, () => handlers.Create(int.MaxValue))
+        : this(
+            options, handlers.Create(options.MaxConnectionsPerEndpoint, options.IsMultiplexed), LockedRandom.Create(), time, logger,
+            () => handlers.Create(int.MaxValue))
     {
+        var leaders = options.PrefersLeaders && options.Selection is EndpointSelection.Ordered or EndpointSelection.Nearest
+            ? new LeaderRoutes(new EndpointDistances(time, new EndpointProbes(_environment.Invoker).IdentifyAsync))
+            : null;
+        _environment = _environment with { AsksForHints = options.IsMultiplexed || leaders is not null, Leaders = leaders };
+        _transport = new HttpTransport(this, _environment);
     }
 
     /// <summary>The administration of users, roles, credentials and the access mode.</summary>
@@ -83,6 +90,9 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
 
     /// <summary>The registry of services and their health.</summary>
     public StoreServices Services => new(_environment);
+
+    /// <inheritdoc cref="LeaderRoutes.Hints"/>
+    internal long LeaderHints => _environment.Leaders?.Hints ?? 0;
 
     /// <inheritdoc/>
     ITransport IForwardingStore.Transport => _transport;

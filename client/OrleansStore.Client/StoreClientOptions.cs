@@ -27,6 +27,18 @@ public sealed class StoreClientOptions : IRetryOptions
     public EndpointSelection Selection { get; set; } = EndpointSelection.Ordered;
 
     /// <summary>
+    /// Whether a write or linearizable read goes straight to the datacenter that leads its bucket, if that is not farther than the endpoint which
+    /// <see cref="Selection"/> prefers. Default true. It applies to <see cref="EndpointSelection.Ordered"/> and <see cref="EndpointSelection.Nearest"/>.
+    /// </summary>
+    public bool PrefersLeaders { get; set; } = true;
+
+    /// <summary>
+    /// Whether reads and writes of single keys and transactions share one connection per endpoint, on which they are sent in batches. Default true.
+    /// </summary>
+    /// <remarks>The client uses plain HTTP if the server or a proxy does not support this, and always if <see cref="ConfigureHandler"/> is set.</remarks>
+    public bool Multiplexes { get; set; } = true;
+
+    /// <summary>
     /// The timeout of a call including all retries, in [1 ms, 60 s]. Default 5 s. If it is shorter than a failover of the store (about 2 s), writes during a
     /// failover return an unknown outcome.
     /// </summary>
@@ -74,8 +86,8 @@ public sealed class StoreClientOptions : IRetryOptions
     public int FailuresBeforeRest { get; set; } = 5;
 
     /// <summary>
-    /// The maximum number of connections per endpoint, in [1, 65,535]. Default 256. A connection carries one request at a time, so this limits the requests in
-    /// flight. Further calls wait for a connection.
+    /// The maximum number of plain connections per endpoint, in [1, 65,535]. Default 256. Each carries one request at a time. The multiplexed connection
+    /// carries this many requests at a time, but at most 1,024. Further calls wait.
     /// </summary>
     public int MaxConnectionsPerEndpoint { get; set; } = 256;
 
@@ -118,6 +130,9 @@ public sealed class StoreClientOptions : IRetryOptions
     /// Empty by default.
     /// </summary>
     public IDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+
+    // A program that configures the handler may rely on it to see or to change every request.
+    internal bool IsMultiplexed => Multiplexes && ConfigureHandler is null;
 
     /// <summary>Options with these endpoints, and defaults for the rest.</summary>
     /// <param name="endpoints">The addresses, the nearest first. <see cref="FindErrors"/> reports invalid ones.</param>

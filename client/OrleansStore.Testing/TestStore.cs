@@ -68,7 +68,7 @@ public sealed class TestStore : IAsyncDisposable
         try
         {
             datacenter = await starting;
-            server.MapOrleansStore(datacenter.Store, new HttpFacadeOptions { Engine = "embedded" }, clock);
+            server.MapOrleansStore(datacenter.Store, new HttpFacadeOptions { Engine = "embedded", AllowsMultiplexing = true }, clock);
             await server.StartAsync(cancellationToken);
             await WaitUntilReadyAsync(datacenter, cancellationToken);
             return new TestStore(datacenter, server, connections, clock);

@@ -103,7 +103,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
         List<(Front Front, WebApplication Application)> fronts = [];
         try
         {
-            application.MapOrleansStore(engine.Store, facade, time);
+            application.MapOrleansStore(engine.Store, facade with { AllowsMultiplexing = true }, time);
             await application.StartAsync();
             foreach (var front in Fronts.Of(settings, engine.Store, tls, facade, time))
             {

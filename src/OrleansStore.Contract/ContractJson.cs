@@ -100,6 +100,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]
 [JsonSerializable(typeof(KeepAlivesBody)), JsonSerializable(typeof(KeptLeasesAnswer))]
 [JsonSerializable(typeof(TransactionBody)), JsonSerializable(typeof(TransactionAnswer)), JsonSerializable(typeof(PrefixDeletionAnswer))]
+[JsonSerializable(typeof(PutManyBody)), JsonSerializable(typeof(PutManyAnswer)), JsonSerializable(typeof(GetManyBody)), JsonSerializable(typeof(GetManyAnswer))]
 [JsonSerializable(typeof(OutcomeQueryBody)), JsonSerializable(typeof(OutcomeAnswer)), JsonSerializable(typeof(CountAnswer))]
 [JsonSerializable(typeof(FileWriteAnswer)), JsonSerializable(typeof(FileListAnswer)), JsonSerializable(typeof(FileBlocksAnswer))]
 [JsonSerializable(typeof(FileChangeEntry)), JsonSerializable(typeof(UploadBody)), JsonSerializable(typeof(CommitUploadBody))]

@@ -71,6 +71,14 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         return new ParsedTransaction(transaction, [.. new int[_locks.Count], .. _places], hasOperations, !hasOperations || !seen.Contains("guards"));
     }
 
+    /// <summary>Reads one <see cref="PutBody"/> that is not part of a transaction.</summary>
+    /// <exception cref="MalformedJsonException">It is invalid.</exception>
+    public Operation ReadPutBody(ref StrictJson json)
+    {
+        _bytes = 0;
+        return ReadOperation(ref json, "put");
+    }
+
     private static Transaction Create(in StrictJson json, ImmutableArray<Guard> guards, ImmutableArray<Operation> then, ImmutableArray<Operation> otherwise)
     {
         try

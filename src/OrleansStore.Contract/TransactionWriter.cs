@@ -43,6 +43,15 @@ internal static class TransactionWriter
         return buffer;
     }
 
+    /// <summary>Writes one <see cref="PutBody"/> that is not part of a transaction.</summary>
+    public static void WritePutBody(Utf8JsonWriter json, Operation put)
+    {
+        json.WriteStartObject();
+        WriteKey(json, put.Key, isPrefix: false, range: null, put.Keyspace);
+        WritePut(json, put);
+        json.WriteEndObject();
+    }
+
     private static void WriteArray<T>(Utf8JsonWriter json, ReadOnlySpan<byte> name, ImmutableArray<T> elements, Action<Utf8JsonWriter, T> write)
     {
         json.WriteStartArray(name);

@@ -78,6 +78,11 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
     /// <summary>Whether the caller went away, so that no answer can reach it.</summary>
     public bool IsAbandoned => Http.RequestAborted.IsCancellationRequested;
 
+    /// <summary>Whether the connection may be upgraded. The application's own authentication could not be repeated for the requests in frames.</summary>
+    public bool MayMultiplex => Facade.Options.AllowsMultiplexing
+        && HttpProtocol.IsHttp11(Http.Request.Protocol)
+        && Http.Features.Get<IHttpAuthenticationFeature>()?.User?.Identity is not { IsAuthenticated: true };
+
     public TimeSpan Elapsed => Facade.Time.GetElapsedTime(_started);
 
     /// <summary>The remaining part of <see cref="Timeout"/>; zero or negative after the deadline.</summary>
@@ -125,6 +130,7 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
         }
 
         Response.Headers[HeaderNames.Bucket] = Texts.OfBucket(bucket);
+        ClientHints.AddRoutes(this, bucket);
     }
 
     /// <summary>The identity of the caller.</summary>

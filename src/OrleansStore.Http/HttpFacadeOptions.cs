@@ -83,6 +83,10 @@ public sealed record HttpFacadeOptions
     /// <summary>The origins whose pages may read and write from a browser, such as <c>https://app.example.com</c>, or <c>*</c>. Default: none.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
 
+    /// <summary>Whether the .NET client may send many requests at a time over one upgraded connection. Default false; the store's own servers set it.</summary>
+    /// <remarks>The middleware of your application then sees only the request that opens such a connection. The store still checks each request.</remarks>
+    public bool AllowsMultiplexing { get; init; }
+
     /// <summary>The OpenID Connect issuer whose tokens are accepted besides those of the store. Default: none.</summary>
     public OpenIdOptions? OpenId { get; init; }
 

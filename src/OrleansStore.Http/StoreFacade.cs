@@ -9,6 +9,7 @@ using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Listening;
 using OrleansStore.Http.Metrics;
+using OrleansStore.Http.Multiplexing;
 using OrleansStore.Http.OpenApi;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
@@ -49,6 +50,7 @@ internal sealed partial class StoreFacade : IDisposable
             var all = endpoints.MapGroup("");
             conventions?.Invoke(all);
             StoreRoutes.Map(new RouteGroup(all), new MetricsHandler(_collector), new OpenApiHandler(() => Router!.Endpoints.Endpoints), stopping);
+            new MultiplexHandler(http => HandleAsync(http, static _ => Task.CompletedTask), stopping).Map(new RouteGroup(all));
         }
     }
 

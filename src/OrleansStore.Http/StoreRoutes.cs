@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Contract;
 using OrleansStore.Http.Administration;
+using OrleansStore.Http.Batches;
 using OrleansStore.Http.Deletions;
 using OrleansStore.Http.Keyspaces;
 using OrleansStore.Http.KeyValue;
@@ -28,6 +29,7 @@ internal static class StoreRoutes
     {
         var data = api with { IsPerKeyspace = true };
         MapKeys(data with { Tag = "keys" }, stopping);
+        BatchRoutes.Map(data with { Tag = "keys" });
         FileRoutes.Map(data with { Tag = "files" });
         MapTransactions(data with { Tag = "transactions" });
         MapLocks(data with { Tag = "locks" });

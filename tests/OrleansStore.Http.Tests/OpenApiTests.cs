@@ -40,7 +40,7 @@ public sealed class OpenApiTests : IAsyncLifetime
         {
             var declared = (each.operation.Parameters ?? []).Where(p => p.In == ParameterLocation.Path).Select(p => p.Name);
             Assert.Equal(Regex.Matches(each.Key, "{(.*?)}").Select(match => match.Groups[1].Value), declared);
-            Assert.Contains(each.operation.Responses!.Keys, status => status.StartsWith('2') || status == "302");
+            Assert.Contains(each.operation.Responses!.Keys, status => status.StartsWith('2') || status is "101" or "302");
         });
     }
 

@@ -16,8 +16,9 @@ public sealed class PipelineCoverageTests
 {
     private const string Lease = "00000000000000000000000000000001";
 
-    // These describe the process and not the data, so they make no request.
-    private static readonly string[] WithoutRequest = ["getRoot", "getOpenApi", "getLive", "getReady", "getMetrics", "openConsole", "getConsoleFile"];
+    // These concern the process or the connection, and not the data, so they make no request.
+    private static readonly string[] WithoutRequest =
+        ["getRoot", "getOpenApi", "getLive", "getReady", "getMetrics", "openConsole", "getConsoleFile", "multiplex"];
 
     // These call the service registry, which makes the requests. It needs a real store, so RouteMatrixTests shows that they are authorized.
     private static readonly string[] ThroughRegistry =
@@ -30,6 +31,8 @@ public sealed class PipelineCoverageTests
         ["putKey"] = [("/v1/kv/a", "1")],
         ["incrementKey"] = [("/v1/kv/a?increment=1", null)],
         ["deleteKey"] = [("/v1/kv/a", null)],
+        ["putMany"] = [("/v1/batch/put", """{"puts":[{"key":"a","text":"1"}]}""")],
+        ["getMany"] = [("/v1/batch/get", """{"keys":["a"]}""")],
         ["deleteKeys"] = [("/v1/kv?prefix=a", null)],
         ["transact"] = [("/v1/txn", """{"then":[{"delete":{"key":"a"}}]}"""), ("/v1/txn", """{"guards":[{"key":"z","exists":true}]}""")],
         ["getOutcome"] = [("/v1/outcomes", """{"key":"a","requestId":"k:1"}""")],
@@ -125,6 +128,8 @@ public sealed class PipelineCoverageTests
         public ConcurrentQueue<object> Requests { get; } = [];
 
         public ConcurrentQueue<string> DirectCalls { get; } = [];
+
+        public RouteHint? FindRoute(BucketId bucket) => new(BucketCount: 1, DatacenterId.None, DatacenterId.None);
 
         public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
         {

@@ -20,6 +20,7 @@ internal sealed class ClientDriver : IBenchDriver
             {
                 Endpoints = [endpoint, .. allEndpoints.Where(other => other != endpoint)],
                 LearnsEndpoints = false,
+                PrefersLeaders = plan.Endpoints.Count > 1,
                 Timeout = plan.Timeout,
                 MaxConnectionsPerEndpoint = Math.Max((plan.Connections + plan.Endpoints.Count - 1 - index) / plan.Endpoints.Count, 1),
             }),

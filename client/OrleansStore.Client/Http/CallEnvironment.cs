@@ -17,6 +17,12 @@ internal sealed record CallEnvironment(
 
     public ClientTelemetry Telemetry { get; } = new();
 
+    /// <summary>Whether requests ask the server for the multiplexed transport and for leaders.</summary>
+    public bool AsksForHints { get; init; }
+
+    /// <summary>The leaders of buckets; null if requests do not go to them directly.</summary>
+    public LeaderRoutes? Leaders { get; init; }
+
     /// <summary>The keyspace of the requests; null for the default keyspace and for store-wide requests.</summary>
     public string? Keyspace { get; init; }
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Client.Credentials;
+using OrleansStore.Client.Http.Multiplexing;
 
 namespace OrleansStore.Client.Http;
 
@@ -30,7 +31,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
         return tls;
     }
 
-    public HttpMessageHandler Create(int maxConnections)
+    public HttpMessageHandler Create(int maxConnections, bool multiplexes = false)
     {
         var sockets = new SocketsHttpHandler
         {
@@ -48,6 +49,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
         options.ConfigureHandler?.Invoke(sockets);
         ConnectTimeouts.Separate(sockets);
         HttpMessageHandler handler = options.Headers.Count == 0 ? sockets : new HeaderHandler(new Dictionary<string, string>(options.Headers), sockets);
+        handler = multiplexes ? new MultiplexingHandler(options, time, handler) : handler;
         return _tokens is null ? handler : new TokenHandler(_tokens, handler);
     }
 

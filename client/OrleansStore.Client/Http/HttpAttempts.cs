@@ -4,6 +4,7 @@ using OrleansStore.Client.Diagnostics;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Client.Retries;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http;
 
@@ -55,7 +56,14 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
     public async ValueTask<Attempt<TResult>> SendAsync(TimeSpan timeout, TimeSpan serverTimeout, CancellationToken cancellationToken)
     {
-        var endpoint = _route.Next(Now);
+        var leader = _count == 0 ? FindLeader() : null;
+        var endpoint = leader ?? _route.Next(Now);
+        if (leader is not null && environment.Options.AttemptTimeout / 2 is var half && half < timeout)
+        {
+            // The other datacenters replace a leader that hangs within about this time, so waiting longer for it would prolong the outage.
+            (timeout, serverTimeout) = (half, TimeSpan.FromMilliseconds(Math.Max(1, serverTimeout.TotalMilliseconds * (half / timeout))));
+        }
+
         if (_count++ > 0)
         {
             environment.Telemetry.CountRetry(call.Operation, isFailover: _endpoint != endpoint);
@@ -80,6 +88,12 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             {
                 // A datacenter of an earlier release returns no position.
                 seen.Forget();
+            }
+
+            if (environment.Leaders is { } leaders && call.LeaderKey is not null
+                && response.Headers.NonValidated.TryGetValues(HintHeaders.Leader, out var hint))
+            {
+                leaders.Learn(environment.Keyspace, hint.ToString());
             }
 
             blame = attempt.Blame;
@@ -114,6 +128,10 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             body?.OnProgress = null;
             TransferTime += elapsed < call.WorkTime ? elapsed : call.WorkTime;
             environment.Endpoints.Report(endpoint, isProbe, blame, body is { IsTransfer: true } || call.WorkTime > TimeSpan.Zero ? null : elapsed);
+            if (leader is not null && blame is Blame.Slow or Blame.Broken)
+            {
+                environment.Leaders!.Distances.Forget(leader);
+            }
         }
     }
 
@@ -127,6 +145,14 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
     public TimeSpan GetRemainingDelay() => _route.WaitFor(_route.Next(Now), Now);
 
     public TResult GiveUp(bool mayBeUnderWay, StoreException fault) => call.GiveUp(mayBeUnderWay, fault);
+
+    private Endpoint? FindLeader()
+    {
+        var now = Now;
+        return environment.Leaders is { } leaders && call.LeaderKey is { } key
+            ? leaders.Find(_route.List, _route.Next(now), environment.Keyspace, key, now)
+            : null;
+    }
 
     private void TrackProgress(RequestBody transfer, TimerPool.Timer timer, TimeSpan timeout)
     {
@@ -142,6 +168,11 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
     {
         var message = call.CreateMessage(endpoint.In(environment.Keyspace));
         message.Headers.TryAddWithoutValidation(HeaderNames.Timeout, ((int)serverTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+        if (environment.AsksForHints && call.IsMultiplexed)
+        {
+            message.Headers.TryAddWithoutValidation(HintHeaders.Request, "1");
+        }
+
         if (Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id } activity)
         {
             message.Headers.TryAddWithoutValidation(HeaderNames.TraceParent, id);

@@ -1,4 +1,5 @@
 using OrleansStore.Client.Deletions;
+using OrleansStore.Client.Http.Batches;
 using OrleansStore.Client.Http.Files;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Client.Http.Watches;
@@ -18,10 +19,16 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
     public FileScope Files { get; } = new(new HttpFiles(environment));
 
+    public bool SupportsBatches => true;
+
+    private HttpBatches Batches => field ??= new(environment, _tickets);
+
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Get get => get.Return<T>(environment.RunAsync(new GetCall(HttpLimits.Check(get.Key), get.Options), get.Options, cancellationToken)),
         Request.Commit commit => commit.Return<T>(CommitAsync(commit, cancellationToken)),
+        Request.GetBatch get => get.Return<T>(Batches.GetAsync(get, cancellationToken)),
+        Request.PutBatch put => put.Return<T>(Batches.PutAsync(put, cancellationToken)),
         Request.GetOutcome { Options.Keyspace: { } keyspace } get =>
             get.Return<T>(store.InKeyspace(keyspace).GetOutcomeAsync(get.Key, get.Id, get.Options! with { Keyspace = null }, cancellationToken)),
         Request.GetOutcome get => get.Return<T>(

@@ -25,6 +25,12 @@ internal abstract class StoreCall<TResult>
     /// <inheritdoc cref="IAttempts{TResult}.PrefersLongAttempts"/>
     public virtual bool PrefersLongAttempts => false;
 
+    /// <summary>Whether the request is short, so that it may share a multiplexed connection.</summary>
+    public virtual bool IsMultiplexed => false;
+
+    /// <summary>A key whose bucket's leader serves the request; null if it needs no particular leader.</summary>
+    public virtual StoreKey? LeaderKey => null;
+
     /// <summary>How long the server may work on each attempt without a response, in addition to the timeout.</summary>
     public TimeSpan WorkTime { get; init; }
 
@@ -51,7 +57,7 @@ internal abstract class StoreCall<TResult>
         try
         {
             return IsAnswer(response.StatusCode)
-                ? Attempt<TResult>.Answered(await ReadAnswerAsync(response, cancellationToken).ConfigureAwait(false))
+                ? JudgeAnswer(await ReadAnswerAsync(response, cancellationToken).ConfigureAwait(false))
                 : await ReadProblemAsync(response, cancellationToken).ConfigureAwait(false);
         }
         catch (AnswerTooLongException e) when (HasLongAnswers && IsAnswer(response.StatusCode))
@@ -74,6 +80,9 @@ internal abstract class StoreCall<TResult>
 
     /// <exception cref="FormatException">The response has the wrong format. Invalid JSON throws <see cref="JsonException"/>.</exception>
     protected abstract ValueTask<TResult?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken);
+
+    /// <summary>Returns the verdict on a regular response. Only the response to a batch can be incomplete.</summary>
+    protected virtual Attempt<TResult> JudgeAnswer(TResult? answer) => Attempt<TResult>.Answered(answer);
 
     /// <summary>Converts a problem into a regular result. Returns false if the problem is a failure for this call.</summary>
     protected virtual bool TryAnswer(Problem problem, out TResult? answer)

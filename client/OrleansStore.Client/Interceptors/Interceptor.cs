@@ -13,6 +13,9 @@ internal abstract class Interceptor(IStore store) : IForwardingStore, ITransport
 
     public virtual FileScope Files => Next.Files;
 
+    /// <summary>False unless the view handles batches itself, so that none can bypass it.</summary>
+    public virtual bool SupportsBatches => false;
+
     protected ITransport Next { get; } = store is IForwardingStore own ? own.Transport : new CustomStoreTransport(store);
 
     public IStore InKeyspace(string name) => Wrap(store.InKeyspace(name));

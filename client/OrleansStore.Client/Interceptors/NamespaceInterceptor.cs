@@ -11,12 +11,16 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
 {
     public override FileScope Files => Next.Files with { Prefix = Next.Files.Prefix + PathPrefix };
 
+    public override bool SupportsBatches => Next.SupportsBatches;
+
     private string PathPrefix => Encoding.ASCII.GetString(space.Prefix.Span);
 
     public override ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Get get => get.Return<T>(GetAsync(get, cancellationToken)),
         Request.Commit commit => commit.Return<T>(CommitAsync(commit, cancellationToken)),
+        Request.GetBatch get => get.Return<T>(GetAsync(get, cancellationToken)),
+        Request.PutBatch put => put.Return<T>(Next.ExecuteAsync(put with { Puts = [.. put.Puts.Select(Qualify)] }, cancellationToken)),
         Request.GetOutcome get => get.Return<T>(Next.ExecuteAsync(get with { Key = space.Qualify(get.Key) }, cancellationToken)),
         Request.DeletePrefix delete =>
             delete.Return<T>(Next.ExecuteAsync(delete with { Prefix = Bound(delete.Prefix, StoreLimits.MaxKeyBytes) }, cancellationToken)),
@@ -44,6 +48,12 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
         await Next.ExecuteAsync(get with { Key = space.Qualify(get.Key) }, cancellationToken).ConfigureAwait(false) is { } item
             ? item with { Key = get.Key }
             : null;
+
+    private async ValueTask<BatchedRead[]> GetAsync(Request.GetBatch get, CancellationToken cancellationToken)
+    {
+        var reads = await Next.ExecuteAsync(get with { Keys = [.. get.Keys.Select(space.Qualify)] }, cancellationToken).ConfigureAwait(false);
+        return [.. reads.Select((read, index) => read.Item is { } item ? read with { Item = item with { Key = get.Keys[index] } } : read)];
+    }
 
     private async ValueTask<LeaseState?> FindLeaseAsync(Request.FindLease find, CancellationToken cancellationToken) =>
         await Next.ExecuteAsync(find, cancellationToken).ConfigureAwait(false) is { } state

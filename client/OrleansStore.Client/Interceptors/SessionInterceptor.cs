@@ -12,6 +12,8 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
 
     public override FileScope Files => Next.Files with { Session = (position, Track) };
 
+    public override bool SupportsBatches => Next.SupportsBatches;
+
     // Until a response has identified the store, the position has no token that could request linearizable reads.
     private bool MustReadFromLeaders => position.HasForgotten && position.ToString().Length == 0;
 
@@ -19,6 +21,8 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
     {
         Request.Get get => get.Return<T>(Next.ExecuteAsync(get with { Options = Track(get.Options ?? ReadOptions.Default) }, cancellationToken)),
         Request.Commit commit => commit.Return<T>(Next.ExecuteAsync(commit with { Options = Track(commit.Options) }, cancellationToken)),
+        Request.GetBatch get => get.Return<T>(Next.ExecuteAsync(get with { Options = Track(get.Options ?? ReadOptions.Default) }, cancellationToken)),
+        Request.PutBatch put => put.Return<T>(Next.ExecuteAsync(put with { Options = put.Options with { Seen = position } }, cancellationToken)),
         Request.GetOutcome get =>
             get.Return<T>(Next.ExecuteAsync(get with { Options = (get.Options ?? new()) with { Seen = position } }, cancellationToken)),
         Request.DeletePrefix delete =>

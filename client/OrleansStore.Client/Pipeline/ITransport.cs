@@ -7,6 +7,9 @@ internal interface ITransport
     /// <exception cref="NotSupportedException">This transport does not serve files.</exception>
     FileScope Files => throw new NotSupportedException("This store does not support files. Use the Files of a store of this library, or of a view of one.");
 
+    /// <summary>Whether it serves <see cref="Request.GetBatch"/> and <see cref="Request.PutBatch"/>. Otherwise each key needs its own request.</summary>
+    bool SupportsBatches => false;
+
     /// <summary>Executes a request, with all its retries.</summary>
     /// <exception cref="NotSupportedException">This transport does not serve the request.</exception>
     ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken);

@@ -19,6 +19,11 @@ internal static class Request
         public WriteOptions? Options { get; init; } = WriteOptions.CheckForCommit(Options);
     }
 
+    public sealed record GetBatch(ImmutableArray<StoreKey> Keys, ReadOptions? Options) : UnaryRequest<BatchedRead[]>;
+
+    // A null result means that the put had no effect, and must be sent on its own.
+    public sealed record PutBatch(ImmutableArray<Operation> Puts, PutManyOptions Options) : UnaryRequest<PutResult?[]>;
+
     public sealed record GetOutcome(StoreKey Key, RequestId Id, OutcomeOptions? Options) : UnaryRequest<OutcomeResult>
     {
         public StoreKey Key { get; init; } = Arguments.Key(Key);

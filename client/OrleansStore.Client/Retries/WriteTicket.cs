@@ -33,11 +33,15 @@ internal sealed class WriteTicket
     /// </remarks>
     /// <param name="mayBeUnderWay">Whether an attempt has an unknown outcome.</param>
     /// <param name="fault">The failure of the last attempt.</param>
-    public WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault)
+    public WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) =>
+        IsUnknown(mayBeUnderWay, fault) ? new WriteOutcome.Unknown(Id, fault) : throw fault;
+
+    /// <summary>Whether <see cref="GiveUp"/> returns an unknown outcome instead of throwing.</summary>
+    public static bool IsUnknown(bool mayBeUnderWay, StoreException fault)
     {
         var isForAll = fault.Code is ErrorCode.IdempotencyMismatch or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.NotANumber
             or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit;
-        return (mayBeUnderWay && !isForAll) || fault.Code == ErrorCode.OutcomeUnknown ? new WriteOutcome.Unknown(Id, fault) : throw fault;
+        return (mayBeUnderWay && !isForAll) || fault.Code == ErrorCode.OutcomeUnknown;
     }
 
     /// <summary>Releases the id. No further attempt is sent.</summary>

@@ -6,6 +6,8 @@ internal sealed class TypedStore<T>(IStore store, IValueSerializer<T> serializer
 {
     public IStore Store => store;
 
+    public StoreItem<T>? Read(StoreItem? item) => serializer.Read(item);
+
     public async ValueTask<StoreItem<T>?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
         serializer.Read(await store.GetAsync(key, options, cancellationToken).ConfigureAwait(false));
 

@@ -13,7 +13,11 @@ internal sealed class HealthHandler(CancellationToken stopping)
     private static readonly Readiness Stopping = new([new ReadinessReason(ReadinessCodes.Stopping, "The process is stopping.", IsBlocking: true)]);
 
     /// <summary>Reports only that the process answers requests.</summary>
-    public static Task LiveAsync(Exchange exchange) => Reply.JsonAsync(exchange, new LiveAnswer("live"));
+    public static Task LiveAsync(Exchange exchange)
+    {
+        ClientHints.AddDatacenter(exchange);
+        return Reply.JsonAsync(exchange, new LiveAnswer("live"));
+    }
 
     public static ReasonEntry[] ReasonsOf(Readiness readiness) =>
         [.. readiness.Reasons.Select(static reason => new ReasonEntry(reason.Code, reason.Text, reason.IsBlocking))];

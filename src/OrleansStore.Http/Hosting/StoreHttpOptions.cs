@@ -16,5 +16,5 @@ public sealed class StoreHttpOptions
     public Uri? PublicAddress { get; set; }
 
     /// <summary>The limits of requests and responses.</summary>
-    public HttpFacadeOptions Facade { get; set; } = new() { Engine = "orleans" };
+    public HttpFacadeOptions Facade { get; set; } = new() { Engine = "orleans", AllowsMultiplexing = true };
 }

@@ -12,6 +12,9 @@ internal interface IRequestExecutor
     /// <summary>Makes the checks that fronts need besides those of their requests; null if the executor has no access control.</summary>
     AccessGate? Gate => null;
 
+    /// <summary>Returns what the router knows of a bucket, without any IO; null if the executor has no router.</summary>
+    RouteHint? FindRoute(BucketId bucket) => null;
+
     /// <summary>Executes a request.</summary>
     /// <exception cref="ArgumentException">An argument of the request or the context is invalid.</exception>
     /// <exception cref="StoreException">The request was refused, for example with <see cref="ErrorCode.Forbidden"/>.</exception>

@@ -10,6 +10,9 @@ internal static class StoreServiceExtensions
     /// <summary>Returns the access control of the process; null for a service that an application implemented.</summary>
     public static AccessControl? FindAccessControl(this IStoreService store) => (store as IRequestExecutor)?.Access;
 
+    /// <inheritdoc cref="IRequestExecutor.FindRoute"/>
+    public static RouteHint? FindRoute(this IStoreService store, BucketId bucket) => (store as IRequestExecutor)?.FindRoute(bucket);
+
     /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
     public static ValueTask<TResult> ExecuteAsync<TResult>(
         this IStoreService store, StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>

@@ -85,6 +85,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     AccessGate? IRequestExecutor.Gate => _pipeline.Gate;
 
+    RouteHint? IRequestExecutor.FindRoute(BucketId bucket) => new(_router.Map.BucketCount.Value, _router.Local, _router.FindLeader(bucket));
+
     /// <inheritdoc/>
     public ValueTask<StoreReply<ReadResult>> ReadAsync(
         StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken) =>

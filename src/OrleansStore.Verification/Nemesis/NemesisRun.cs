@@ -352,6 +352,7 @@ public sealed class NemesisRun
             _options.Security.ForWorkload(new StoreClientOptions
             {
                 Endpoints = [endpoint],
+                PrefersLeaders = false,
                 Timeout = _options.CallTimeout,
                 AttemptTimeout = attempt < _options.CallTimeout ? attempt : _options.CallTimeout,
                 EndpointRest = TimeSpan.FromMilliseconds(50),

@@ -28,7 +28,7 @@ internal sealed class RealDatacenter(EmbeddedDatacenter engine, WebApplication w
             server.Listen(IPAddress.Loopback, 0);
         });
         var web = builder.Build();
-        web.MapOrleansStore(engine.Store, new HttpFacadeOptions(), time);
+        web.MapOrleansStore(engine.Store, new HttpFacadeOptions { AllowsMultiplexing = true }, time);
         await web.StartAsync();
         return new RealDatacenter(engine, web);
     }

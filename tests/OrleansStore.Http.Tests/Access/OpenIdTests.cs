@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Client;
 using OrleansStore.Http.Authentication;
+using OrleansStore.Http.Tests.Multiplexing;
 using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Access;
@@ -188,6 +190,23 @@ public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
 
         poll.AssertProblem(401, "unauthenticated");
         await AssertRefusedAsync(token, "expired");
+    }
+
+    [Fact]
+    public async Task TokenOfAMultiplexedConnection_IsVerifiedAgain_WhenTheKeysChange()
+    {
+        await StartAsync();
+        var options = new HttpFacadeOptions { AllowsMultiplexing = true, OpenId = new(Issuer.Url, TestIssuer.Audience) };
+        await using var server = await MultiplexHost.StartAsync(store.Store, options, _time);
+        using var client = await server.ConnectMultiplexedAsync(own => own.Token = Sign());
+
+        Issuer.Keys[0] = ("second", ECDsa.Create(ECCurve.NamedCurves.nistP256));
+        _time.Advance(IssuerKeys.MinInterval);
+        Assert.Equal(200, (await server.Host.GetAsync("/v1/access/whoami", SecuredStore.Bearer(Sign()))).Status);
+        var plain = server.PlainRequests;
+
+        Assert.Equal(ErrorCode.Unauthenticated, (await Assert.ThrowsAsync<StoreException>(async () => await client.GetAsync("a"))).Code);
+        Assert.Equal(plain, server.PlainRequests);
     }
 
     [Fact]

@@ -26,6 +26,11 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["putKey"] = new(Writers, "/v1/kv/app/a", "1"),
         ["incrementKey"] = new(Writers, "/v1/kv/app/n?increment=1"),
         ["deleteKey"] = new(Writers, "/v1/kv/app/b"),
+
+        // A batch reports a missing right in the result of each key, which BatchRouteTests checks.
+        ["putMany"] = new(Users, Body: """{"puts":[{"key":"app/p","text":"1"}]}"""),
+        ["getMany"] = new(Users, Body: """{"keys":["app/a"]}"""),
+        ["multiplex"] = new(Users) { IsBadRequest = true },
         ["scan"] = new(Readers, "/v1/kv?prefix=app/"),
         ["count"] = new(Readers, "/v1/count?prefix=app/"),
         ["deleteKeys"] = new(Writers, "/v1/kv?prefix=app/c"),

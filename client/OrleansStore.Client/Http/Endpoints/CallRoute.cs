@@ -18,6 +18,9 @@ internal sealed class CallRoute
         _order = _list.Order.Next();
     }
 
+    /// <summary>The endpoints that the request started with.</summary>
+    public EndpointList List => _list;
+
     /// <summary>How many endpoints there are.</summary>
     public int Count => _list.All.Length;
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Contract;
 
@@ -20,6 +21,25 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or StoreException)
         {
             return false;
+        }
+    }
+
+    /// <summary>Calls the liveness route, and returns the number of the datacenter; null if it is unreachable or runs an older release.</summary>
+    public async ValueTask<int?> IdentifyAsync(Endpoint endpoint, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, endpoint.Address("/health/live"));
+            request.Headers.TryAddWithoutValidation(HintHeaders.Request, "1");
+            using var response = await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            return response.Headers.NonValidated.TryGetValues(HintHeaders.Datacenter, out var values)
+                && int.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
+                ? number
+                : null;
+        }
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or StoreException)
+        {
+            return null;
         }
     }
 

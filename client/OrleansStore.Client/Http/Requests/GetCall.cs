@@ -12,6 +12,11 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<Sto
 
     public override string Operation => "get";
 
+    public override bool IsMultiplexed => true;
+
+    // Any replica serves the other reads.
+    public override StoreKey? LeaderKey => options is null or { Consistency: ReadConsistency.Linearizable } ? key : null;
+
     public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
     public static Revision RevisionOf(HttpResponseMessage response) =>

@@ -35,10 +35,22 @@ internal static class HttpLimits
                 throw new ArgumentException("Over HTTP, a transaction cannot delete a part of a prefix. Pass a KeyRange instead.", nameof(transaction));
             }
 
-            if (operation.Owner is { Kind: not RecordOwnerKind.Lease })
-            {
-                throw new ArgumentException("Over HTTP, the owner of a record must be a lease.", nameof(transaction));
-            }
+            CheckOwner(operation, nameof(transaction));
+        }
+    }
+
+    /// <exception cref="ArgumentException">The key is not in the default namespace, or the put has an owner other than a lease.</exception>
+    public static void CheckPut(Operation put)
+    {
+        Check(put.Key);
+        CheckOwner(put, nameof(put));
+    }
+
+    private static void CheckOwner(Operation operation, string name)
+    {
+        if (operation.Owner is { Kind: not RecordOwnerKind.Lease })
+        {
+            throw new ArgumentException("Over HTTP, the owner of a record must be a lease.", name);
         }
     }
 

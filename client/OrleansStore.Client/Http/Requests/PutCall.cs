@@ -37,6 +37,10 @@ internal sealed class PutCall : WriteCall
 
     public override string Operation => "put";
 
+    public override bool IsMultiplexed => true;
+
+    public override StoreKey? LeaderKey => _put.Key;
+
     /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
     public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace)
     {

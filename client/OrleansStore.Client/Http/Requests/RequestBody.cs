@@ -29,7 +29,9 @@ internal sealed class RequestBody : HttpContent
     }
 
     /// <summary>Whether the attempt may have been sent.</summary>
-    public bool HasLeft => _hasLeft;
+    public bool HasLeft { get => _hasLeft; set => _hasLeft = value; }
+
+    public ReadOnlyMemory<byte> Bytes => _bytes;
 
     /// <summary>Whether the bytes are those of a file. The timeout of a transfer counts from its last progress.</summary>
     public bool IsTransfer { get; init; }

@@ -14,6 +14,11 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
 
     public override string Operation => "transaction";
 
+    // A step on a file may copy bytes, which takes long.
+    public override bool IsMultiplexed => !transaction.UsesFiles;
+
+    public override StoreKey? LeaderKey => transaction is { UsesFiles: false, NamesKeyspaces: false, AllOperations: [var first, ..] } ? first.Key : null;
+
     public override void End(bool mayBeInUse)
     {
         // An abandoned attempt may still read from the buffer. It is then left to the garbage collector.

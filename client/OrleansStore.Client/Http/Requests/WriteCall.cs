@@ -14,21 +14,24 @@ internal abstract class WriteCall(WriteTicket ticket, int guards) : StoreCall<Wr
 
     protected sealed override bool HasLongAnswers => false;
 
-    public sealed override HttpRequestMessage CreateMessage(Endpoint endpoint)
+    /// <summary>Adds the header with the id of a write.</summary>
+    public static HttpRequestMessage AddId(HttpRequestMessage message, WriteTicket ticket)
     {
-        var message = CreateMessageWithoutId(endpoint);
+        var id = ticket.Id;
         if (ticket.IsOfSession)
         {
             message.Headers.TryAddWithoutValidation(
-                HeaderNames.Session, string.Create(CultureInfo.InvariantCulture, $"{Id.Session}:{Id.Sequence}:{ticket.Identity.AnsweredUpTo}"));
+                HeaderNames.Session, string.Create(CultureInfo.InvariantCulture, $"{id.Session}:{id.Sequence}:{ticket.Identity.AnsweredUpTo}"));
         }
         else
         {
-            message.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, Id.Key);
+            message.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, id.Key);
         }
 
         return message;
     }
+
+    public sealed override HttpRequestMessage CreateMessage(Endpoint endpoint) => AddId(CreateMessageWithoutId(endpoint), ticket);
 
     public sealed override WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) => ticket.GiveUp(mayBeUnderWay, fault);
 

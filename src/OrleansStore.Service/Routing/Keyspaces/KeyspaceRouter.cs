@@ -86,6 +86,8 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
     public string Datacenter { get; }
 
+    public DatacenterId Local => _client.Local;
+
     /// <summary>Whether this is the router of the default keyspace.</summary>
     public bool IsDefault => _default == this;
 
@@ -138,6 +140,9 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
     /// <inheritdoc cref="BucketCaller.AbandonWaitingRequests"/>
     public void AbandonWaitingRequests() => _caller.AbandonWaitingRequests();
+
+    /// <summary>Returns the last known leader of a bucket; <see cref="DatacenterId.None"/> if there is none, or the bucket is of another keyspace.</summary>
+    public DatacenterId FindLeader(BucketId bucket) => bucket.Keyspace == _map.Keyspace ? _hints.Find(bucket) : DatacenterId.None;
 
     public BucketId BucketOf(StoreKey key) => _map.BucketOf(key.Namespace, key.Bytes.Span);
 

@@ -1,0 +1,67 @@
+using OrleansStore.Contract;
+using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Problems;
+using OrleansStore.Http.Replies;
+using OrleansStore.Http.Targets;
+using OrleansStore.Service.Requests;
+
+namespace OrleansStore.Http.Batches;
+
+/// <summary>Reads many records, each on its own.</summary>
+internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consistency)
+{
+    public static readonly string[] Parameters = [ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+
+    private const int MaxValueBytes = 1024 * 1024;
+
+    // Every byte of every key may be escaped.
+    private const int MaxBodyBytes = GetManyBody.MaxKeys * 4 * StoreLimits.MaxKeyBytes;
+
+    private static readonly GetResultEntry Missing = new(Code: ProblemTypes.NotFound.Code);
+    private static readonly GetResultEntry Skipped = new(Skipped: true);
+
+    private long _valueBytes;
+
+    public static async Task HandleAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery(Parameters);
+        ReadLevel.TryRead(query[0], query[1], query[2], isNow: true, out var level, out var problem);
+        ProblemException.ThrowIfAny(problem ?? RequestHeaders.RefuseEncodings(exchange));
+        var body = await BodyReader.ReadAsync(exchange, Math.Min(MaxBodyBytes, exchange.Facade.Options.MaxJsonBodyBytes));
+        ProblemException.ThrowIfAny(body.Problem);
+        var keys = StrictBody.Read<GetManyBody>(body.Bytes).Keys;
+        if (keys.Count is 0 or > GetManyBody.MaxKeys)
+        {
+            throw new MalformedJsonException($"The batch has {keys.Count} keys. Give from 1 to {GetManyBody.MaxKeys}.", "/keys");
+        }
+
+        exchange.Use(level);
+        var steps = new BatchSteps(exchange, isWrite: false);
+        var (handler, results) = (new GetManyHandler(steps, level.Consistency), new GetResultEntry[keys.Count]);
+        await steps.ForEachAsync(keys.Count, async index => results[index] = await handler.ReadAsync(keys[index]));
+        await Reply.LongJsonAsync(exchange, new GetManyAnswer(results));
+    }
+
+    private static ScanEntry EntryOf(StoreRecord record) => new(
+        record.Key, record.ModifyRevision, record.Value.Length, Texts.OfContentType(record.ContentType), record.Value.ToArray(), record.ExpiresAt,
+        record.Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : null, record.Flags == 0 ? null : record.Flags);
+
+    private async ValueTask<GetResultEntry> ReadAsync(StoreKey key)
+    {
+        if (Interlocked.Read(ref _valueBytes) >= MaxValueBytes)
+        {
+            return Skipped;
+        }
+
+        var (reply, problem) = await steps.ExecuteAsync(new GetRequest(key, consistency));
+        if (problem is null && reply.Result is { Status: ReadStatus.Found, Record: { } record })
+        {
+            // The first value is returned however large it is, so that repeating the skipped keys makes progress.
+            var total = Interlocked.Add(ref _valueBytes, record.Value.Length);
+            return total <= MaxValueBytes || total == record.Value.Length ? new GetResultEntry(EntryOf(record)) : Skipped;
+        }
+
+        problem ??= ProblemDetails.Of(reply.Result.Status, reply.Result.RetryAfter, consistency);
+        return problem.Type == ProblemTypes.NotFound ? Missing : new GetResultEntry(Code: problem.Type.Code, Detail: problem.Detail);
+    }
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using OrleansStore.Contract;
+using OrleansStore.Contract.Multiplexing;
+using OrleansStore.Service.Requests;
+
+namespace OrleansStore.Http;
+
+/// <summary>Adds the <see cref="HintHeaders"/> to the responses of a client that asks for them.</summary>
+internal static class ClientHints
+{
+    /// <summary>Names the leader of the request's bucket if that is another datacenter, and offers the multiplexed transport.</summary>
+    public static void AddRoutes(Exchange exchange, BucketId bucket)
+    {
+        if (!AreWanted(exchange))
+        {
+            return;
+        }
+
+        var headers = exchange.Response.Headers;
+        if (exchange.Store.FindRoute(bucket) is var (count, local, leader) && leader != local && leader != DatacenterId.None)
+        {
+            headers[HintHeaders.Leader] = string.Create(CultureInfo.InvariantCulture, $"{leader.Value} {bucket.Number} {count}");
+        }
+
+        if (exchange.MayMultiplex)
+        {
+            headers[HintHeaders.Multiplex] = Frame.Protocol;
+        }
+    }
+
+    /// <summary>Names this datacenter, so that the client can tell which of its addresses reaches a leader.</summary>
+    public static void AddDatacenter(Exchange exchange)
+    {
+        if (AreWanted(exchange) && exchange.Store.FindRoute(default) is { Local: var local })
+        {
+            exchange.Response.Headers[HintHeaders.Datacenter] = local.Value.ToString(CultureInfo.InvariantCulture);
+        }
+    }
+
+    private static bool AreWanted(Exchange exchange) => exchange.Headers[HintHeaders.Request] == "1";
+}

@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Client.Tests;
+
+[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
+public sealed class RealLeaderRouteTests(RealStore real)
+{
+    [Fact]
+    public async Task Client_SendsEachKeyToItsLeader()
+    {
+        // The clock stands still, so that all datacenters are equally near.
+        var options = new StoreClientOptions { Endpoints = [.. real.Addresses], LearnsEndpoints = false, AttemptTimeout = CallOptions.MaxTimeout };
+        using var store = new HttpStore(options, new FakeTimeProvider(DateTimeOffset.UtcNow));
+        StoreKey[] keys = [.. Enumerable.Range(0, 32).Select(i => StoreKey.FromText($"led/{i}"))];
+        using var warm = real.Connect();
+        await warm.GetManyAsync(keys);
+
+        await Until.TrueAsync("no response names another leader", async () =>
+        {
+            var before = store.LeaderHints;
+            foreach (var key in keys)
+            {
+                await store.GetAsync(key);
+            }
+
+            return before > 0 && store.LeaderHints == before;
+        });
+    }
+}
