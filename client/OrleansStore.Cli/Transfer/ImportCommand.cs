@@ -22,7 +22,7 @@ internal sealed class ImportCommand : CliCommand
     private readonly Option<int?> _expect = CountOption.CreateOptional(
         "--expect", "Exit with 1 unless the file contains exactly this many records. The export reports the number.", 0, int.MaxValue);
 
-    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "The number of concurrent writes.", 16, 1, MaxCallers);
+    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "The number of concurrent batches of writes.", 16, 1, MaxCallers);
     private readonly DefaultedOption<ImportFormat> _format = ChoiceOf<ImportFormat>.Option(
         "--format",
         "The file format: ndjson (ostore export), ndjson-text (values are plain text), consul (consul kv export) or etcd (etcdctl get -w json).",
@@ -67,7 +67,7 @@ internal sealed class ImportCommand : CliCommand
         await using var file = InputFile.Open(session, path);
         var input = await OpenAsync(file, options, cancellationToken);
         var targets = new ImportTargets(session, options);
-        using var run = new ImportRun(targets, options);
+        using var run = new ImportRun(targets, options, session.Host.Time);
         try
         {
             var work = run.RunAsync(input, cancellationToken);

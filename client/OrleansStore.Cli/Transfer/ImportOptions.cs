@@ -5,7 +5,7 @@ internal sealed record ImportOptions
 {
     public ImportFormat Format { get; init; } = ImportFormat.Auto;
 
-    /// <summary>How many records are written at a time; at least 1.</summary>
+    /// <summary>How many batches of records are written at a time; at least 1.</summary>
     public int Callers { get; init; } = 1;
 
     /// <summary>How many lines at the start of the file are left out.</summary>

@@ -1,18 +1,21 @@
-using System.Threading.Channels;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Writes the records of a file concurrently. Records with the same key are written in the order of their lines.</summary>
+/// <summary>Writes the records of a file in concurrent batches. Records with the same key are written in the order of their lines.</summary>
 /// <remarks>
-/// A key always goes to the same worker, and a worker writes one record after the other, so the last line of a key wins. At most
-/// <see cref="QueuedPerWorker"/> records and one more wait with each worker, whatever the length of the file. Reading ends at the first failure.
+/// A key always goes to the same worker, and a worker writes one batch after the other. No batch has a key twice, so the last line of a key
+/// wins. The memory does not depend on the length of the file. Reading ends at the first failure.
 /// If a single record is at fault, the workers still write all earlier lines, so that the import can continue after that record.
 /// </remarks>
-internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : IDisposable
+internal sealed class ImportRun(ImportTargets targets, ImportOptions options, TimeProvider time) : IDisposable
 {
-    private const int QueuedPerWorker = 2;
+    private const int FirstBatchLines = 16;
 
-    private readonly Channel<ImportLine>[] _queues = [.. Enumerable.Range(0, options.Callers).Select(_ => Channel.CreateBounded<ImportLine>(QueuedPerWorker))];
+    // Batches grow while they take less than half of this time, and shrink if they take longer. So they do not time out on a slow network.
+    private static readonly TimeSpan LongestBatch = TimeSpan.FromMilliseconds(800);
+
+    private readonly ImportQueues _queues = new(options.Callers);
     private readonly long[] _outcomes = new long[Enum.GetValues<ImportOutcome>().Length];
     private readonly Lock _lock = new();
 
@@ -33,7 +36,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
     /// <exception cref="IOException">The input cannot be read. The records read before that are written.</exception>
     public async Task<ImportTally> RunAsync(ImportSource input, CancellationToken cancellationToken)
     {
-        var workers = _queues.Select(queue => WorkAsync(queue.Reader, cancellationToken)).ToList();
+        var workers = Enumerable.Range(0, options.Callers).Select(worker => WorkAsync(worker, cancellationToken)).ToList();
         ImportFailure? failure = null;
         try
         {
@@ -50,11 +53,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
         }
         finally
         {
-            foreach (var queue in _queues)
-            {
-                queue.Writer.Complete();
-            }
-
+            _queues.Complete();
             await Task.WhenAll(workers);
         }
 
@@ -67,7 +66,11 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
         return new ImportTally(_records, _outcomes, _valueBytes, Math.Min(_firstUndone - 1, _lines), _failure);
     }
 
-    public void Dispose() => _reading.Dispose();
+    public void Dispose()
+    {
+        _reading.Dispose();
+        _queues.Dispose();
+    }
 
     private static bool IsRecordAtFault(Exception error) => error is ArgumentException
         or StoreException { Code: ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.LeaseLimit };
@@ -120,8 +123,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
         }
         else if (await targets.FindAsync(record, cancellationToken) is { } target)
         {
-            var worker = (int)((uint)record.Key.GetHashCode() % (uint)_queues.Length);
-            await _queues[worker].Writer.WriteAsync(new ImportLine(number, record, target), cancellationToken);
+            await _queues.AddAsync(new ImportLine(number, record, target), cancellationToken);
         }
         else
         {
@@ -144,30 +146,85 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
         }
     }
 
-    private async Task WorkAsync(ChannelReader<ImportLine> lines, CancellationToken cancellationToken)
+    private async Task WorkAsync(int worker, CancellationToken cancellationToken)
     {
-        await foreach (var line in lines.ReadAllAsync(CancellationToken.None))
+        var maxLines = FirstBatchLines;
+        while (await _queues.TakeAsync(worker, maxLines) is [var first, ..] batch)
         {
-            if (Volatile.Read(ref _failure) is { } failure && !(failure.IsRecordAtFault && line.Number < failure.Line))
-            {
-                NotDone(line.Number);
-                continue;
-            }
+            var started = time.GetTimestamp();
+            await WriteAsync(first.Target, Prepare(batch), cancellationToken);
+            _queues.Release(batch);
+            var took = time.GetElapsedTime(started);
+            maxLines = took > LongestBatch ? Math.Max(1, batch.Count / 2)
+                : took < LongestBatch / 2 ? Math.Clamp(2 * batch.Count, maxLines, ImportQueues.MaxBatchLines)
+                : maxLines;
+        }
+    }
 
+    /// <summary>Returns the puts of the lines that must be written, and accounts for the other lines.</summary>
+    private List<(ImportLine Line, Operation Put)> Prepare(List<ImportLine> batch)
+    {
+        List<(ImportLine, Operation)> puts = new(batch.Count);
+        foreach (var line in batch)
+        {
             try
             {
-                var outcome = await line.Target.WriteAsync(line.Record, cancellationToken);
-                Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
-                Count(outcome);
+                if (Volatile.Read(ref _failure) is { } failure && !(failure.IsRecordAtFault && line.Number < failure.Line))
+                {
+                    NotDone(line.Number);
+                }
+                else if (line.Target.FindObstacle(line.Record) is { } obstacle)
+                {
+                    Count(obstacle);
+                }
+                else
+                {
+                    puts.Add((line, line.Target.PutOf(line.Record)));
+                }
             }
-            catch (Exception e) when (e is StoreException or ArgumentException or OperationCanceledException)
+            catch (ArgumentException e)
             {
-                Fail(new ImportFailure(line.Number, line.Record.Key, e) { IsRecordAtFault = IsRecordAtFault(e) });
+                Fail(line, e);
             }
+        }
+
+        return puts;
+    }
+
+    private async Task WriteAsync(ImportTarget target, List<(ImportLine Line, Operation Put)> puts, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var results = await target.WriteAsync(puts.Select(static each => each.Put), cancellationToken);
+            for (var i = 0; i < results.Length; i++)
+            {
+                Count(puts[i].Line, results[i]);
+            }
+        }
+        catch (Exception e) when (e is ArgumentException or OperationCanceledException)
+        {
+            Fail(puts[0].Line, e);
+        }
+    }
+
+    private void Count(ImportLine line, PutResult result)
+    {
+        try
+        {
+            var outcome = line.Target.OutcomeOf(line.Record, result);
+            Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
+            Count(outcome);
+        }
+        catch (StoreException e)
+        {
+            Fail(line, e);
         }
     }
 
     private void Count(ImportOutcome outcome) => Interlocked.Increment(ref _outcomes[(int)outcome]);
+
+    private void Fail(ImportLine line, Exception error) =>
+        Fail(new ImportFailure(line.Number, line.Record.Key, error) { IsRecordAtFault = IsRecordAtFault(error) });
 
     /// <summary>Ends the import. If several lines fail, the earliest one is reported.</summary>
     private void Fail(ImportFailure failure)

@@ -83,7 +83,8 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
         if (!_targets.TryGetValue(name, out var target))
         {
             var keyspace = name == StoreKeyspace.DefaultName ? null : await Keyspaces.FindAsync(name, cancellationToken);
-            target = new ImportTarget(session.StoreIn(name), keyspace?.Policy.DefaultTimeToLive is not null, options.OnlyIfAbsent, session.Host.Time);
+            target = new ImportTarget(
+                session.StoreIn(name), session.Namespace, keyspace?.Policy.DefaultTimeToLive is not null, options.OnlyIfAbsent, session.Host.Time);
             _targets.Add(name, target);
         }
 

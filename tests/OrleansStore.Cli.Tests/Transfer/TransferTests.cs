@@ -102,6 +102,22 @@ public sealed class TransferTests(RealStore real)
     }
 
     [Fact]
+    public async Task Import_WritesInBatches_AndKeepsTheFirstLineOfAKey_WithIfAbsent()
+    {
+        var prefix = TestKeys.Unique() + "/";
+        var lines = string.Concat(Enumerable.Range(0, 1050).Select(i => Line($"{prefix}{i % 1000}", $"{i}")));
+
+        var tally = (await ImportAsync(lines, "--if-absent", "--callers", "2", "--output", "json")).Ends(ExitCode.Ok).Json;
+
+        using var store = real.Connect();
+        var items = await store.ScanAsync(prefix).ToListAsync();
+        Assert.Equal((1000, 50), (tally.GetProperty("written").GetInt32(), tally.GetProperty("existing").GetInt32()));
+        Assert.Equal(1000, items.Count(item => item.Key.GetText() == prefix + item.GetText()));
+        var entries = items.DistinctBy(item => (Placement.Hashing.KeyHash.Of(NamespaceId.Default, item.Key.Bytes.Span).BucketOf(new(16)), item.Revision));
+        Assert.InRange(entries.Count(), 16, 900);
+    }
+
+    [Fact]
     public async Task Import_SkipsLines_AndCountsThem()
     {
         var tally = (await ImportAsync(
@@ -178,8 +194,9 @@ public sealed class TransferTests(RealStore real)
     [Fact]
     public async Task Import_SaysWhereToGoOn_WhenTheStoreFails()
     {
-        // The third put and those after it are refused.
-        await using var server = new ScriptedServer(request => request.Target.StartsWith("/v1/kv/", StringComparison.Ordinal) && request.Target[^1] >= '3'
+        // The server is too old for batches. The third put and those after it are refused.
+        await using var server = new ScriptedServer(request => request.Target == "/v1/batch/put" ? ScriptedReply.Problem(404, "not-found")
+            : request.Target.StartsWith("/v1/kv/", StringComparison.Ordinal) && request.Target[^1] >= '3'
             ? ScriptedReply.Problem(503, "disk-full", ("Retry-After", "1"))
             : ScriptedReply.Put(1));
         var lines = string.Concat(Enumerable.Range(1, 9).Select(i => Line($"k{i}", "v")));
