@@ -21,6 +21,9 @@ var value = new byte[256];
 Random.Shared.NextBytes(value);
 var options = StoreClientOptions.For(addresses.Split(','));
 options.Multiplexes = options.PrefersLeaders = side == "default";
+
+// The first puts reach servers that have just started.
+options.Timeout = TimeSpan.FromSeconds(30);
 using var store = new HttpStore(options);
 using var etcd = side == "etcd" ? new EtcdClient(addresses, configureChannelOptions: channel => channel.Credentials = ChannelCredentials.Insecure) : null;
 
