@@ -75,7 +75,7 @@ def measure_import(programs, arguments):
     times = []
     for number in range(arguments.rounds):
         with start_store("import", programs, arguments) as store:
-            ostore = lambda *words: run(programs / "cli/ostore", *words, "--endpoints", store.address, "--output", "json")
+            ostore = lambda *words: run(programs / "cli/ostore", *words, "--endpoints", store.address, "--timeout", "30s", "--output", "json")
             before, own, began = processor_seconds(store.processes), sum(os.times()[2:4]), time.monotonic()
             ostore("import", "records.ndjson", "--expect", str(arguments.records))
             times.append(time.monotonic() - began)
