@@ -62,8 +62,10 @@ public sealed class KeyValueTests(ConsulStore store)
     [Fact]
     public async Task LockRecipe_ExcludesOthers_UntilItIsReleased()
     {
-        var first = await store.Client.AcquireLock("recipe/lock");
-        var second = store.Client.AcquireLock("recipe/lock");
+        // The client destroys a session of its own while it releases the lock, which can start the lock-delay.
+        var (one, other) = ((await store.Client.Session.Create()).Response, (await store.Client.Session.Create()).Response);
+        var first = await store.Client.AcquireLock(new LockOptions("recipe/lock") { Session = one });
+        var second = store.Client.AcquireLock(new LockOptions("recipe/lock") { Session = other });
 
         // The holder watches its key, and the other client waits for it.
         await store.WaitForBlockedAsync(2);
