@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Measures OrleansStore and etcd in turn on this machine, and prints the medians of the rounds and their ratios.
 #
-#   infra/bench/compare.sh [--against etcd|orleans|orleans-postgres] [--primary DC|ring] [--connections N] [--seconds S] [--rounds R]
+#   infra/bench/compare.sh [--against etcd|etcd-grpc|orleans|orleans-postgres] [--primary DC|ring] [--connections N] [--seconds S] [--rounds R]
 #                          [--value-bytes B] [--keys K] [--buckets N]
 #
 # Each side runs three processes on loopback. Every write is synced on a majority, and every read is linearizable. Any error ends the run with exit code 1.
 #
 # etcd (default)    The Orleans engine with default settings, the same with --primary dc1, and etcd. wrk calls dc1 over HTTP with random keys.
 #                   h2load calls etcd's leader over gRPC with one key. --primary measures only that placement.
+# etcd-grpc         The etcd front of the Orleans engine, and etcd. h2load makes the same gRPC calls to the leader of each, with one key.
 # orleans           The embedded engine and the Orleans engine, both with --primary dc1 unless --primary says otherwise.
 # orleans-postgres  The same, with a PostgreSQL server for each datacenter of the Orleans engine.
 #
@@ -20,7 +21,7 @@ while [ $# -gt 0 ]; do
     --against) against=$2 ;;
     --connections) connections=$2 ;; --seconds) seconds=$2 ;; --rounds) rounds=$2 ;; --primary) primary=$2 ;;
     --value-bytes) bytes=$2 ;; --keys) keys=$2 ;; --buckets) buckets=$2 ;;
-    --help | -h) sed -n '2,14s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    --help | -h) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) echo "compare.sh: unknown option $1; see --help" >&2; exit 2 ;;
   esac
   shift 2
@@ -28,6 +29,7 @@ done
 # A side is a program and the placement of its leaders. The last side is the reference of the ratios.
 case $against in
   etcd) tools=(etcd etcdctl h2load) sides=("orleans:${primary:-ring}"); [ -n "$primary" ] || sides+=(orleans:dc1); sides+=(etcd:leader) ;;
+  etcd-grpc) tools=(etcd etcdctl h2load) sides=(etcd-front:ring etcd:leader) ;;
   orleans) tools=() sides=("embedded:${primary:-dc1}" "orleans:${primary:-dc1}") ;;
   orleans-postgres) tools=(initdb postgres psql setpriv) sides=("embedded:${primary:-dc1}" "orleans-postgres:${primary:-dc1}") ;;
   *) echo "compare.sh: --against is '$against'; see --help" >&2; exit 2 ;;
@@ -107,6 +109,12 @@ start_orleans() { # further arguments, with {i} for the number of the datacenter
   target=http://127.0.0.1:15101
 }
 
+start_etcd-front() {
+  start_orleans --etcd '127.0.0.1:1537{i}'
+  # The first call creates the keyspace.
+  ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:15371 --command-timeout 30s get key >/dev/null
+}
+
 start_orleans-postgres() {
   local as=() i
   # A server refuses to run as root: then another user runs it.
@@ -137,8 +145,11 @@ start_etcd() {
     pids+=($!)
   done
   for i in 1 2 3; do await "http://127.0.0.1:1537$i/health"; done
-  target=$(ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:15371,http://127.0.0.1:15372,http://127.0.0.1:15373 endpoint status |
-    awk -F', ' '$5 == "true" {print $1}')
+}
+
+find_leader() { # of etcd or the etcd front
+  ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:15371,http://127.0.0.1:15372,http://127.0.0.1:15373 endpoint status |
+    awk -F', ' '$5 == "true" {print $1}'
 }
 
 await() {
@@ -159,23 +170,33 @@ load_store() { # and the first key of a preload
 }
 
 load_etcd() {
-  local method=Put count before streams=1
+  local method=Put count before confirmed streams=1 target
+  target=$(find_leader)
   [ "$1" = put ] || method=Range
   # The callers share connections, as those of a gRPC client do.
   [ $(($2 % 16)) != 0 ] || streams=16
-  before=$(succeeded $method)
+  before=$(revision "$target")
   : >"$work/requests"
   h2load -c $(($2 / streams)) -m $streams -D "$3" -d "$work/$1.grpc" -H 'content-type: application/grpc' -H 'te: trailers' --log-file "$work/requests" \
     "$target/etcdserverpb.KV/$method" >"$work/report"
   count=$(awk '$1 == "requests:" {print $8}' "$work/report")
-  # A failed gRPC call has the HTTP status 200 too, so etcd's own counter must confirm the successes.
-  [ "$count" -gt 0 ] && [ $(($(succeeded $method) - before)) -ge "$count" ] || fail "the $1 load of etcd had errors:"
+  # A failed gRPC call has the HTTP status 200 too. So each put must have made a revision, and each get must have received a whole response.
+  if [ "$1" = put ]; then
+    confirmed=$(($(revision "$target") - before))
+  else
+    confirmed=$(($(sed -n 's/^traffic:.*(\([0-9]*\)) data$/\1/p' "$work/report") / $(response_bytes "$target")))
+  fi
+  [ "$count" -gt 0 ] && [ "$confirmed" -ge "$count" ] || fail "only $confirmed of the $count calls in the $1 load of $side succeeded:"
   cut -f3 "$work/requests" | sort -n |
     awk -v count="$count" -v seconds="$3" '{us[NR] = $1} END {print count, count / seconds, us[int((NR + 1) / 2)] / 1000, us[int(NR * 0.99 + 0.5)] / 1000}'
 }
 
-succeeded() { # gRPC method
-  curl -sf "$target/metrics" | awk -v name="grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"$1\"," 'index($0, name) == 1 {n = $2} END {printf "%d", n}'
+revision() { # endpoint
+  ETCDCTL_API=3 etcdctl --endpoints="$1" get key -w fields | awk '$1 == "\"Revision\"" {print $3}'
+}
+
+response_bytes() { # endpoint: the length of the response to a get, with the 5 bytes of its gRPC frame
+  echo $((5 + $(ETCDCTL_API=3 etcdctl --endpoints="$1" get key-00000000 -w protobuf | wc -c)))
 }
 
 preload() {
@@ -191,7 +212,10 @@ ticks() { cat $(printf '/proc/%s/stat ' "${pids[@]}") | awk '{sum += $14 + $15} 
 
 measure() { # appends lines "operation requests/s p50 p99 us"; the last is the processor time of all three processes per request
   local load=load_store operation before result
-  if [ "$program" = etcd ]; then load=load_etcd; load_etcd put 64 5 >/dev/null; else preload; fi
+  case $program in
+    etcd*) load=load_etcd; load_etcd put 64 10 >/dev/null; load_etcd get 64 3 >/dev/null ;;
+    *) preload ;;
+  esac
   for operation in put get; do
     before=$(ticks)
     result=$($load $operation "$connections" "$seconds")
@@ -209,6 +233,7 @@ title() { # side
   [ "${1#*:}" != ring ] || settings='default settings'
   case ${1%:*} in
     etcd) echo "etcd $(etcd --version | awk 'NR == 1 {print $3}'), gRPC" ;;
+    etcd-front) echo "Orleans engine, etcd front, gRPC" ;;
     embedded) echo "embedded engine, $settings" ;;
     orleans) echo "Orleans engine, $settings" ;;
     orleans-postgres) echo "Orleans engine on PostgreSQL, $settings" ;;
@@ -227,7 +252,9 @@ for round in $(seq "$rounds"); do
 done
 
 echo
-echo "$connections callers, $bytes-byte values, $keys keys in $buckets buckets, medians of $rounds rounds of $seconds s"
+layout="$keys keys in $buckets buckets"
+[ "$against" != etcd-grpc ] || layout='one key'
+echo "$connections callers, $bytes-byte values, $layout, medians of $rounds rounds of $seconds s"
 printf '%-4s %-46s %10s %6s %7s %7s %5s\n' '' '' requests/s ratio 'p50 ms' 'p99 ms' us
 for operation in put get; do
   for side in "${sides[@]}"; do
