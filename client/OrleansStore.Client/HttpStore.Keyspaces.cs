@@ -86,6 +86,15 @@ public sealed partial class HttpStore
     internal ValueTask<Revision> LiftRevisionAsync(Revision to, CancellationToken cancellationToken) =>
         _transport.ExecuteAsync(new Request.LiftRevision(to), cancellationToken);
 
+    /// <summary>Reads a page of the records that the fronts keep in this keyspace. The start is null, or that which the previous page returned.</summary>
+    internal ValueTask<Contract.FrontRecordsAnswer> ListFrontRecordsAsync(
+        string? start, bool isUncommitted, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.ListFrontRecords(start, isUncommitted, timeout), cancellationToken);
+
+    /// <summary>Writes such a record. Returns false if it exists and was to be left alone.</summary>
+    internal ValueTask<bool> PutFrontRecordAsync(Contract.FrontRecordBody record, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.PutFrontRecord(record), cancellationToken);
+
     /// <summary>Shows a bucket of this keyspace, after an optional action: the rest of the route, such as <c>snapshot</c>.</summary>
     internal ValueTask<Contract.BucketAnswer> AdministerBucketAsync(int number, string? action, CancellationToken cancellationToken) =>
         _transport.ExecuteAsync(new Request.AdministerBucket(number, action), cancellationToken);

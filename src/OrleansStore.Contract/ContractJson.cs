@@ -96,6 +96,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(BackupsAnswer)), JsonSerializable(typeof(BackupAnswer)), JsonSerializable(typeof(BackupRecordsAnswer))]
 [JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
+[JsonSerializable(typeof(FrontRecordsAnswer))]
 [JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]
 [JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]
 [JsonSerializable(typeof(KeepAlivesBody)), JsonSerializable(typeof(KeptLeasesAnswer))]

@@ -159,6 +159,11 @@ internal static class StoreRoutes
             .WithDescription("Raises the revisions of up to 128 buckets to the Unix time in microseconds. Safe to repeat. Needs feature level 3.")
             .With(Number("to", "For a keyspace with one bucket: raises its revision to this one, and marks all earlier ones as compacted.", 0))
             .With(Number("cursor", "`next` of the previous response.", 0)).Returns<RevisionsAnswer>().Fails(CrossBucket);
+        each.Get("/v1/front-records", "listFrontRecords", FrontRecordHandler.ListAsync, "Exports the records that the Consul front keeps for itself.")
+            .With(new("start", "`next` of the previous response."), new("consistency", "`linearizable` (default) or `uncommitted`."))
+            .Returns<FrontRecordsAnswer>();
+        each.Post("/v1/front-records", "putFrontRecord", FrontRecordHandler.PutAsync, "Imports one such record.")
+            .Body(typeof(FrontRecordBody)).Returns(204, "Written.").Fails(PreconditionFailed, OutcomeUnknown);
     }
 
     private static void MapAdministration(RouteGroup api)

@@ -62,6 +62,7 @@ public sealed class PipelineCoverageTests
         ["getKeyspace"] = [("/v1/keyspaces/default?usage=true", null)],
         ["putKeyspace"] = [("/v1/keyspaces/k", null)],
         ["deleteKeyspace"] = [("/v1/keyspaces/k", null), ("/v1/keyspaces/k?force=true", null)],
+        ["putFrontRecord"] = [("/v1/front-records", """{"key":"a","value":""}""")],
         ["changeDatacenter"] = [("/v1/datacenters/dc4/add", null)],
         ["getBucket"] = [("/v1/buckets/0", null)],
         ["snapshotBucket"] = [("/v1/buckets/0/snapshot", null)],

@@ -59,7 +59,11 @@ internal sealed class ExportCommand : CliCommand
             PageSize = ScanRequest.MaxLimit,
             Consistency = fromSurvivor ? ReadConsistency.Uncommitted : ReadConsistency.Linearizable,
         };
-        var run = new ExportRun(await ExportPlan.CreateAsync(session, options, cancellationToken), session.StoreIn, options, asBase64);
+        var hasAllKeys = options is { Prefix.IsEmpty: true, Start.IsEmpty: true, End.IsEmpty: true };
+        var run = new ExportRun(await ExportPlan.CreateAsync(session, options, cancellationToken), session.StoreIn, options, asBase64)
+        {
+            Fronts = hasAllKeys && session.Namespace is null ? new FrontRecordReader(session.Connection) : null,
+        };
         if (path == InputFile.Standard)
         {
             await RunAsync(session, run, session.Host.Output, "standard output", asBase64, cancellationToken);
@@ -82,7 +86,7 @@ internal sealed class ExportCommand : CliCommand
         }
 
         WarnAboutGaps(session, run);
-        if (options is { Prefix.IsEmpty: true, Start.IsEmpty: true, End.IsEmpty: true } && !run.IsFromSurvivor)
+        if (hasAllKeys && !run.IsFromSurvivor)
         {
             await OmittedFiles.WarnAsync(session, run.Plan, cancellationToken);
         }

@@ -20,6 +20,9 @@ internal sealed class ExportRun(ExportPlan plan, Func<string, IStore> open, Scan
 
     public ExportPlan Plan => plan;
 
+    /// <summary>Reads the records of the fronts, which follow the others of their keyspace; null if the export covers only some keys.</summary>
+    public FrontRecordReader? Fronts { get; init; }
+
     /// <summary>How many records were written.</summary>
     public long Records => Volatile.Read(ref _records);
 
@@ -92,11 +95,12 @@ internal sealed class ExportRun(ExportPlan plan, Func<string, IStore> open, Scan
         };
         try
         {
-            await foreach (var item in open(keyspace.Name).ScanAsync(range, cancellationToken))
+            var items = open(keyspace.Name).ScanAsync(range, cancellationToken);
+            await foreach (var item in Fronts is null ? items : items.Concat(Fronts.ReadAsync(keyspace, range, cancellationToken)))
             {
                 TransferRecord.Write(json, item, plan.HasFrame && !keyspace.IsDefault ? keyspace.Name : null, asBase64);
                 EndLine(json, lines);
-                LastKey = item.Key;
+                LastKey = item.Key.Namespace == NamespaceId.Fronts ? LastKey : item.Key;
                 ValueBytes += item.ValueBytes;
                 LeasedRecords += item.Lease is null ? 0 : 1;
                 Volatile.Write(ref _records, _records + 1);

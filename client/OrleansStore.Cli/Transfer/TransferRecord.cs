@@ -10,7 +10,7 @@ using OrleansStore.Client;
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>
-/// A record as one line of JSON: <c>{"keyspace"?,"key" or "keyBase64","revision","contentType","expires"?,"lease"?,"flags"?,"value" or "text"}</c>.
+/// A record as one line of JSON: <c>{"keyspace"?,"front"?,"key" or "keyBase64","revision"?,"contentType","expires"?,"lease"?,"flags"?,"value" or "text"}</c>.
 /// The value is in base64.
 /// </summary>
 /// <param name="Key">The key.</param>
@@ -48,6 +48,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             json.WriteString("keyspace"u8, keyspace);
         }
 
+        if (item.Key.Namespace == NamespaceId.Fronts)
+        {
+            json.WriteBoolean("front"u8, true);
+        }
+
         if (asBase64)
         {
             json.WriteBase64String("keyBase64"u8, item.Key.Bytes.Span);
@@ -57,7 +62,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             json.WriteString("key"u8, KeyText.Encode(item.Key));
         }
 
-        json.WriteNumber("revision"u8, item.Revision.Value);
+        if (item.Revision.Value != 0)
+        {
+            json.WriteNumber("revision"u8, item.Revision.Value);
+        }
+
         json.WriteString("contentType"u8, item.ContentType);
         if (item.ExpiresAt is { } end)
         {
@@ -112,7 +121,8 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         foreach (var member in json.EnumerateObject())
         {
             // Reject unknown members, because ignoring them would lose data.
-            if (member.Name is not ("keyspace" or "key" or "keyBase64" or "revision" or "contentType" or "expires" or "lease" or "flags" or "value" or "text"))
+            if (member.Name is not ("keyspace" or "front" or "key" or "keyBase64" or "revision" or "contentType" or "expires" or "lease" or "flags"
+                or "value" or "text"))
             {
                 throw new FormatException($"'{member.Name}' is not a field of a record");
             }
@@ -124,9 +134,12 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             (null, { } text) => KeyText.Parse(text, isBase64: true),
             _ => throw new FormatException("it has no key, or has both \"key\" and \"keyBase64\""),
         };
+        var isOfFront = IsOfFront(json);
+        key = isOfFront ? new StoreKey(NamespaceId.Fronts, key.Bytes) : key;
         var value = ReadValue(json, valuesAreText);
         var revision = Number(json, "revision", ulong.MaxValue);
-        mayBePlainText = !valuesAreText && revision is null && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
+        mayBePlainText = !valuesAreText && !isOfFront && revision is null
+            && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
         var contentType = Text(json, "contentType");
         return new TransferRecord(key, value, contentType == StoreItem.DefaultContentType ? null : contentType)
         {
@@ -137,6 +150,13 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             Flags = (uint)(Number(json, "flags", uint.MaxValue) ?? 0),
         };
     }
+
+    private static bool IsOfFront(JsonElement json) => Member(json, "front")?.ValueKind switch
+    {
+        null or JsonValueKind.False => false,
+        JsonValueKind.True => Member(json, "lease") is null ? true : throw new FormatException("a record of a front cannot have a lease"),
+        _ => throw new FormatException("its front is not true or false"),
+    };
 
     private static WallTime? ReadExpiry(JsonElement json) => Text(json, "expires") is not { } text ? null
         : WallTime.TryParse(text, out var end) && end > WallTime.Zero ? end

@@ -21,6 +21,9 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         Request.DeleteKeyspace delete => delete.Return<T>(DeleteKeyspaceAsync(delete, cancellationToken)),
         Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
         Request.LiftRevision lift => lift.Return<T>(environment.RunAsync(AdministrationCalls.LiftRevision(lift.To), (TimeSpan?)null, cancellationToken)),
+        Request.ListFrontRecords list =>
+            list.Return<T>(environment.RunAsync(AdministrationCalls.ListFrontRecords(list.Start, list.IsUncommitted), list.Timeout, cancellationToken)),
+        Request.PutFrontRecord put => put.Return<T>(environment.RunAsync(AdministrationCalls.PutFrontRecord(put.Record), (TimeSpan?)null, cancellationToken)),
         Request.AdministerBucket bucket =>
             bucket.Return<T>(environment.RunAsync(AdministrationCalls.AdministerBucket(bucket.Number, bucket.Action), (TimeSpan?)null, cancellationToken)),
         Request.AdministerEncryption encryption =>

@@ -88,6 +88,10 @@ internal static class Request
 
     public sealed record LiftRevision(Revision To) : UnaryRequest<Revision>;
 
+    public sealed record ListFrontRecords(string? Start, bool IsUncommitted, TimeSpan? Timeout) : UnaryRequest<Contract.FrontRecordsAnswer>;
+
+    public sealed record PutFrontRecord(Contract.FrontRecordBody Record) : UnaryRequest<bool>;
+
     public sealed record AdministerBucket(int Number, string? Action) : UnaryRequest<Contract.BucketAnswer>;
 
     public sealed record AdministerEncryption(bool Rotates) : UnaryRequest<Contract.EncryptionAnswer>;

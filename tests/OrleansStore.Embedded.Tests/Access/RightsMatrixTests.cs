@@ -40,6 +40,8 @@ public sealed class RightsMatrixTests : IDisposable
         (Operate, "FinalizeUpgrade ChangeDatacenter PutKeyspace DeleteKeyspace AdvanceRevisions BucketSnapshot BucketTransfer RotateDataKey"),
         (Admin, "ListUsers GetUser PutUser ChangeUserRoles DeleteUser ListRoles GetRole PutRole GrantRights RevokeRights DeleteRole"),
         (Admin, "ListCredentials GetCredential CreateCredential DeleteCredential GetAccessMode SetAccessMode AccessStatus"),
+        ("backup admin", "ListFrontRecords"),
+        (Admin, "PutFrontRecord"),
         (Users, "Endpoints Login Logout"),
         ($"none {Users}", "WhoAmI"),
         ("", "BucketTime"),

@@ -48,6 +48,26 @@ public sealed class RestoredDataTests : IDisposable
     }
 
     [Fact]
+    public void KeyspaceOfAFront_KeepsItsOwnRecords_AndTheKeysThatTheirLeaseReleases()
+    {
+        _original.PutKeyspace(new KeyspaceWish("consul") { Buckets = 1 });
+        _original.Execute(1, new PutFrontRecordRequest(StoreKey.FromText("service"), "own"u8.ToArray()), "consul");
+        foreach (var end in (LeaseEnd[])[LeaseEnd.Delete, LeaseEnd.Release])
+        {
+            var session = _original.Execute(1, new GrantLocalLeaseRequest(new LocalLease(LocalLease.Endless, end)), "consul").Value;
+            var acquire = OrderedStep.Put(StoreKey.FromText($"{end}"), "1"u8.ToArray(), PutOptions.CountNewLease, session, ulong.MaxValue);
+            Assert.Equal(WriteStatus.Applied, _original.Execute(1, new OrderedRequest(new OrderedTransaction([acquire])), "consul").Result.Status);
+        }
+
+        _original.Restore(new RestoreSpec(_original.TakeBackup()) { Keyspace = "consul", As = "copy" });
+
+        var released = _original.Get("Release", "copy")!;
+        Assert.Equal(["Release=1"], _original.List("copy"));
+        Assert.Equal((null, ulong.MaxValue, 1UL), (released.Owner, released.WideFlags, released.LockIndex));
+        Assert.Equal("own", Assert.Single(_original.Execute(1, new ListFrontRecordsRequest(default, ReadConsistency.Linearizable), "copy").Records).GetText());
+    }
+
+    [Fact]
     public void Files_KeepTheirBytesAndDescriptions_AndLeaveNothingBehind()
     {
         var description = new FileDescription { ContentType = "text/x", Metadata = new Dictionary<string, string> { ["owner"] = "ada" } };

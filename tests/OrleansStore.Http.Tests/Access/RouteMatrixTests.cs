@@ -71,6 +71,8 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["putKeyspace"] = new(Who.Admin, "/v1/keyspaces/matrix", """{"buckets":1}"""),
         ["deleteKeyspace"] = new(Who.Admin, "/v1/keyspaces/none"),
         ["advanceRevisions"] = new(Who.Admin),
+        ["listFrontRecords"] = new(Who.Admin),
+        ["putFrontRecord"] = new(Who.Admin, Body: """{"key":"matrix","value":""}"""),
         ["getEndpoints"] = new(Users),
         ["finalizeVersion"] = new(Who.Admin),
         ["changeDatacenter"] = new(Who.Admin, "/v1/datacenters/secured/set?weight=2&dry-run=true"),

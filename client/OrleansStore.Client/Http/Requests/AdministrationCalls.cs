@@ -43,6 +43,17 @@ internal static class AdministrationCalls
         new("lift-revision", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?to={to.Value}")),
         static (_, body) => ContractJson.Read<RevisionsAnswer>(body).Revision);
 
+    public static JsonCall<FrontRecordsAnswer> ListFrontRecords(string? start, bool isUncommitted) => new(
+        new("list-front-records", HttpMethod.Get, $"/v1/front-records?start={start}{(isUncommitted ? "&consistency=uncommitted" : "")}"),
+        static (_, body) => ContractJson.Read<FrontRecordsAnswer>(body));
+
+    public static JsonCall<bool> PutFrontRecord(FrontRecordBody record) => new(
+        new("put-front-record", HttpMethod.Post, "/v1/front-records", ContractJson.Write(record)) { Statuses = [HttpStatusCode.NoContent] },
+        static (_, _) => true)
+    {
+        ExpectedError = (ErrorCode.PreconditionFailed, static _ => false),
+    };
+
     public static JsonCall<BucketAnswer> AdministerBucket(int number, string? action) => new(
         action is null ? new("bucket", HttpMethod.Get, $"/v1/buckets/{number}") : new("bucket", HttpMethod.Post, $"/v1/buckets/{number}/{action}"),
         static (_, body) => ContractJson.Read<BucketAnswer>(body));
