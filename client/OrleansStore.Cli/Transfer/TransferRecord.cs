@@ -37,7 +37,8 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
 
     public LeaseId? Lease { get; init; }
 
-    public uint Flags { get; init; }
+    /// <summary>The flags. Only a record of a Consul client has more than 32 bits.</summary>
+    public ulong Flags { get; init; }
 
     /// <summary>Writes a record without ending the line. The keyspace is null if the line is not to name one.</summary>
     public static void Write(Utf8JsonWriter json, StoreItem item, string? keyspace, bool asBase64)
@@ -78,9 +79,9 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             json.WriteString("lease"u8, lease.ToString());
         }
 
-        if (item.Flags != 0)
+        if (item.WideFlags != 0)
         {
-            json.WriteNumber("flags"u8, item.Flags);
+            json.WriteNumber("flags"u8, item.WideFlags);
         }
 
         json.WriteBase64String("value"u8, item.Value.Span);
@@ -147,7 +148,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             Revision = revision is { } number ? new Revision(number) : null,
             ExpiresAt = ReadExpiry(json),
             Lease = ReadLease(json),
-            Flags = (uint)(Number(json, "flags", uint.MaxValue) ?? 0),
+            Flags = Number(json, "flags", isOfFront ? uint.MaxValue : ulong.MaxValue) ?? 0,
         };
     }
 

@@ -178,6 +178,21 @@ public sealed class OrderedTransactionTests
     }
 
     [Fact]
+    public void Key_ThatIsDeletedTwiceAndCreatedAgainInOneRevision_SurvivesACompactionAndASnapshot()
+    {
+        _state.Put(0, "a", "old");
+
+        var result = _state.Write(0, Of(OrderedStep.Delete(Key("b")), OrderedStep.Delete(All), OrderedStep.Delete(Key("a")), PutOf("a")));
+        _state.Write(0, Of(OrderedStep.Compact(result.Revision)));
+
+        var (state, steps) = (Reload(_state), result.Ordered!.Steps);
+        Assert.Equal([(0, 1UL), (1, 2), (0, 2), (0, 2)], steps.Select(step => ((int)step.Count, result.Ordered.RevisionOf(step, result.Revision).Value)));
+        Assert.Equal(("1", 3), (state.ValueOf("a"), state.HistoryCount));
+        Assert.Equal(WriteStatus.PreconditionFailed, state.Write(0, Of(PutOf("b"), OrderedStep.Read(All, new() { AtRevision = new(1) }))).Status);
+        Assert.Null(state.ValueOf("b"));
+    }
+
+    [Fact]
     public void Lift_ContinuesAboveTheTarget_AndHidesAllBefore()
     {
         _state.Put(0, "a", "1");

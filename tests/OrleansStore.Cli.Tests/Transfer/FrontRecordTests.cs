@@ -18,7 +18,7 @@ public sealed class FrontRecordTests(RealStore real)
         using var store = real.Connect();
         await store.CreateKeyspaceAsync("fronts-a", new KeyspaceOptions { Buckets = 1 });
         await store.CreateKeyspaceAsync("fronts-b", new KeyspaceOptions { Buckets = 1 });
-        await store.InKeyspace("fronts-a").PutAsync("same", "visible");
+        (await ImportAsync("fronts-a", """{"key":"same","text":"visible","flags":3304740253564472344}""")).Ends(ExitCode.Ok);
 
         // The large values need several pages.
         var lines = ((string[])["large/1", "large/2", "large/3", "same", "z%00%25"]).Select(static key =>
@@ -31,6 +31,7 @@ public sealed class FrontRecordTests(RealStore real)
         (await ImportAsync("fronts-b", """{"front":true,"key":"same","text":"newer"}""", "--if-absent")).Ends(ExitCode.Ok);
 
         var copied = (await _ostore.RunAsync("export", "-k", "fronts-b")).Ends(ExitCode.Ok);
+        Assert.Contains("\"flags\":3304740253564472344,", copied.Lines[0], StringComparison.Ordinal);
         Assert.Equal(lines, copied.Lines.Skip(1));
         Assert.Equal("visible"u8.ToArray(), Assert.Single(await store.InKeyspace("fronts-b").ScanAsync().ToListAsync()).Value.ToArray());
         Assert.Single((await _ostore.RunAsync("export", "-k", "fronts-b", "--prefix", "s")).Ends(ExitCode.Ok).Lines);
