@@ -72,8 +72,8 @@ public sealed class EtcdFailoverTests(ITestOutputHelper output) : IDisposable
 
         CheckHistory();
         CheckEvents(watchers, first, last);
-        Assert.InRange(watchers.Sum(static watcher => watcher.Resumptions), 1, int.MaxValue);
-        output.WriteLine($"{last - first + 1} revisions, {watchers.Sum(static watcher => watcher.Resumptions)} resumed watches, {clock.Elapsed}");
+        Assert.InRange(watchers.Sum(static watcher => watcher.Breaks), 1, int.MaxValue);
+        output.WriteLine($"{last - first + 1} revisions, {watchers.Sum(static watcher => watcher.Breaks)} broken watches, {clock.Elapsed}");
 
         Task AwaitWritesAsync()
         {
