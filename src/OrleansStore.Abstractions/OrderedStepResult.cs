@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace OrleansStore;
 
 /// <summary>The result of an <see cref="OrderedStep"/>. Immutable.</summary>
-/// <param name="Outcome">What the step did, or why it failed.</param>
+/// <param name="Outcome">The effect of the step, or the reason it failed.</param>
 internal sealed record OrderedStepResult(StepOutcome Outcome)
 {
     public bool IsFailure => Outcome >= StepOutcome.ConditionFailed;
