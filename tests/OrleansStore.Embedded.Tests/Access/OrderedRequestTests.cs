@@ -125,9 +125,19 @@ public sealed class OrderedRequestTests
         using var datacenters = new VirtualDatacenters(1, seed: 1, buckets: 1, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
         datacenters.AwaitReady();
 
-        var refusal = Assert.Throws<StoreException>(() => datacenters.Run(1, (store, context) => store.ExecuteAsync(Of(PutTo("a")), context, default)));
+        var outcome = datacenters.Run(1, static async (store, context) =>
+        {
+            try
+            {
+                return $"{(await store.ExecuteAsync(Of(PutTo("a")), context, default)).Result.Status}";
+            }
+            catch (StoreException refusal)
+            {
+                return $"{refusal.Code}: {refusal.Message}";
+            }
+        });
 
-        Assert.Equal(ErrorCode.NotUpgraded, refusal.Code);
+        Assert.StartsWith("NotUpgraded: ", outcome, StringComparison.Ordinal);
     }
 
     private static OrderedRequest Of(params ImmutableArray<OrderedStep> steps) => new(new OrderedTransaction(steps));
