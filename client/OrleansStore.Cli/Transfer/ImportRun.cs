@@ -169,7 +169,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         {
             try
             {
-                if (Volatile.Read(ref _failure) is { } failure && !(failure.IsRecordAtFault && line.Number < failure.Line))
+                if (IsAbandoned(line))
                 {
                     NotDone(line.Number);
                 }
@@ -191,7 +191,46 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         return puts;
     }
 
+    private bool IsAbandoned(ImportLine line) => Volatile.Read(ref _failure) is { } failure && !(failure.IsRecordAtFault && line.Number < failure.Line);
+
+    /// <summary>Writes puts in their order. Those that a batch cannot carry are sent alone.</summary>
     private async Task WriteAsync(ImportTarget target, List<(ImportLine Line, Operation Put)> puts, CancellationToken cancellationToken)
+    {
+        for (var start = 0; start < puts.Count;)
+        {
+            var (line, put) = puts[start];
+            var nextAlone = puts.FindIndex(start, static each => ImportTarget.NeedsOwnRequest(each.Line.Record));
+            var end = nextAlone < 0 ? puts.Count : Math.Max(nextAlone, start + 1);
+            if (IsAbandoned(line))
+            {
+                NotDone(line.Number);
+            }
+            else
+            {
+                await (nextAlone == start
+                    ? WriteAloneAsync(line, put, cancellationToken)
+                    : WriteBatchAsync(target, puts.GetRange(start, end - start), cancellationToken));
+            }
+
+            start = end;
+        }
+    }
+
+    private async Task WriteAloneAsync(ImportLine line, Operation put, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var outcome = await line.Target.WriteAloneAsync(line.Record, put, cancellationToken);
+            Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
+            Count(outcome);
+        }
+        catch (Exception e) when (e is StoreException or ArgumentException or OperationCanceledException)
+        {
+            Fail(line, e);
+        }
+    }
+
+    private async Task WriteBatchAsync(ImportTarget target, List<(ImportLine Line, Operation Put)> puts, CancellationToken cancellationToken)
     {
         try
         {

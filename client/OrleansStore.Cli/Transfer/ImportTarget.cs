@@ -1,16 +1,19 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using OrleansStore.Client;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>A keyspace that an import writes to. Safe for concurrent use.</summary>
 /// <param name="store">The keyspace.</param>
+/// <param name="connection">The same keyspace without the namespace, for the records of the fronts.</param>
 /// <param name="space">The namespace that <paramref name="store"/> adds to the keys; null for none.</param>
 /// <param name="hasDefaultTimeToLive">Whether a record that is written without an expiry would get one.</param>
 /// <param name="onlyIfAbsent">Whether existing records are left alone.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ImportTarget(IStore store, StoreNamespace? space, bool hasDefaultTimeToLive, bool onlyIfAbsent, TimeProvider time)
+internal sealed class ImportTarget(
+    IStore store, HttpStore connection, StoreNamespace? space, bool hasDefaultTimeToLive, bool onlyIfAbsent, TimeProvider time)
 {
     private readonly ConcurrentDictionary<LeaseId, bool> _endedLeases = new();
     private readonly PutManyOptions _options = new() { OnlyIfAbsent = onlyIfAbsent };
@@ -30,14 +33,50 @@ internal sealed class ImportTarget(IStore store, StoreNamespace? space, bool has
     /// <exception cref="ArgumentException">The record exceeds a limit.</exception>
     public Operation PutOf(TransferRecord record)
     {
+        if (space is not null && record.Key.Namespace == NamespaceId.Fronts)
+        {
+            throw new ArgumentException("A record of a front cannot be imported with --namespace.");
+        }
+
         // A key that is too long for the namespace would fail its whole batch.
         _ = space?.Qualify(record.Key);
         var expiry = record.ExpiresAt is { } end ? Expiry.At(end) : hasDefaultTimeToLive && record.Lease is null ? Expiry.Permanent : Expiry.Never;
-        return Operation.Put(record.Key, record.Value, record.ContentType, expiry, record.Lease?.Owner, record.Flags);
+        return Operation.Put(record.Key, record.Value, record.ContentType, expiry, record.Lease?.Owner).WithWideFlags(record.Flags);
     }
 
     public ValueTask<ImmutableArray<PutResult>> WriteAsync(IEnumerable<Operation> puts, CancellationToken cancellationToken) =>
         store.PutManyAsync(puts, _options, cancellationToken);
+
+    /// <summary>Whether a batch cannot carry a record, because it belongs to a front or has flags of more than 32 bits.</summary>
+    public static bool NeedsOwnRequest(TransferRecord record) => record.Key.Namespace == NamespaceId.Fronts || record.Flags > uint.MaxValue;
+
+    /// <summary>Writes a record that <see cref="NeedsOwnRequest"/>.</summary>
+    /// <exception cref="StoreException">The put failed, or its outcome is unknown.</exception>
+    public async ValueTask<ImportOutcome> WriteAloneAsync(TransferRecord record, Operation put, CancellationToken cancellationToken)
+    {
+        if (record.Key.Namespace == NamespaceId.Fronts)
+        {
+            var body = new FrontRecordBody(record.Key, record.Value.ToArray(), record.ContentType, (uint)record.Flags, record.ExpiresAt, onlyIfAbsent);
+            return await connection.PutFrontRecordAsync(body, cancellationToken) ? ImportOutcome.Written : ImportOutcome.Existing;
+        }
+
+        try
+        {
+            var transaction = new Transaction(onlyIfAbsent ? [Guard.NotExists(record.Key)] : [], [put], StoreLimits.MaxValueBytes);
+            var outcome = await store.CommitAsync(transaction, cancellationToken: cancellationToken);
+            if (outcome is WriteOutcome.PreconditionFailed)
+            {
+                return ImportOutcome.Existing;
+            }
+
+            outcome.ThrowIfNotApplied();
+            return ImportOutcome.Written;
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && record.Lease is not null)
+        {
+            return ImportOutcome.LeaseEnded;
+        }
+    }
 
     /// <summary>Interprets the result of a record's put.</summary>
     /// <exception cref="StoreException">The put failed, or its outcome is unknown.</exception>

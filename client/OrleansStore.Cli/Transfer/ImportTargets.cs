@@ -83,8 +83,9 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
         if (!_targets.TryGetValue(name, out var target))
         {
             var keyspace = name == StoreKeyspace.DefaultName ? null : await Keyspaces.FindAsync(name, cancellationToken);
+            var hasDefaultTimeToLive = keyspace?.Policy.DefaultTimeToLive is not null;
             target = new ImportTarget(
-                session.StoreIn(name), session.Namespace, keyspace?.Policy.DefaultTimeToLive is not null, options.OnlyIfAbsent, session.Host.Time);
+                session.StoreIn(name), session.Connection.InKeyspace(name), session.Namespace, hasDefaultTimeToLive, options.OnlyIfAbsent, session.Host.Time);
             _targets.Add(name, target);
         }
 
