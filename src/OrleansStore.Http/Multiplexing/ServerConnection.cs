@@ -54,7 +54,7 @@ internal sealed partial class ServerConnection : IDisposable
         var reading = ReadAsync();
         await _requests.Drained;
         await _writer.WhenWritten();
-        await reading.WaitAsync(Linger, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await reading.WaitAsync(Linger, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _reading.CancelAsync();
         await reading;
 

@@ -174,7 +174,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
         }
     }
 
-    private async Task<bool> TryLeaveRevisionZeroAsync(StoreRouter opened)
+    private static async Task<bool> TryLeaveRevisionZeroAsync(StoreRouter opened)
     {
         var context = new RequestContext(PrepareTimeout, InternalPrincipal.Store);
 

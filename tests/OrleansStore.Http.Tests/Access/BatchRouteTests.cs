@@ -57,8 +57,8 @@ public sealed class BatchRouteTests(SecuredStore store)
     [InlineData("get", """{"keys":[]}""", "/keys")]
     [InlineData("get", """{"keys":["a",""]}""", "/keys/1")]
     [InlineData("get", """{"keys":["a",null]}""", "/keys/1")]
-    public async Task InvalidBody_IsRefused_WithTheLocationOfItsMistake(string route, string body, string pointer) => Assert.Equal(
-        pointer, (await store.Host.SendAsync("POST", $"/v1/batch/{route}", body, store.Root)).AssertProblem(400, "bad-request").Member("pointer") ?? "");
+    public async Task InvalidBody_IsRefused_WithTheLocationOfItsMistake(string route, string body, string location) => Assert.Equal(
+        location, (await store.Host.SendAsync("POST", $"/v1/batch/{route}", body, store.Root)).AssertProblem(400, "bad-request").Member("pointer") ?? "");
 
     [Fact]
     public async Task TooManyPutsForOneBucket_ChangeNothing()

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Numerics;
 using OrleansStore.Client.Http.Answers;
@@ -12,6 +13,7 @@ namespace OrleansStore.Client.Http.Batches;
 /// <remarks>
 /// A retry has only the puts without a definite result. The puts of one bucket always succeed or fail together, so each bucket gets the same content again.
 /// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "End returns the buffer, unless an abandoned attempt may still read from it.")]
 internal sealed class PutManyCall(PutBatch batch, WriteTicket ticket) : StoreCall<WriteOutcome>
 {
     // The last error of each put that was not applied, and whether it may be that of another put.
