@@ -70,7 +70,8 @@ public sealed partial class ReadmeTests(RealStore real)
         using var folder = new TestFolder();
         var page = Path.Combine(folder.Path, "verify.html");
         var local = string.Join(',', Enumerable.Range(5101, 3).Select(port => $"http://127.0.0.1:{port}"));
-        var lines = (await File.ReadAllLinesAsync(Path.Combine(BuiltFiles.Root, "infra", "docs", "testing.md")))
+        var text = await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, "infra", "docs", "testing.md"));
+        var lines = text.Replace("\\\n  ", "", StringComparison.Ordinal).Split('\n')
             .Where(line => line.StartsWith(tool + "verify ", StringComparison.Ordinal))
             .Select(line => line[tool.Length..].Replace("verify.html", page, StringComparison.Ordinal)
                 .Replace(local, string.Join(',', real.Addresses), StringComparison.Ordinal))
