@@ -5,7 +5,7 @@ namespace OrleansStore.Etcd;
 
 /// <summary>Decodes the <c>:authority</c> of HTTP/2, and repairs the invalid ones that etcd's own client sends. Kestrel would reset their streams.</summary>
 /// <remarks>
-/// Release 3.4 sends <c>http://host:port</c>, which becomes <c>host:port</c>. Release 3.5.0 sends <c>#initially=[…]</c> (etcd-io/etcd#13192), which becomes
+/// Release 3.4 sends <c>http://host:port</c>, which becomes <c>host:port</c>. Release 3.5.0 sends <c>#initially=[…]</c>, which becomes
 /// empty. The decoding of a header is the only step before Kestrel's check that an application can replace.
 /// </remarks>
 internal sealed class AuthorityEncoding : Encoding

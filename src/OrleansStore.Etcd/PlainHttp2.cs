@@ -10,7 +10,7 @@ namespace OrleansStore.Etcd;
 
 /// <summary>Lets one port without TLS serve HTTP/1.1 and HTTP/2, as etcd does.</summary>
 /// <remarks>
-/// Kestrel chooses between the two only by the result of a TLS handshake (dotnet/aspnetcore#56984). A connection that begins with the preface of HTTP/2
+/// Kestrel chooses between the two only by the result of a TLS handshake. A connection that begins with the preface of HTTP/2
 /// therefore gets the two features that a handshake would leave. They carry no certificate, and the scheme of a request stays the client's.
 /// </remarks>
 internal sealed class PlainHttp2 : ITlsConnectionFeature, ITlsApplicationProtocolFeature

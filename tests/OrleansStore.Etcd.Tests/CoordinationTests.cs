@@ -12,7 +12,6 @@ public sealed class CoordinationTests(EtcdStore store) : IDisposable
 
     public void Dispose() => _etcd.Dispose();
 
-    // kine #386: a lease was only a number.
     [Fact]
     public async Task KeepAlives_AreAnsweredInOrder_AndARevokedLeaseTakesItsKeys()
     {

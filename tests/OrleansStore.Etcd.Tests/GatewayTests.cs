@@ -53,7 +53,7 @@ public sealed class GatewayTests(EtcdStore store) : IDisposable
         Assert.Contains("request is too large", body.ToJsonString(), StringComparison.Ordinal);
     }
 
-    // etcd #13192: releases of Go's client send these, and Kestrel resets such streams.
+    // Some releases of Go's client send these, and Kestrel resets such streams.
     [Theory]
     [InlineData("http://10.1.2.3:2379", "http://10.1.2.3:2379")]
     [InlineData("[::1]:2379", "http://[::1]:2379")]

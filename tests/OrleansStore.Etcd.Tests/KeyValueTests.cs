@@ -58,7 +58,7 @@ public sealed class KeyValueTests(EtcdStore store) : IDisposable
         await RefusedAsync(StatusCode.FailedPrecondition, $"The keyspace {spec.Name} {reason}", etcd.PutAsync("a"));
     }
 
-    // kine #271 counted only the page, and Xline #848 gave two writers one revision.
+    // A count covers the whole range, not only the page, and no two writers share a revision.
     [Fact]
     public async Task ConcurrentPuts_GetDistinctRevisions_AndAPageCountsThemAll()
     {
@@ -133,7 +133,7 @@ public sealed class KeyValueTests(EtcdStore store) : IDisposable
         await Task.WhenAll(calls.Select(call => RefusedAsync(StatusCode.Unimplemented, "", call)));
     }
 
-    // Xline #867: Kubernetes and Cilium turn features off by this version.
+    // Kubernetes and Cilium turn features off by this version.
     [Fact]
     public async Task Status_NamesTheVersionOfEtcd_AndALeaderThatIsAMember()
     {

@@ -14,7 +14,7 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
 
     public void Dispose() => _etcd.Dispose();
 
-    // kine #250, #543 and #568: no progress on an idle store, or one of revision 0.
+    // Kubernetes waits for progress on an idle store too, and stalls on a progress of revision 0.
     [Fact]
     public async Task IdleWatch_GetsProgress_ByTheTimerAndOnRequest()
     {
@@ -29,7 +29,7 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
         Assert.Equal([(5, revision), (5, revision), (-1, revision)], responses.Select(response => (response.WatchId, response.Header.Revision)));
     }
 
-    // kine #602: progress overtook events. A client resumes every watch after the progress, so it must not be behind an event either.
+    // Progress must not overtake events. A client resumes every watch after the progress, so it must not be behind an event either.
     [Fact]
     public async Task Progress_LiesExactlyBetweenTheEventsOfAllWatches_WhileTheyAreWritten()
     {
@@ -61,7 +61,7 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
         await writing;
     }
 
-    // etcd #20221: after such a progress, a client would resume before the revision that it asked for.
+    // After such a progress, a client would resume before the revision that it asked for.
     [Fact]
     public async Task WatchFromTheFuture_GetsNoProgress()
     {
@@ -76,7 +76,7 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
         Assert.All(responses, response => Assert.Equal(1, response.WatchId));
     }
 
-    // kine #238 and #198, etcd #18089: events before "compacted", a second "canceled", and a deletion lost at the compacted revision.
+    // No event may precede "compacted", "canceled" comes once, and a deletion at the compacted revision is delivered.
     [Fact]
     public async Task WatchBelowACompaction_EndsOnceWithoutEvents_AndOneAtItSeesTheDeletion()
     {
@@ -95,7 +95,7 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
         Assert.Equal((Mvccpb.Event.Types.EventType.Delete, deletion, "old"), (change.Type, change.Kv.ModRevision, change.PrevKv.Value.ToStringUtf8()));
     }
 
-    // kine #373: one message for each event flooded the stream.
+    // One message for each event would flood the stream.
     [Fact]
     public async Task Outbox_JoinsTheQueuedEventsOfAWatch_ButNotAcrossOtherResponses()
     {

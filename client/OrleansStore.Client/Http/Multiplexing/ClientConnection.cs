@@ -177,7 +177,7 @@ internal sealed class ClientConnection
         }
         catch (Exception e)
         {
-            // Whatever ends this loop must reach the waiting calls.
+            // Any exception that ends this loop must reach the waiting calls.
             Close(e);
         }
     }

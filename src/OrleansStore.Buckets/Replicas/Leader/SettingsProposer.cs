@@ -9,7 +9,7 @@ namespace OrleansStore.Buckets.Replicas.Leader;
 /// <summary>Has the leader write the feature level (invariant "versioned formats") and the keyspace's policy to the log, before other commands.</summary>
 internal sealed class SettingsProposer(RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals)
 {
-    // What this replica last proposed, and in which term.
+    // The settings that this replica last proposed, and their terms.
     private (Term Term, ushort Level) _proposedLevel;
     private (Term Term, Epoch Epoch) _proposedPolicy;
 

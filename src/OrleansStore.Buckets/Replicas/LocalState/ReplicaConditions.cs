@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Replicas.LocalState;
 
-/// <summary>What the driver has reported about this process and the group. <see cref="BucketReplica"/> documents the properties, and alone sets them.</summary>
+/// <summary>The conditions of this process and the group, as the driver reported them. <see cref="BucketReplica"/> documents and sets them.</summary>
 internal sealed class ReplicaConditions
 {
     public IReadOnlyCollection<ReplicaId> Unreachable { get; set; } = [];
