@@ -206,6 +206,11 @@ public sealed class LayoutTests(ITestOutputHelper output)
         store.World.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Equal(ErrorCode.Unavailable, Refuse(() => Delete(store, 2, Orders)));
+        Assert.Equal(ErrorCode.Unavailable, Refuse(() => In(store, 2, Orders, static async (keyspace, _) =>
+        {
+            await keyspace.DeleteKeyspaceAsync(Orders, CancellationToken.None);
+            return true;
+        })));
         Call(store, 2, static async (datacenter, _) =>
         {
             await datacenter.AbandonKeyspaceAsync(Orders, CancellationToken.None);

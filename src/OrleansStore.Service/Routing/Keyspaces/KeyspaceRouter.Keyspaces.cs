@@ -79,6 +79,13 @@ internal sealed partial class KeyspaceRouter
 
     public async ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
     {
+        if (this != _default)
+        {
+            // Only the router of the default keyspace knows the others.
+            await _default.DeleteKeyspaceAsync(name, cancellationToken);
+            return;
+        }
+
         await CatchUpWithTopologyAsync(cancellationToken);
 
         // If a bucket is known to have no majority, fail before sealing the others.
