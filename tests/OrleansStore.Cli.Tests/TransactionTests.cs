@@ -73,12 +73,12 @@ public sealed class TransactionTests(RealStore real)
     [Fact]
     public async Task Transaction_TakesAnyKeys()
     {
-        string[] puts = [.. Enumerable.Range(0, 20).Select(i => $"--put=t4/{i}=x")];
+        string[] puts = [.. Enumerable.Range(0, 20).Select(i => $"--put=txn4/{i}=x")];
 
-        (await _ostore.RunAsync(["txn", "--if-exists", "t4/none", .. puts])).Ends(ExitCode.PreconditionFailed);
-        (await _ostore.RunAsync("get", "t4/0")).Ends(ExitCode.NotFound);
+        (await _ostore.RunAsync(["txn", "--if-exists", "txn4/none", .. puts])).Ends(ExitCode.PreconditionFailed);
+        (await _ostore.RunAsync("get", "txn4/0")).Ends(ExitCode.NotFound);
         (await _ostore.RunAsync(["txn", .. puts])).Ends(ExitCode.Ok);
-        Assert.Equal("x", (await _ostore.RunAsync("get", "t4/19")).Output);
+        Assert.Equal("x", (await _ostore.RunAsync("get", "txn4/19")).Output);
     }
 
     [Theory]
@@ -102,11 +102,11 @@ public sealed class TransactionTests(RealStore real)
     [Fact]
     public async Task KeysOfSeveralBuckets_ChangeTogether()
     {
-        string[] pay = ["txn", "--if-absent", "t3/alice", "--if-absent", "t3/bob", "--put", "t3/alice=90", "--put", "t3/bob=30", "--put", "t3/carol=1"];
-        Assert.Equal(["created t3/alice", "created t3/bob", "created t3/carol", "committed"], (await _ostore.RunAsync(pay)).Ends(ExitCode.Ok).Lines);
-        (await _ostore.RunAsync("txn", "--if-value", "t3/alice=90", "--if-value", "t3/bob=31", "--put", "t3/alice=0", "--delete", "t3/carol"))
+        string[] pay = ["txn", "--if-absent", "p3/alice", "--if-absent", "p3/bob", "--put", "p3/alice=90", "--put", "p3/bob=30", "--put", "p3/carol=1"];
+        Assert.Equal(["created p3/alice", "created p3/bob", "created p3/carol", "committed"], (await _ostore.RunAsync(pay)).Ends(ExitCode.Ok).Lines);
+        (await _ostore.RunAsync("txn", "--if-value", "p3/alice=90", "--if-value", "p3/bob=31", "--put", "p3/alice=0", "--delete", "p3/carol"))
             .Ends(ExitCode.PreconditionFailed);
-        Assert.Equal("90", (await _ostore.RunAsync("get", "t3/alice")).Ends(ExitCode.Ok).Output);
-        (await _ostore.RunAsync("get", "t3/carol")).Ends(ExitCode.Ok);
+        Assert.Equal("90", (await _ostore.RunAsync("get", "p3/alice")).Ends(ExitCode.Ok).Output);
+        (await _ostore.RunAsync("get", "p3/carol")).Ends(ExitCode.Ok);
     }
 }
