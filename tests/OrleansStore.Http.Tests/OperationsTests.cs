@@ -325,7 +325,8 @@ public sealed class OperationsTests
         };
         var message = Assert.Throws<ArgumentException>(bad.Validate).Message;
         Assert.All(
-            typeof(HttpFacadeOptions).GetProperties().Where(p => p.Name is not ("DefaultTimeout" or "EqualityContract" or "Engine")),
+            typeof(HttpFacadeOptions).GetProperties()
+                .Where(p => p.Name is not ("DefaultTimeout" or "EqualityContract" or "Engine" or "AllowsMultiplexing" or "CheckNetworks")),
             p => Assert.Matches($"{p.Name} (is|has) ", message));
         Assert.Contains("DefaultTimeout is",
             new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromSeconds(3), MaxTimeout = TimeSpan.FromSeconds(2) }.FindErrors().Single(),

@@ -39,16 +39,17 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory]
-    [InlineData(1, 0, 2, ReadStatus.Compacted)]
-    [InlineData(60, 0, 11, ReadStatus.Found)]
-    [InlineData(60, 65_536, 0, ReadStatus.Compacted)]
-    public void History_ReachesAsFarAsThePolicySays(int minutes, long bytes, int laterMinutes, ReadStatus expected)
+    [InlineData(1, 0, 120, ReadStatus.Compacted)]
+    [InlineData(60, 0, 660, ReadStatus.Found)]
+    [InlineData(60, 65_536, 0, ReadStatus.Found)]
+    [InlineData(60, 65_536, 6, ReadStatus.Compacted)]
+    public void History_ReachesAsFarAsThePolicySays(int minutes, long bytes, int laterSeconds, ReadStatus expected)
     {
         Set(new() { History = TimeSpan.FromMinutes(minutes), HistoryBytes = bytes });
         var first = Write(_store, 1, Orders, "{a}", "1").Revision;
         Write(_store, 1, Orders, "{a}", "2");
         Write(_store, 1, Orders, "{a}", new string('x', 40_000));
-        _store.World.RunFor(TimeSpan.FromMinutes(laterMinutes));
+        _store.World.RunFor(TimeSpan.FromSeconds(laterSeconds));
         Write(_store, 1, Orders, "{a}", "3");
 
         var past = new ScanRequest(NamespaceId.Default, "{a}"u8.ToArray()) { Moment = ReadMoment.At(first) };
