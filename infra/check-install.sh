@@ -122,7 +122,7 @@ stop
 echo '== Aspire'
 build_app_host
 # The web application needs its settings when it starts, so they are written to the data folder of the resource first.
-ostore-server --datacenter dc1 --http 127.0.0.1:5101 --data AppHost/obj/orleansstore/orleansstore >server.log 2>&1 &
+ostore-server --datacenter dc1 --http 127.0.0.1:5101 --silo-port 5301 --gateway-port 5302 --data AppHost/obj/orleansstore/orleansstore >server.log 2>&1 &
 server=$!
 await_ready
 quietly ostore put config/billing "$settings" --endpoints http://127.0.0.1:5101
