@@ -165,6 +165,12 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             return answer is null || GrainCall.ErrorOf(answer) is ErrorCode.Unavailable or ErrorCode.OutcomeUnknown ? Served : $"{answer}";
         }
 
+        // The calls run concurrently and share one upload, so the store may ask for a retry.
+        for (var retries = 0; retries < 10 && call.Interface != typeof(IPeerGatewayGrain) && GrainCall.ErrorOf(answer) is ErrorCode.Throttled; retries++)
+        {
+            answer = await call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease, upload);
+        }
+
         return call.Interface != typeof(IPeerGatewayGrain) ? FileResults.Contains(GrainCall.ErrorOf(answer)) ? Served : $"{GrainCall.ErrorOf(answer)}"
             : ForPeers.GetValueOrDefault(call.Operation)?.Invoke(answer) == true ? Served
             : $"{answer}";
