@@ -20,10 +20,10 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
     /// <summary>Its S3 front, or null if it has none.</summary>
     public S3Settings? S3 { get; init; }
 
-    /// <summary>Where it serves the HTTP API of Consul, or null if it does not.</summary>
+    /// <summary>The address of Consul's HTTP API, or null if that API is off.</summary>
     public IPEndPoint? Consul { get; init; }
 
-    /// <summary>Where it answers DNS queries for services, or null if it does not.</summary>
+    /// <summary>The address for DNS queries about services, or null if DNS is off.</summary>
     public IPEndPoint? ConsulDns { get; init; }
 
     /// <summary>The ports on which it serves clients. The address is null for a front that is off.</summary>

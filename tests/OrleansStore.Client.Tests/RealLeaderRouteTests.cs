@@ -9,7 +9,7 @@ public sealed class RealLeaderRouteTests(RealStore real)
     [Fact]
     public async Task Client_SendsEachKeyToItsLeader()
     {
-        // The clock stands still, so that all datacenters are equally near.
+        // The fake clock is never advanced, so every datacenter has the same measured round-trip time.
         var options = new StoreClientOptions { Endpoints = [.. real.Addresses], LearnsEndpoints = false, AttemptTimeout = CallOptions.MaxTimeout };
         using var store = new HttpStore(options, new FakeTimeProvider(DateTimeOffset.UtcNow));
         StoreKey[] keys = [.. Enumerable.Range(0, 32).Select(i => StoreKey.FromText($"led/{i}"))];

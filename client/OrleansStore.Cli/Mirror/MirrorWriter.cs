@@ -33,7 +33,7 @@ internal sealed class MirrorWriter(MirrorTarget target, StandInLeases leases, Ac
             notify($"ostore: Skipped {KeyText.Show(change.Key.AsSpan(0, Math.Min(change.Key.Length, ShownKeyBytes)))}: its key has {change.Key.Length} bytes "
                 + $"and its value {tooLarge.Length}. The limits are {StoreLimits.MaxKeyBytes} and {StoreLimits.DefaultMaxValueBytes}.");
 
-            // An earlier value must not stay in the target, where it would look current.
+            // If an earlier value stayed in the target, readers would take it for the current one.
             change = new SourceRecord(change.Key, null);
         }
         else

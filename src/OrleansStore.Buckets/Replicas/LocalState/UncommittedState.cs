@@ -6,7 +6,7 @@ namespace OrleansStore.Buckets.Replicas.LocalState;
 /// <summary>The state that results from applying the whole log, including the entries that are not known to be committed.</summary>
 /// <remarks>
 /// A follower learns of a commit later than the clients do, and persists the commit index only with the next entry. The last acknowledged writes may therefore
-/// be at the tail of the only surviving replica's log, where no election can ever commit them.
+/// be at the tail of the only surviving replica's log. Without a majority, no leader can be elected to commit them.
 /// </remarks>
 internal sealed class UncommittedState(RaftCore core, AppliedState applied)
 {
