@@ -34,7 +34,13 @@ internal sealed class RecordTable
     /// <summary>The earliest expiry; null if no record has one.</summary>
     public WallTime? NextExpiry => _expiring.Current.First() is { } item ? new PackedRecord(item).ExpiresAt : null;
 
+    /// <summary>The number of records that belong neither to the store nor to files.</summary>
+    public long UserRecords => _records.Count - _own.Records - _files.Records;
+
     public TreeView<ByKey> Current => _records.Current;
+
+    /// <summary>A reader of the current records, valid until the next change.</summary>
+    public RecordReader Reader => new(_records.Current);
 
     public TreeView<ByKey> View() => _records.View();
 

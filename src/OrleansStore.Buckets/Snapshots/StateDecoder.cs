@@ -24,6 +24,7 @@ public sealed class StateDecoder
     private const int MaxAnswerItemBytes = KeyItem.KeyOffset + RequestId.MaxKeyLength + Fingerprint.Bytes + AnswerCodec.MaxBytes;
 
     private readonly XxHash64 _hash = new();
+    private StateBuilder? _builder;
     private BucketState? _state;
     private StateSection _section = StateSection.Header;
 
@@ -133,17 +134,17 @@ public sealed class StateDecoder
 
         if (_section == StateSection.History)
         {
-            _state!.EndRestore(_previousRevision);
+            _state = _builder!.Build(_previousRevision);
         }
 
-        StartSection(StateFormat.Next(_section, _state!.FeatureLevel));
+        StartSection(StateFormat.Next(_section, _builder!.FeatureLevel));
     }
 
     private void StartSection(StateSection section)
     {
         _section = section;
         _previous = [];
-        _itemHeader = new byte[section == StateSection.History ? StateFormat.EventHeaderBytesAt(_state!.FeatureLevel) : StateFormat.ItemHeaderBytes];
+        _itemHeader = new byte[section == StateSection.History ? StateFormat.EventHeaderBytesAt(_builder!.FeatureLevel) : StateFormat.ItemHeaderBytes];
 
         // The count of a section and the hash at the end have the same size.
         Expect(Part.Count, new byte[StateFormat.CountBytes]);
@@ -189,12 +190,12 @@ public sealed class StateDecoder
             case StateSection.Records:
                 var record = PackedRecord.Parse(bytes);
                 RequireAscending<ByKey>(bytes);
-                _state!.RestoreRecord(record);
+                _builder!.AddRecord(record);
                 break;
             case StateSection.Sessions:
                 RequireAscending<SessionById>(bytes);
                 RequireStorable(new SessionItem(bytes).LastUse);
-                _state!.RestoreSession(new SessionItem(bytes));
+                _builder!.AddSession(new SessionItem(bytes));
                 break;
             case StateSection.SessionResults:
                 TakeSessionResult(bytes);
@@ -205,14 +206,14 @@ public sealed class StateDecoder
             case StateSection.Parts:
                 var part = PartItem.Parse(bytes, out var prepared);
                 RequireAscending<PartById>(bytes);
-                _state!.RestorePart(part, prepared);
+                _builder!.AddPart(part, prepared);
                 break;
             default:
                 var change = new ChangeEvent(_eventKind, PackedRecord.Parse(_previousLength == 0 ? bytes : bytes[..^_previousLength]), _eventTime)
                 {
                     Previous = _previousLength == 0 ? default : PackedRecord.Parse(bytes[^_previousLength..]),
                 };
-                _state!.RestoreEvent(change, _previousRevision);
+                _builder!.AddEvent(change, _previousRevision);
                 _previousRevision = change.Revision;
                 break;
         }
@@ -228,7 +229,7 @@ public sealed class StateDecoder
             throw new CorruptionException($"{Subject} has an unexpected command in its settings section.");
         }
 
-        _state!.ApplySetting(CommandCodec.Decode(bytes));
+        _builder!.AddSetting(CommandCodec.Decode(bytes));
     }
 
     private void TakeSessionResult(byte[] bytes)
@@ -237,7 +238,7 @@ public sealed class StateDecoder
         _ = reader.Take(SessionResultItem.KeyBytes + Fingerprint.Bytes, "session, sequence and fingerprint");
         var answer = AnswerCodec.Read(ref reader);
         RequireAscending<SessionResultBySequence>(bytes);
-        _state!.RestoreSessionResult(new SessionResultItem(bytes), answer.Revision);
+        _builder!.AddSessionResult(new SessionResultItem(bytes), answer.Revision);
     }
 
     private void TakeKey(byte[] bytes)
@@ -252,7 +253,7 @@ public sealed class StateDecoder
         var answer = AnswerCodec.Read(ref reader);
         RequireAscending<KeyByText>(bytes);
         RequireStorable(new KeyItem(bytes).RememberedAt);
-        _state!.RestoreKey(new KeyItem(bytes), answer.Revision);
+        _builder!.AddKey(new KeyItem(bytes), answer.Revision);
     }
 
     /// <returns>The format version.</returns>
@@ -276,9 +277,8 @@ public sealed class StateDecoder
         var appliedTime = reader.ReadWallTime("applied time");
         var revision = new Revision(reader.ReadUInt64("revision"));
         _previousRevision = new Revision(reader.ReadUInt64("compacted revision"));
-        _state = BucketState.BeginRestore(limits, level, appliedTime, revision);
-        _state.RestoreHorizons(_previousRevision, reader.ReadWallTime("time of forgotten keys"));
-        _state.IsHollow = version == StateFormat.LogOnlyVersion;
+        _builder = new StateBuilder(limits, level, appliedTime, revision, isLogOnly: version == StateFormat.LogOnlyVersion);
+        _builder.SetHorizons(_previousRevision, reader.ReadWallTime("time of forgotten keys"));
         reader.RequireEnd();
         return version;
     }

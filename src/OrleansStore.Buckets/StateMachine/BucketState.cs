@@ -1,6 +1,16 @@
+using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Leases;
+using OrleansStore.Buckets.Locks;
+using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Deduplication;
+using OrleansStore.Buckets.StateMachine.Prepared;
+using OrleansStore.Buckets.StateMachine.Requests;
+using OrleansStore.Buckets.StateMachine.Transactions;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -15,84 +25,102 @@ namespace OrleansStore.Buckets.StateMachine;
 /// </para>
 /// <para>One thread applies commands and reads the live state. An exception other than those of decoding leaves the state unusable: the replica stops.</para>
 /// </remarks>
-public sealed partial class BucketState
+public sealed class BucketState
 {
-    private readonly RecordTable _records;
-    private readonly SessionTable _sessions;
-    private readonly KeyTable _keys;
-    private readonly HistoryLog _history = new();
-    private ChangeEvent[] _events = new ChangeEvent[4];
-    private int _eventCount;
-    private bool _isApplying;
+    private readonly StateParts _state;
 
-    // Whether the next change shares the current revision.
-    private bool _isRevisionOpen;
+    internal BucketState(StateParts state) => _state = state;
 
-    private BucketState(BucketLimits limits)
-        : this(limits, new RecordTable(), new SessionTable(limits), new KeyTable(limits), new PartTable(limits))
-    {
-    }
-
-    private BucketState(BucketLimits limits, RecordTable records, SessionTable sessions, KeyTable keys, PartTable parts) =>
-        (Limits, _records, _sessions, _keys, _parts) = (limits, records, sessions, keys, parts);
+    private BucketState(BucketSettings settings) => _state = new StateParts(settings, new ChangeJournal(settings));
 
     /// <summary>The bounds of the state.</summary>
-    public BucketLimits Limits { get; }
+    public BucketLimits Limits => _state.Settings.Limits;
 
     /// <summary>The current feature level.</summary>
-    public ushort FeatureLevel { get; private set; } = FeatureLevels.Initial;
+    public ushort FeatureLevel => _state.Settings.FeatureLevel;
+
+    /// <summary>The policy of the keyspace, as of the last command.</summary>
+    public BucketPolicy Policy => _state.Settings.Policy;
+
+    /// <summary>The replicas that may lack the records.</summary>
+    public StatelessMembers Stateless => _state.Settings.Stateless;
+
+    /// <summary>Whether this is a log-only state, which keeps only its settings and ignores all other commands. It must not answer requests.</summary>
+    public bool IsHollow => _state.Settings.IsLogOnly;
 
     /// <summary>The latest stamp applied; <see cref="WallTime.Zero"/> before the first command.</summary>
-    public WallTime AppliedTime { get; private set; }
+    public WallTime AppliedTime => _state.Journal.Time;
 
     /// <summary>The revision of the last change.</summary>
-    public Revision Revision { get; private set; }
+    public Revision Revision => _state.Journal.Revision;
 
     /// <summary>The records as they are; the reader is valid until the next command.</summary>
-    public RecordReader Records => new(_records.Current);
+    public RecordReader Records => _state.Records.Reader;
 
     /// <summary>The total size of all records in bytes, including their metadata.</summary>
-    public long RecordBytes => _records.Bytes;
+    public long RecordBytes => _state.Records.Bytes;
 
     /// <summary>How many sessions are open.</summary>
-    public int SessionCount => _sessions.Count;
+    public int SessionCount => _state.Sessions.Count;
 
     /// <summary>How many answers are remembered for sessions.</summary>
-    public int SessionResultCount => _sessions.ResultCount;
+    public int SessionResultCount => _state.Sessions.ResultCount;
 
     /// <summary>How many idempotency keys are remembered.</summary>
-    public int KeyCount => _keys.Count;
+    public int KeyCount => _state.Keys.Count;
+
+    /// <summary>The total number of entries in the wait queues of all locks.</summary>
+    public int LockCount => _state.Records.Own.Locks;
+
+    /// <summary>The number of leases that this bucket owns.</summary>
+    public int LeaseCount => _state.Records.Own.Leases;
+
+    /// <summary>The number of unconfirmed outbox messages.</summary>
+    public int ErrandCount => _state.Records.Own.OutboxMessages;
+
+    /// <summary>How many parts wait for the votes of other buckets, and keep keys locked.</summary>
+    public int PreparedCount => _state.Parts.Prepared.Count;
+
+    /// <summary>How many attempts at transactions over several buckets are remembered.</summary>
+    public int PartCount => _state.Parts.Count;
 
     /// <summary>How many change events the history holds.</summary>
-    public int HistoryCount => _history.Count;
+    public int HistoryCount => _state.Journal.History.Count;
 
     /// <summary>The bytes of the history, counted by <see cref="ChangeEvent.SizeBytes"/>.</summary>
-    public long HistoryBytes => _history.Bytes;
+    public long HistoryBytes => _state.Journal.History.Bytes;
 
     /// <summary>Change events up to this revision are no longer in the history.</summary>
-    public Revision CompactedRevision => _history.Compacted;
+    public Revision CompactedRevision => _state.Journal.History.Compacted;
 
     /// <summary>
     /// The earliest record expiry, which is when the next command is needed. Null if no record expires. It is at or before <see cref="AppliedTime"/> if more
     /// records were due than one command removes. Records locked by a prepared part are not due until it commits or aborts.
     /// </summary>
-    public WallTime? NextDueTime => _parts.Locks.IsEmpty ? _records.NextExpiry : _records.FindNext(record => !IsKept(record))?.ExpiresAt;
-
-    /// <summary>
-    /// The maximum bytes of change events. From feature level 2, events include the previous record, which doubles their counted size although that record is
-    /// usually shared with an earlier event. A change of the largest value must also stay until watches have read it.
-    /// </summary>
-    private long MaxHistoryBytes =>
-        Policy.HistoryBytes > 0 ? Policy.HistoryBytes : FeatureLevel >= FeatureLevels.Coordination ? 4 * Limits.MaxHistoryBytes : Limits.MaxHistoryBytes;
+    public WallTime? NextDueTime => _state.Locks.FindNextExpiry();
 
     /// <summary>Receives the changes that the history drops. It is not part of the replicated state.</summary>
     internal EvictedChanges? Evicted
     {
-        get => _history.Evicted;
-        set => _history.Evicted = value;
+        get => _state.Journal.History.Evicted;
+        set => _state.Journal.History.Evicted = value;
     }
 
-    internal long CopiedNodes => _records.CopiedNodes;
+    internal long CopiedNodes => _state.Records.CopiedNodes;
+
+    /// <summary>The revision below which reads of the past fail even if the history has it. <see cref="Revision.None"/> if there is none.</summary>
+    internal Revision CompactionMark => _state.Records.Own.CompactionMark;
+
+    /// <inheritdoc cref="BackupLoader.LastRestore"/>
+    internal RestoreState LastRestore => _state.Loader.LastRestore;
+
+    internal IReadOnlyCollection<PreparedPart> PreparedParts => _state.Parts.Prepared;
+
+    /// <summary>Whether the bucket has locks, leases, outbox messages, prepared parts or blocks of files, which only an awake leader can look after.</summary>
+    internal bool NeedsLeader => _state.Records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } || PreparedCount > 0 || NeedsKeeper;
+
+    /// <summary>Whether the bucket has block records, trash entries or leftovers.</summary>
+    internal bool NeedsKeeper => _state.Records.Files.Kept > 0;
 
     /// <summary>Creates the state of a bucket to which no command was applied.</summary>
     /// <param name="limits">Equal on all replicas of the bucket.</param>
@@ -101,7 +129,7 @@ public sealed partial class BucketState
     {
         ArgumentNullException.ThrowIfNull(limits);
         var errors = limits.FindErrors();
-        return errors.Count == 0 ? new BucketState(limits) : throw new ArgumentException(string.Join(' ', errors), nameof(limits));
+        return errors.Count == 0 ? new BucketState(new BucketSettings(limits)) : throw new ArgumentException(string.Join(' ', errors), nameof(limits));
     }
 
     /// <summary>Applies the data of the next committed entry.</summary>
@@ -112,8 +140,9 @@ public sealed partial class BucketState
     /// </exception>
     public ApplyResult Apply(ReadOnlyMemory<byte> data)
     {
-        Invariant.Check(!_isApplying, "an earlier command failed halfway");
-        ClearEvents();
+        var journal = _state.Journal;
+        Invariant.Check(!journal.IsApplying, "an earlier command failed halfway");
+        journal.ClearEvents();
         if (data.IsEmpty)
         {
             return default;
@@ -127,53 +156,38 @@ public sealed partial class BucketState
 
         if (IsHollow)
         {
-            ApplySetting(command);
+            _state.Settings.Apply(command);
             return default;
         }
 
-        _isApplying = true;
-        PassTime(command.Stamp);
+        journal.BeginCommand(command.Stamp);
+        ExpireDue();
         var result = Execute(command);
-        AppendToHistory();
-        _isApplying = false;
-        return result with { Events = _events.AsMemory(0, _eventCount) };
+        journal.EndCommand();
+        return result with { Events = journal.Events };
     }
 
     /// <summary>Returns an immutable view of the current state in O(1). Later commands use copy-on-write.</summary>
     public BucketView TakeView() => new(Limits, FeatureLevel, AppliedTime, Revision)
     {
-        RecordTree = _records.View(),
-        Sessions = _sessions.View(),
-        SessionResults = _sessions.ViewResults(),
-        Keys = _keys.View(),
-        Parts = _parts.View(),
-        KeysForgottenThrough = _keys.ForgottenThrough,
-        History = _history.View(),
+        RecordTree = _state.Records.View(),
+        Sessions = _state.Sessions.View(),
+        SessionResults = _state.Sessions.ViewResults(),
+        Keys = _state.Keys.View(),
+        Parts = _state.Parts.View(),
+        KeysForgottenThrough = _state.Keys.ForgottenThrough,
+        History = _state.Journal.History.View(),
         Policy = Policy,
         Stateless = Stateless,
         IsHollow = IsHollow,
     };
-
-    /// <summary>Returns an independent copy of this state, without its history, in O(1). Both states use copy-on-write afterwards.</summary>
-    internal BucketState Fork()
-    {
-        var fork = new BucketState(Limits, _records.Fork(), _sessions.Fork(), _keys.Fork(), _parts.Fork())
-        {
-            FeatureLevel = FeatureLevel,
-            AppliedTime = AppliedTime,
-            Revision = Revision,
-            Policy = Policy
-        };
-        fork._history.RestoreCompacted(Revision);
-        return fork;
-    }
 
     /// <inheritdoc cref="BucketView.ReadHistory"/>
     public HistoryPage ReadHistory(Revision from, int maxEvents, List<ChangeEvent> page)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxEvents, 1);
         ArgumentNullException.ThrowIfNull(page);
-        return _history.Current.Read(from, maxEvents, page);
+        return _state.Journal.History.Current.Read(from, maxEvents, page);
     }
 
     /// <summary>Collects a page of records, either current or as of the requested moment.</summary>
@@ -183,33 +197,147 @@ public sealed partial class BucketState
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        return new PastReader(Records, _history.Current, Revision, AppliedTime, CompactionMark).Read(request, page);
+        return new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark).Read(request, page);
     }
 
-    private void PassTime(WallTime stamp)
+    /// <summary>Looks up a request before it is proposed. Does not change the state.</summary>
+    /// <param name="command">The command that would be proposed.</param>
+    /// <returns>
+    /// The original result, <see cref="WriteStatus.RequestExpired"/> or <see cref="WriteStatus.IdempotencyMismatch"/>, if no command still in flight can change
+    /// that answer. Null if the request must be proposed.
+    /// </returns>
+    /// <remarks>The lookup uses only committed commands, so any replica may answer from it.</remarks>
+    public WriteResult? FindAnswer(TransactionCommand command)
     {
-        AppliedTime = stamp > AppliedTime ? stamp : AppliedTime;
+        ArgumentNullException.ThrowIfNull(command);
+        return _state.Decider.FindAnswer(command);
+    }
 
+    /// <summary>Evaluates the guards of a transaction against the current records. Does not change the state.</summary>
+    /// <returns>The index of the first guard that does not hold; -1 if all hold.</returns>
+    /// <remarks>
+    /// A leader may use this to answer without the log only if it could serve a linearizable read and no pending proposal touches one of the keys. Such an
+    /// answer is not remembered.
+    /// </remarks>
+    public int FindFailedGuard(Transaction transaction)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        return _state.Preconditions.FindFailedGuard(transaction);
+    }
+
+    /// <summary>Runs a read-only transaction. Call this only if a linearizable read may be served and none of the keys is write-locked.</summary>
+    /// <param name="transaction">Guards and reads.</param>
+    /// <param name="since">The revision of an earlier answer, or null if there is none.</param>
+    /// <returns>The result that the transaction would have as a command, or only <paramref name="since"/> if the earlier answer is still valid.</returns>
+    public WriteResult Query(Transaction transaction, Revision? since)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        return _state.Queries.Run(transaction, since);
+    }
+
+    /// <summary>Whether this queue entry holds the lock.</summary>
+    public bool HoldsLock(StoreKey place) => LockQueue.IsHeldFrom(Records, place);
+
+    /// <summary>Returns the record of a lock's first holder with a <see cref="LockState"/> as its value, or null if the lock is free.</summary>
+    /// <param name="key">As <see cref="LockToken.KeyOf"/> gives it.</param>
+    public StoreRecord? DescribeLock(StoreKey key)
+    {
+        var queue = LockQueue.Of(Records, key);
+        return queue.Count == 0
+            ? null
+            : queue.First.ToRecord() with { Value = LockState.WithCounts(queue.First.Value.Span, queue.Holders, queue.Count - queue.Holders) };
+    }
+
+    /// <summary>Describes a lease and its records in this bucket. Returns null if the bucket does not know the lease.</summary>
+    /// <param name="lease">The lease.</param>
+    /// <param name="remaining">The remaining time to live, which only a leader knows, or null if unknown.</param>
+    public StoreRecord? DescribeLease(LeaseId lease, TimeSpan? remaining = null) => _state.Leases.Describe(lease, remaining);
+
+    /// <summary>Returns an independent copy of this state, without its history, in O(1). Both states use copy-on-write afterwards.</summary>
+    internal BucketState Fork() => new(_state.Fork());
+
+    /// <summary>Returns a log-only state with the same settings.</summary>
+    internal BucketState ToLogOnly() => new(_state.Settings.ToLogOnly());
+
+    internal BucketSurvey GetStatistics() => new(RecordBytes - _state.Records.Own.Bytes, _state.Records.UserRecords, _state.Seal.IsDetached())
+    {
+        Files = _state.Records.Files.Names,
+        FileBytes = _state.Records.Files.FileBytes,
+        Time = AppliedTime,
+    };
+
+    /// <summary>Returns the result that rejects a transaction, or null if it would be applied. Does not change the state.</summary>
+    /// <remarks>As for <see cref="FindFailedGuard"/>.</remarks>
+    internal WriteResult? FindRejection(Transaction transaction) => _state.Preconditions.FindRejection(transaction);
+
+    /// <inheritdoc cref="QueryRunner.HasTooLargeRange"/>
+    internal bool HasTooLargeRange(Transaction transaction) => _state.Queries.HasTooLargeRange(transaction);
+
+    /// <inheritdoc cref="Deduplicator.IsTooOld"/>
+    internal bool IsTooOld(WallTime made, WallTime now) => _state.Deduplicator.IsTooOld(made, now);
+
+    /// <inheritdoc cref="BackupLoader.IsClosedFor(NamespaceId)"/>
+    internal bool IsClosedFor(NamespaceId space) => _state.Loader.IsClosedFor(space);
+
+    /// <inheritdoc cref="BackupLoader.IsClosedFor(Transaction)"/>
+    internal bool IsClosedFor(Transaction transaction) => _state.Loader.IsClosedFor(transaction);
+
+    /// <inheritdoc cref="LeaseReader.ReadOwned"/>
+    internal IEnumerable<PackedLease> ReadLeases() => _state.Leases.ReadOwned();
+
+    /// <inheritdoc cref="OutboxReader.Targets"/>
+    internal IEnumerable<BucketId> OutboxTargets() => _state.Outbox.Targets();
+
+    /// <inheritdoc cref="OutboxReader.NextDelivery"/>
+    internal ErrandDelivery NextDelivery(BucketId target) => _state.Outbox.NextDelivery(target);
+
+    /// <inheritdoc cref="OutboxReader.Acknowledge"/>
+    internal Transaction? Acknowledge(BucketId target, ErrandMark performed) => _state.Outbox.Acknowledge(target, performed);
+
+    /// <inheritdoc cref="PreparedLocks.IsBlocked"/>
+    internal bool IsBlocked(Transaction transaction) => _state.Locks.IsBlocked(transaction);
+
+    /// <inheritdoc cref="PreparedLocks.IsBeingChanged(StoreKey)"/>
+    internal bool IsBeingChanged(StoreKey key) => _state.Locks.IsBeingChanged(key);
+
+    /// <inheritdoc cref="PreparedLocks.IsBeingChanged(StoreKey)"/>
+    internal bool IsBeingChanged(KeyRange range) => _state.Locks.IsBeingChanged(range);
+
+    /// <inheritdoc cref="PreparedLocks.FindChanges(KeyRange)"/>
+    internal ImmutableArray<PartId> FindChanges(KeyRange range) => _state.Locks.FindChanges(range);
+
+    /// <inheritdoc cref="PreparedLocks.FindChanges(Transaction)"/>
+    internal ImmutableArray<PartId> FindChanges(Transaction transaction) => _state.Locks.FindChanges(transaction);
+
+    /// <summary>Whether a request has a prepared part here, so that its outcome is not known yet.</summary>
+    internal bool IsPending(RequestId request) => _state.Parts.IsPending(request);
+
+    /// <summary>Whether an attempt is prepared and waiting to commit or abort.</summary>
+    internal bool IsPrepared(PartId id) => _state.Parts.FindPrepared(id) is not null;
+
+    /// <inheritdoc cref="PartVoter.Knows"/>
+    internal bool Knows(TransactionPart part) => _state.Voter.Knows(part);
+
+    /// <inheritdoc cref="PartVoter.FindVote"/>
+    internal Vote? FindVote(PartId id, TransactionPart? part = null) => _state.Voter.FindVote(id, part);
+
+    /// <summary>Returns committed parts whose other participants may not know the outcome and will no longer hear it from the sender.</summary>
+    internal IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindUnfinishedParts() =>
+        _state.Parts.FindUnfinished(AppliedTime).Concat(_state.Seal.FindUnfinished());
+
+    /// <summary>Returns all committed parts whose other participants are not known to have committed too.</summary>
+    internal IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> ListUnfinishedParts() => _state.Parts.FindAllUnfinished();
+
+    private void ExpireDue()
+    {
         // Records removed together with a lease also count towards the limit.
-        while (_eventCount < Limits.MaxExpirationsPerCommand && TryGetDue(out var due))
+        while (_state.Journal.Events.Length < Limits.MaxExpirationsPerCommand && _state.Locks.TryGetDue(AppliedTime, out var due))
         {
-            Expire(due);
+            _state.Writer.Expire(due);
         }
 
-        _sessions.EndIdle(AppliedTime);
-        _keys.ForgetOld(AppliedTime);
-        _parts.ForgetOld(AppliedTime);
-    }
-
-    private bool TryGetDue(out PackedRecord due)
-    {
-        if (_parts.Locks.IsEmpty)
-        {
-            return _records.TryGetDue(AppliedTime, out due);
-        }
-
-        due = _records.FindNext(record => !IsKept(record)) ?? default;
-        return due.IsValid && due.ExpiresAt <= AppliedTime;
+        _state.Deduplicator.ForgetOld();
+        _state.Parts.ForgetOld(AppliedTime);
     }
 
     private ApplyResult Execute(BucketCommand command)
@@ -217,65 +345,16 @@ public sealed partial class BucketState
         switch (command)
         {
             case TransactionCommand transaction:
-                return Decide(transaction);
+                return _state.Decider.Decide(transaction);
             case SettleOutcomeCommand settle:
-                return IsPending(settle.RequestId)
-                    ? new ApplyResult(null, new OutcomeResult(OutcomeStatus.Throttled), IsRepeat: false, default) { IsBlocked = true }
-                    : new ApplyResult(null, Settle(settle), IsRepeat: false, default);
+                return _state.Decider.Settle(settle);
             case PrepareCommand prepare:
-                return new ApplyResult(null, null, IsRepeat: false, default) { Vote = Prepare(prepare.Part) };
+                return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Prepare(prepare.Part) };
             case ResolveCommand resolve:
-                return new ApplyResult(null, null, IsRepeat: false, default) { Vote = Resolve(resolve) };
+                return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Resolve(resolve) };
             default:
-                ApplySetting(command);
+                _state.Settings.Apply(command);
                 return default;
-        }
-    }
-
-    private void AddEvent(ChangeKind kind, PackedRecord record, PackedRecord previous = default, bool isSilent = false)
-    {
-        if (_eventCount == _events.Length)
-        {
-            Array.Resize(ref _events, 2 * _eventCount);
-        }
-
-        _events[_eventCount++] = new ChangeEvent(kind, record, AppliedTime)
-        {
-            Previous = FeatureLevel >= FeatureLevels.Coordination ? previous : default,
-            IsSilent = isSilent,
-        };
-    }
-
-    private void ClearEvents()
-    {
-        // Events of the last command would keep its values alive.
-        _events.AsSpan(0, _eventCount).Clear();
-        _eventCount = 0;
-        CloseRevision();
-    }
-
-    private void AppendToHistory()
-    {
-        if (_dropsHistory)
-        {
-            _dropsHistory = false;
-            _history.DropAll(Revision);
-            return;
-        }
-
-        foreach (ref readonly var change in _events.AsSpan(0, _eventCount))
-        {
-            if (!change.IsSilent)
-            {
-                _history.Append(change);
-            }
-        }
-
-        _history.Trim(MaxHistoryEvents, MaxHistoryBytes, sparedFrom: AppliedTime + -SparedHistoryAge);
-        _history.Trim(HardMaxHistoryEvents, HardMaxHistoryBytes);
-        if (FeatureLevel >= FeatureLevels.Coordination)
-        {
-            _history.TrimBefore(AppliedTime + -MaxHistoryAge);
         }
     }
 }

@@ -4,7 +4,7 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Diagnostics;
 
-namespace OrleansStore.Buckets.StateMachine;
+namespace OrleansStore.Buckets.StateMachine.Deduplication;
 
 /// <summary>The client sessions of a bucket, and the results that their clients may still request again (Raft thesis, section 6.3).</summary>
 /// <remarks>

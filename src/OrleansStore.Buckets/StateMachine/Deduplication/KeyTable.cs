@@ -4,7 +4,7 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Diagnostics;
 
-namespace OrleansStore.Buckets.StateMachine;
+namespace OrleansStore.Buckets.StateMachine.Deduplication;
 
 /// <summary>The idempotency keys that a bucket retains, with their results.</summary>
 /// <remarks>

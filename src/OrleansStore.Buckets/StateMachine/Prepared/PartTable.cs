@@ -3,7 +3,7 @@ using OrleansStore.Buckets.Map;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Diagnostics;
 
-namespace OrleansStore.Buckets.StateMachine;
+namespace OrleansStore.Buckets.StateMachine.Prepared;
 
 /// <summary>The attempts at cross-bucket transactions that a bucket has voted on, and the locks of the prepared ones.</summary>
 /// <remarks>

@@ -1,0 +1,52 @@
+using OrleansStore.Buckets.Commands;
+
+namespace OrleansStore.Buckets.StateMachine.Changes;
+
+/// <summary>The replicated settings of a bucket: its limits, feature level and policy, and which replicas may lack its records.</summary>
+internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = FeatureLevels.Initial)
+{
+    public BucketLimits Limits { get; } = limits;
+
+    public ushort FeatureLevel { get; private set; } = featureLevel;
+
+    public BucketPolicy Policy { get; private set; }
+
+    public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
+
+    /// <summary>Whether the state keeps only these settings, and ignores all other commands.</summary>
+    public bool IsLogOnly { get; set; }
+
+    /// <summary>Returns a copy with the settings that affect the results of commands.</summary>
+    public BucketSettings Fork() => new(Limits, FeatureLevel) { Policy = Policy };
+
+    public BucketSettings ToLogOnly() => new(Limits, FeatureLevel) { Policy = Policy, Stateless = Stateless, IsLogOnly = true };
+
+    /// <summary>Applies a command that changes a setting, and ignores every other one.</summary>
+    public void Apply(BucketCommand command)
+    {
+        switch (command)
+        {
+            case RaiseFeatureLevelCommand raise:
+                FeatureLevel = Math.Max(FeatureLevel, raise.Level);
+                break;
+            case SetPolicyCommand { Policy: var policy } when policy.Epoch > Policy.Epoch:
+                Policy = new BucketPolicy(policy.Epoch, policy.DefaultTimeToLive, policy.HistoryAge, policy.HistoryBytes);
+                break;
+            case SetLogOnlyReplicasCommand { Members: var (witness, held, unfilled) }:
+                var members = new StatelessMembers(witness, held, unfilled);
+                Stateless = members.IsEmpty ? StatelessMembers.None : members;
+                break;
+        }
+    }
+
+    /// <summary>Returns the expiry of a put, with the default time to live of the keyspace applied.</summary>
+    public Expiry ExpiryOf(Operation put) =>
+        put.Expiry.IsPermanent && FeatureLevel >= FeatureLevels.Restore ? Expiry.Never
+        : Policy.DefaultTimeToLive > TimeSpan.Zero && TakesDefaultTimeToLive(put) ? Expiry.After(Policy.DefaultTimeToLive)
+        : put.Expiry;
+
+    // The default does not apply to leased records, which end with their lease, to the records of the store or its fronts, or to file contents.
+    private bool TakesDefaultTimeToLive(Operation put) =>
+        put is { Expiry.Kind: ExpiryKind.Never, Owner: null } && put.Key.Namespace != NamespaceId.System && put.Key.Namespace != NamespaceId.Contents
+        && (put.Key.Namespace != NamespaceId.Fronts || FeatureLevel < FeatureLevels.Restore);
+}

@@ -1,0 +1,44 @@
+using OrleansStore.Buckets.History;
+
+namespace OrleansStore.Buckets.StateMachine.Changes;
+
+/// <summary>Decides how much of its history a bucket keeps, from its limits, policy and feature level.</summary>
+internal readonly struct HistoryRetention(BucketSettings settings)
+{
+    // The default limits allow about one event per this many bytes of history. A policy with more bytes keeps that ratio.
+    private const int BytesPerEvent = 400;
+
+    private static readonly TimeSpan RecentAge = TimeSpan.FromSeconds(5);
+
+    private TimeSpan MaxAge => settings.Policy.HistoryAge > TimeSpan.Zero ? settings.Policy.HistoryAge : StoreLimits.MaxHistoryAge;
+
+    private int MaxEvents => (int)Math.Clamp(settings.Policy.HistoryBytes / BytesPerEvent, settings.Limits.MaxHistoryEvents, int.MaxValue);
+
+    // From feature level 2, an event includes the previous record. That doubles its counted size, although the record is usually shared with an earlier event.
+    // A change of the largest value must also stay until watches have read it.
+    private long MaxBytes => settings.Policy.HistoryBytes > 0 ? settings.Policy.HistoryBytes
+        : settings.FeatureLevel >= FeatureLevels.Coordination ? 4 * settings.Limits.MaxHistoryBytes
+        : settings.Limits.MaxHistoryBytes;
+
+    // In a keyspace that sets the size of its history, recent changes may exceed that size by this factor. A large revision is then not dropped before
+    // retries, paged reads and new watches have used it.
+    private int RecentFactor => settings.Policy.HistoryBytes > 0 && settings.FeatureLevel >= FeatureLevels.Restore ? 4 : 1;
+
+    private int HardMaxEvents => (int)Math.Min((long)RecentFactor * MaxEvents, int.MaxValue);
+
+    private long HardMaxBytes => RecentFactor * MaxBytes;
+
+    /// <summary>Whether a history is within the bounds that hold after every command.</summary>
+    public bool Allows(HistoryLog history) => history.Count <= HardMaxEvents && history.Bytes <= HardMaxBytes;
+
+    /// <summary>Drops the revisions that exceed the bounds at an applied time.</summary>
+    public void Trim(HistoryLog history, WallTime now)
+    {
+        history.Trim(MaxEvents, MaxBytes, sparedFrom: now + -RecentAge);
+        history.Trim(HardMaxEvents, HardMaxBytes);
+        if (settings.FeatureLevel >= FeatureLevels.Coordination)
+        {
+            history.TrimBefore(now + -MaxAge);
+        }
+    }
+}

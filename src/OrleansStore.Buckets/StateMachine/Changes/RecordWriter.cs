@@ -1,0 +1,176 @@
+using System.Collections.Immutable;
+using OrleansStore.Buckets.Errands;
+using OrleansStore.Buckets.Files;
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Leases;
+using OrleansStore.Buckets.Locks;
+using OrleansStore.Buckets.Records;
+
+namespace OrleansStore.Buckets.StateMachine.Changes;
+
+/// <summary>Puts and removes records, adds their events, and makes the changes that follow from them.</summary>
+/// <remarks>
+/// A change can cause others in the same command: the end of a lease removes its records and sends outbox messages, the removal of a lock's entry deletes its
+/// checkpoint, and the removal of a file writes a trash entry.
+/// </remarks>
+internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox)
+{
+    public OperationOutcome Put(Operation put)
+    {
+        var replaces = records.Reader.TryGet(put.Key, out var previous);
+        var isSilent = IsSilent(put.Key, put.Value.Span);
+        var revision = isSilent ? journal.Revision : journal.BeginChange();
+        if (settings.FeatureLevel >= FeatureLevels.Restore && RevisionAdvance.IsAdvance(put.Key))
+        {
+            // Records that expired with this command keep the revision before the gap.
+            revision = RevisionAdvance.Choose(revision, journal.Time);
+            journal.SkipTo(revision);
+        }
+
+        var record = PackedRecord.Pack(
+            put,
+            create: replaces ? previous.CreateRevision : revision,
+            modify: revision,
+            version: replaces && !isSilent ? previous.Version + 1 : 1,
+            settings.ExpiryOf(put).EndsAt(journal.Time));
+        records.Put(record);
+        journal.Add(ChangeKind.Put, record, previous, isSilent);
+        FollowPut(put.Key, replaces);
+        MoveToTrash(previous, put);
+        return replaces ? OperationOutcome.Replaced : OperationOutcome.Created;
+    }
+
+    /// <summary>Stores a record that already has its revision, and adds its event. No other changes follow from it.</summary>
+    public void Store(PackedRecord record, PackedRecord previous = default)
+    {
+        records.Put(record);
+        journal.Add(ChangeKind.Put, record, previous);
+    }
+
+    public OperationOutcome Delete(StoreKey key, Operation? step = null)
+    {
+        if (!records.Reader.TryGet(key, out var record))
+        {
+            return OperationOutcome.Missing;
+        }
+
+        Remove(record, ChangeKind.Delete, step);
+        return OperationOutcome.Deleted;
+    }
+
+    public void Remove(PackedRecord record, ChangeKind kind, Operation? step = null)
+    {
+        var mapKey = ByKey.Of(record.Item);
+        records.Remove(mapKey);
+        var isSilent = IsSilent(new StoreKey(record.Namespace, record.Key), record.Value.Span);
+        journal.Add(kind, PackedRecord.PackTombstone(mapKey, isSilent ? journal.Revision : journal.BeginChange()), record, isSilent);
+        FollowRemoval(record);
+        MoveToTrash(record, step);
+    }
+
+    /// <summary>Removes a record that is due. The end of a local lease shares its revision with no other change, so no key has two events in it.</summary>
+    public void Expire(PackedRecord due)
+    {
+        if (due.Namespace == NamespaceId.System && LocalLease.Read(due.Value.Span) is not null && LeaseId.IsLease(new StoreKey(due.Namespace, due.Key)))
+        {
+            journal.CloseRevision();
+            Remove(due, ChangeKind.Expired);
+            journal.CloseRevision();
+        }
+        else
+        {
+            Remove(due, ChangeKind.Expired);
+        }
+    }
+
+    // A record needs a revision of at least 1, so the first change of a bucket is never silent.
+    private bool IsSilent(StoreKey key, ReadOnlySpan<byte> value) =>
+        settings.FeatureLevel >= FeatureLevels.Restore && journal.Revision != Revision.None && SilentRecords.Include(key, value);
+
+    private void MoveToTrash(PackedRecord ended, Operation? step)
+    {
+        if (ended.IsValid && ended.Namespace.BelongsToFiles && TrashRule.EntryOf(ended, step, journal.Time) is { } entry)
+        {
+            Put(entry);
+        }
+    }
+
+    /// <summary>
+    /// Sends a lease reference to a bucket that the owning bucket has just registered. A bucket that was already registered has the reference or will get it
+    /// from a pending message, unless it was restored to an earlier state.
+    /// </summary>
+    private void FollowPut(StoreKey key, bool replaces)
+    {
+        if (key.Namespace == NamespaceId.System && LeaseId.IsBucket(key, out var lease, out var bucket) && !(replaces && outbox.MessagesFor(bucket).Any()))
+        {
+            Send(bucket, Operation.Put(LeaseReference.KeyOf(lease), default));
+        }
+    }
+
+    /// <summary>Removes the dependents of a system record: the records of a lease, here and in other buckets, or the checkpoint of a lock.</summary>
+    private void FollowRemoval(PackedRecord removed)
+    {
+        if (removed.Namespace != NamespaceId.System)
+        {
+            return;
+        }
+
+        var key = new StoreKey(removed.Namespace, removed.Key);
+        if (removed.IsLockEntry)
+        {
+            Delete(LockCheckpoint.KeyOf(key));
+        }
+        else if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
+        {
+            EndOwned(lease, terms: null);
+        }
+        else if (LeaseId.TryRead(key, out lease, out var rest) && rest.IsEmpty)
+        {
+            EndOwned(lease, LocalLease.Read(removed.Value.Span));
+            foreach (var note in records.Reader.Range(lease.BucketsPrefix).ToArray())
+            {
+                Remove(note, ChangeKind.Expired);
+                _ = LeaseId.IsBucket(new StoreKey(note.Namespace, note.Key), out _, out var bucket);
+                Send(bucket, Operation.Delete(LeaseReference.KeyOf(lease)));
+            }
+        }
+    }
+
+    /// <summary>Deletes or releases the records of a lease that has ended.</summary>
+    /// <param name="lease">The lease.</param>
+    /// <param name="terms">Its terms if it is a local lease.</param>
+    private void EndOwned(LeaseId lease, LocalLease? terms)
+    {
+        foreach (var record in records.Owned.Of(lease.Owner).ToArray())
+        {
+            var isDefault = record.Namespace == NamespaceId.Default;
+            if (isDefault && terms is { End: LeaseEnd.Release })
+            {
+                Store(record.WithoutOwner(journal.BeginChange()), record);
+            }
+            else
+            {
+                Remove(record, ChangeKind.Expired);
+            }
+
+            if (isDefault && terms is { LockDelay: { Ticks: > 0 } delay })
+            {
+                Put(Operation.Put(LockDelay.KeyOf(new StoreKey(record.Namespace, record.Key)), default, expiry: Expiry.After(delay)));
+            }
+        }
+    }
+
+    /// <summary>
+    /// Adds a message to the outbox as part of the command being applied. It cannot fail, so the code that admits the command must reserve the capacity.
+    /// </summary>
+    /// <param name="target">The other bucket.</param>
+    /// <param name="operations">The operations, which the target applies atomically.</param>
+    private void Send(BucketId target, params ImmutableArray<Operation> operations)
+    {
+        var last = OutboxKeys.LastSentTo(target);
+        var previous = records.Reader.TryGet(last, out var record) ? ErrandMark.Read(record.Value.Span) : default;
+        var mark = new ErrandMark(previous.Number + 1, journal.Time);
+        Put(Operation.Put(last, mark.Encode()));
+        Put(Operation.Put(OutboxKeys.Of(target, mark.Number), OutboxMessage.Encode(previous, mark, operations)));
+    }
+}

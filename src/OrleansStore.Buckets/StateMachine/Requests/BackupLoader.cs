@@ -1,0 +1,114 @@
+using System.Buffers.Binary;
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Restores;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Deduplication;
+using OrleansStore.Buckets.StateMachine.Prepared;
+
+namespace OrleansStore.Buckets.StateMachine.Requests;
+
+/// <summary>Runs the steps that load the records of a backup. infra/docs/design/restore.md describes the protocol.</summary>
+internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journal, RecordTable records, RecordWriter writer, KeyTable keys, PartTable parts)
+{
+    private const int MaxRemovalsPerAbort = 4096;
+
+    /// <summary>The latest restore of this bucket.</summary>
+    public RestoreState LastRestore => records.Own.Restore;
+
+    /// <summary>Whether a restore hides a namespace.</summary>
+    public bool IsClosedFor(NamespaceId space) => LastRestore.IsClosed && RestoreRules.IsRestored(space);
+
+    /// <summary>Whether a restore hides a record that a transaction uses.</summary>
+    public bool IsClosedFor(Transaction transaction) => LastRestore.IsClosed && RestoreRules.UsesRestoredRecords(transaction);
+
+    /// <summary>Whether a transaction is a step of a restore.</summary>
+    public bool IsStep(Transaction transaction) => settings.FeatureLevel >= FeatureLevels.Restore && RestoreStep.IsStep(transaction);
+
+    public WriteResult Run(RestoreStep step)
+    {
+        var outcome = RestoreRules.FindEarlyOutcome(LastRestore, step) ?? step switch
+        {
+            { Action: RestoreAction.Begin, Argument.Length: sizeof(ulong) } =>
+                CloseForRestore(step.Epoch, BinaryPrimitives.ReadUInt64LittleEndian(step.Argument.Span)),
+            { Action: RestoreAction.Load } => Load(RecordBatch.TryRead(step.Argument.Span)),
+            { Action: RestoreAction.FindFile, Argument.Length: > 0 and <= StoreLimits.MaxKeyBytes } =>
+                records.Reader.TryGet(new StoreKey(NamespaceId.Files, step.Argument), out _) ? RestoreOutcome.Done : RestoreOutcome.FileMissing,
+            { Action: RestoreAction.Finish } => SetRestore(LastRestore with { Phase = RestorePhase.Complete }),
+            { Action: RestoreAction.Abort } => AbortRestore(step.Epoch),
+            _ => RestoreOutcome.Invalid,
+        };
+        return RestoreStep.ToResult(outcome, journal.Revision);
+    }
+
+    private RestoreOutcome CloseForRestore(Epoch epoch, ulong highest)
+    {
+        if (highest > RestoreRules.MaxRevision)
+        {
+            return RestoreOutcome.Invalid;
+        }
+
+        // A prepared transaction would commit its records later.
+        if (records.UserRecords != 0 || records.Files.Names != 0 || parts.Prepared.Count > 0)
+        {
+            return RestoreOutcome.NotEmpty;
+        }
+
+        journal.SkipTo(RevisionAdvance.Choose(new Revision(Math.Max(journal.Revision.Value, highest) + 1), journal.Time));
+        keys.RestoreForgottenThrough(journal.Time);
+        return SetRestore(new RestoreState(epoch, journal.Time, RestorePhase.Loading));
+    }
+
+    private RestoreOutcome Load(List<PackedRecord>? batch)
+    {
+        if (batch is null || !batch.TrueForAll(record => RestoreRules.CanLoad(record, journal.Revision)))
+        {
+            return RestoreOutcome.Invalid;
+        }
+
+        // A repeated record replaces itself, but a repeated file has other blocks. If it is skipped here, its upload expires and they are collected.
+        batch.RemoveAll(record =>
+            record.ExpiresAt <= journal.Time || (record.Namespace == NamespaceId.Files && records.Find(ByKey.Of(record.Item)) is not null));
+        var uploads = batch.Select(RestoreRules.UploadOf).OfType<StoreKey>().ToList();
+        if (!uploads.TrueForAll(upload => records.Reader.TryGet(upload, out _)))
+        {
+            return RestoreOutcome.FileMissing;
+        }
+
+        uploads.ForEach(upload => writer.Delete(upload, Operation.Delete(upload).HandingOver()));
+        var revision = journal.BeginChange();
+        foreach (var record in batch)
+        {
+            record.SetModifyRevision(revision);
+            records.Put(record);
+        }
+
+        journal.DropHistory();
+        return RestoreOutcome.Done;
+    }
+
+    private RestoreOutcome AbortRestore(Epoch epoch)
+    {
+        // If the restore never began here, the records belong to users.
+        List<PackedRecord> loaded = [];
+        for (var cursor = records.Current.Seek([]); epoch == LastRestore.Epoch && loaded.Count < MaxRemovalsPerAbort && cursor.MoveNext();)
+        {
+            if (new PackedRecord(cursor.Current) is var record && RestoreRules.IsRestored(record.Namespace))
+            {
+                loaded.Add(record);
+            }
+        }
+
+        loaded.ForEach(record => writer.Remove(record, ChangeKind.Delete));
+        var hasMore = loaded.Count == MaxRemovalsPerAbort;
+        SetRestore(LastRestore with { Epoch = epoch, Phase = hasMore ? RestorePhase.Aborting : RestorePhase.Aborted });
+        return hasMore ? RestoreOutcome.Repeat : RestoreOutcome.Done;
+    }
+
+    private RestoreOutcome SetRestore(RestoreState state)
+    {
+        records.Put(state.ToRecord(journal.BeginChange()));
+        journal.DropHistory();
+        return RestoreOutcome.Done;
+    }
+}

@@ -1,0 +1,181 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Identity;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Deduplication;
+using OrleansStore.Buckets.StateMachine.Prepared;
+using OrleansStore.Buckets.StateMachine.Transactions;
+using OrleansStore.Diagnostics;
+
+namespace OrleansStore.Buckets.StateMachine.Requests;
+
+/// <summary>Votes on this bucket's parts of cross-bucket transactions, and commits or aborts them.</summary>
+/// <remarks>A transaction commits if and only if all its buckets vote yes. Every vote is in a replicated log, so no coordinator is needed.</remarks>
+internal sealed class PartVoter(
+    ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, KeyspaceSeal seal, Preconditions preconditions, StepRunner steps,
+    TransactionRunner transactions, BackupLoader loader)
+{
+    /// <summary>Whether an earlier attempt of a part's request is prepared or answered.</summary>
+    public bool Knows(TransactionPart part) => parts.IsPending(part.Identity.Id) || FindAnswer(part) is not null;
+
+    /// <summary>
+    /// Returns the vote on an attempt, or null if it is unknown. A vote only ever changes from yes to a final outcome, so any replica may report it.
+    /// </summary>
+    /// <param name="id">The attempt.</param>
+    /// <param name="part">The part, if the caller has it. The vote then includes its result.</param>
+    public Vote? FindVote(PartId id, TransactionPart? part = null) => parts.Find(id) switch
+    {
+        null => null,
+        PartState.Prepared => CreateVote(VoteStatus.Yes, steps.Predict(parts.FindPrepared(id)!.Part.Transaction)),
+        PartState.Refused => CreateVote(VoteStatus.No, FindAnswer(part) ?? new WriteResult(WriteStatus.Throttled, journal.Revision)),
+        _ => CreateVote(VoteStatus.Committed, FindAnswer(part) ?? new WriteResult(WriteStatus.RequestExpired, journal.Revision)),
+    };
+
+    /// <summary>Votes on a part. A yes vote locks its keys until the part is resolved.</summary>
+    public Vote Prepare(TransactionPart part)
+    {
+        requests.Touch(part.Identity);
+        if (FindVote(part.Id, part) is { } earlier)
+        {
+            return earlier;
+        }
+
+        // Look up the request before the guards. A retry of a committed transaction would otherwise fail its guards because of its own changes.
+        var isInTime = parts.IsInTime(part.Id, journal.Time);
+        if (!isInTime && !parts.IsOver(part.Id, journal.Time))
+        {
+            // The attempt's timestamp is in the future of this bucket's applied time.
+            return CreateVote(VoteStatus.None, new WriteResult(WriteStatus.RequestExpired, journal.Revision));
+        }
+
+        var lookup = requests.Recall(part.Identity, part.Content);
+        if (lookup.Admission is not (Admission.New or Admission.Throttled))
+        {
+            return Refuse(part.Id, isInTime, transactions.ReadAgain(part.Transaction, requests.Answer(lookup)));
+        }
+
+        if (!isInTime || parts.Count >= PartTable.MaxParts)
+        {
+            // Do not vote, because an earlier vote may have been forgotten.
+            return CreateVote(VoteStatus.None, new WriteResult(isInTime ? WriteStatus.Throttled : WriteStatus.RequestExpired, journal.Revision));
+        }
+
+        // Check locks before guards, because a locked record may be stale.
+        if (lookup.Admission == Admission.Throttled || locks.IsBlocked(part.Transaction) || parts.IsPending(part.Identity.Id)
+            || locks.UsesOverdueRecord(part.Transaction, journal.Time) || loader.IsClosedFor(part.Transaction))
+        {
+            return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.Throttled, journal.Revision));
+        }
+
+        if (TimeBasedKey.MadeAt(part.Identity.Id.Key) is { } made && requests.IsTooOld(made, journal.Time))
+        {
+            return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.RequestExpired, journal.Revision));
+        }
+
+        if (seal.Refuses(part))
+        {
+            // A yes vote would be lost with the keyspace, and the other participants could then not determine the outcome.
+            return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.KeyspaceDeleting, journal.Revision));
+        }
+
+        var answer = preconditions.FindRejection(part.Transaction)
+            ?? (preconditions.FindLeaseObstacle(part.Transaction, part.Transaction.Operations) is { } obstacle
+                ? new WriteResult(obstacle, journal.Revision)
+                : steps.Predict(part.Transaction));
+        if (answer.Status != WriteStatus.Applied)
+        {
+            // Remember the rejection so that it binds all attempts. Otherwise another attempt could commit after the caller saw a guard fail. An unknown lease
+            // is the exception, because the router registers it and retries.
+            if (answer.Status != WriteStatus.LeaseEnded)
+            {
+                requests.Remember(part.Identity, part.Content, answer);
+            }
+
+            return Refuse(part.Id, isInTime, answer);
+        }
+
+        requests.Open(part.Identity);
+        parts.Prepare(part, journal.Time);
+        ReserveAnswers();
+        return CreateVote(VoteStatus.Yes, answer);
+    }
+
+    /// <summary>Commits or aborts an attempt, or reports the vote on it.</summary>
+    public Vote Resolve(ResolveCommand command)
+    {
+        foreach (var finished in command.Finished)
+        {
+            parts.Finish(finished);
+        }
+
+        if (parts.FindPrepared(command.Id) is { } prepared && command.Verdict is PartVerdict.Commit or PartVerdict.Abort)
+        {
+            return CommitOrAbort(prepared, command.Verdict);
+        }
+
+        if (FindVote(command.Id) is { } known)
+        {
+            return known;
+        }
+
+        var unknown = new WriteResult(WriteStatus.RequestExpired, journal.Revision);
+        if (parts.IsOver(command.Id, journal.Time))
+        {
+            // The voting period is over. A yes vote would still be remembered, because it is kept until all other participants know the outcome.
+            return CreateVote(command.Verdict == PartVerdict.Commit ? VoteStatus.None : VoteStatus.No, unknown);
+        }
+
+        return command.Verdict is PartVerdict.Commit or PartVerdict.Ask
+            ? CreateVote(VoteStatus.None, unknown)
+            : Refuse(command.Id, isInTime: true, new WriteResult(WriteStatus.Throttled, journal.Revision));
+    }
+
+    /// <summary>Reserves a slot for the result of each prepared part, so that the part can commit even if the tables of results fill up.</summary>
+    public void ReserveAnswers() => requests.Reserve(parts.CountPending(RequestIdForm.Session), parts.CountPending(RequestIdForm.Opaque));
+
+    private Vote CommitOrAbort(PreparedPart prepared, PartVerdict verdict)
+    {
+        var part = prepared.Part;
+        if (verdict == PartVerdict.Abort)
+        {
+            parts.Refuse(part.Id);
+            ReserveAnswers();
+            return CreateVote(VoteStatus.No, new WriteResult(WriteStatus.Throttled, journal.Revision));
+        }
+
+        var answer = steps.Perform(part.Transaction.Operations);
+        Invariant.Check(answer.Status == WriteStatus.Applied, $"a prepared part is {answer.Status}");
+        parts.Commit(prepared);
+        ReserveAnswers();
+
+        // The session may have ended, or its client may already have learned of the commit from the votes.
+        if (requests.Awaits(part.Identity.Id))
+        {
+            requests.Remember(part.Identity, part.Content, answer);
+        }
+
+        return CreateVote(VoteStatus.Committed, answer);
+    }
+
+    private Vote Refuse(PartId id, bool isInTime, WriteResult reason)
+    {
+        if (isInTime && parts.Count >= 2 * PartTable.MaxParts)
+        {
+            return CreateVote(VoteStatus.None, new WriteResult(WriteStatus.Throttled, journal.Revision));
+        }
+
+        if (isInTime)
+        {
+            parts.Refuse(id);
+        }
+
+        return CreateVote(VoteStatus.No, reason);
+    }
+
+    private WriteResult? FindAnswer(TransactionPart? part) =>
+        part is not null && requests.Recall(part.Identity, part.Content) is { Admission: not (Admission.New or Admission.Throttled) } known
+            ? transactions.ReadAgain(part.Transaction, requests.Answer(known))
+            : null;
+
+    private Vote CreateVote(VoteStatus status, WriteResult result) => new(status, result, journal.Time);
+}

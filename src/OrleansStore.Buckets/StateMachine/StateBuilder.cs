@@ -1,0 +1,133 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Identity;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Prepared;
+
+namespace OrleansStore.Buckets.StateMachine;
+
+/// <summary>Builds a state from the items of a snapshot.</summary>
+/// <remarks>The decoder validates each item and their order. This class validates the relations between them.</remarks>
+internal sealed class StateBuilder
+{
+    private readonly StateParts _state;
+
+    // The record after the last change of each key in the history.
+    private readonly Dictionary<StoreKey, PackedRecord> _latest = [];
+
+    public StateBuilder(BucketLimits limits, ushort featureLevel, WallTime appliedTime, Revision revision, bool isLogOnly)
+    {
+        var settings = new BucketSettings(limits, featureLevel) { IsLogOnly = isLogOnly };
+        _state = new StateParts(settings, new ChangeJournal(settings, appliedTime, revision));
+    }
+
+    public ushort FeatureLevel => _state.Settings.FeatureLevel;
+
+    private BucketLimits Limits => _state.Settings.Limits;
+
+    private WallTime AppliedTime => _state.Journal.Time;
+
+    private Revision Revision => _state.Journal.Revision;
+
+    private HistoryLog History => _state.Journal.History;
+
+    public void SetHorizons(Revision compacted, WallTime keysForgottenThrough)
+    {
+        Require(Revision.Value <= long.MaxValue, "the revision is too large to be incremented");
+        Require(compacted <= Revision, "the compacted revision is above the revision");
+        Require(keysForgottenThrough <= AppliedTime, "the time up to which idempotency keys were forgotten is in the future");
+        History.RestoreCompacted(compacted);
+        _state.Keys.RestoreForgottenThrough(keysForgottenThrough);
+    }
+
+    public void AddSetting(BucketCommand command) => _state.Settings.Apply(command);
+
+    public void AddRecord(PackedRecord record)
+    {
+        Require(!record.IsTombstone, "the records contain a tombstone");
+        Require(record.ModifyRevision <= Revision, "a record is newer than the revision");
+
+        // An ordered transaction can put a record and release it from its lease in one revision.
+        Require(record.Version <= record.ModifyRevision.Value || FeatureLevel >= FeatureLevels.Restore, "the version of a record is above its revision");
+        _state.Records.Put(record);
+    }
+
+    public void AddSession(SessionItem session)
+    {
+        Require(session.Id.Created.IsStorable && session.Id.Created > WallTime.Zero, "a session has no creation time");
+        Require(session.LastUse <= AppliedTime, "a session was used in the future");
+        Require(_state.Sessions.Count < Limits.MaxSessions, "there are more sessions than allowed");
+        _state.Sessions.Restore(session);
+    }
+
+    public void AddSessionResult(SessionResultItem result, Revision answered)
+    {
+        Require(answered <= Revision, "an answer is newer than the revision");
+        Require(_state.Sessions.ResultCount < Limits.MaxSessionResults, "there are more answers than allowed");
+        Require(_state.Sessions.TryRestore(result), "an answer does not belong to any session");
+    }
+
+    public void AddKey(KeyItem key, Revision answered)
+    {
+        Require(answered <= Revision, "an answer is newer than the revision");
+        Require(key.RememberedAt <= AppliedTime, "a key was remembered in the future");
+        Require(_state.Keys.Count < Limits.MaxKeys, "there are more idempotency keys than allowed");
+        _state.Keys.Restore(key);
+    }
+
+    public void AddPart(PartItem item, PreparedPart? prepared)
+    {
+        Require(_state.Parts.Count < 2 * PartTable.MaxParts, "there are more attempts at transactions than allowed");
+        _state.Parts.Restore(item, prepared);
+        _state.Voter.ReserveAnswers();
+    }
+
+    /// <summary>Adds the next event. If its record equals the live one, the two share their bytes.</summary>
+    public void AddEvent(ChangeEvent change, Revision previous)
+    {
+        var isAdvance = FeatureLevel >= FeatureLevels.Restore && change.Revision > previous && RevisionAdvance.IsAdvance(change.StoreKey);
+        Require(isAdvance || change.Revision == previous.Next || (change.Revision == previous && History.Count > 0), "the history has a gap");
+        Require(change.Revision <= Revision, "an event is newer than the revision");
+        Require(change.Time <= AppliedTime, "an event lies in the future");
+        Require(change.Record.IsTombstone == (change.Kind != ChangeKind.Put), "an event does not match its record");
+
+        // A system record can change more than once in a revision. For example, the mark of the last outbox message does when two leases end together.
+        Require(
+            !change.Previous.IsValid || (!change.Previous.IsTombstone && change.Previous.ModifyRevision <= change.Revision
+                && ByKey.Of(change.Previous.Item).SequenceEqual(ByKey.Of(change.Record.Item))
+                && (change.Kind != ChangeKind.Put || change.Record.Version == change.Previous.Version + 1)),
+            "an event does not match the previous record");
+        if (_state.Records.Find(ByKey.Of(change.Record.Item)) is { } live && live.ModifyRevision == change.Revision)
+        {
+            // Within a revision the same key may first have expired.
+            change = live == change.Record ? change with { Record = live } : change;
+        }
+
+        // The previous record is usually the result of an earlier event, so the two can share their bytes.
+        if (change.Previous.IsValid && _latest.TryGetValue(change.StoreKey, out var earlier) && earlier == change.Previous)
+        {
+            change = change with { Previous = earlier };
+        }
+
+        _latest[change.StoreKey] = change.Record;
+        History.Append(change);
+    }
+
+    /// <summary>Returns the state. Call this after the last event.</summary>
+    public BucketState Build(Revision lastEvent)
+    {
+        Require(lastEvent == Revision, "the history does not reach the revision");
+        Require(new HistoryRetention(_state.Settings).Allows(History), "the history is longer than allowed");
+        return new BucketState(_state);
+    }
+
+    private static void Require(bool condition, string otherwise)
+    {
+        if (!condition)
+        {
+            throw new CorruptionException($"The state is inconsistent: {otherwise}.");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using OrleansStore.Buckets.Errands;
+using OrleansStore.Buckets.Leases;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Deduplication;
+using OrleansStore.Buckets.StateMachine.Prepared;
+using OrleansStore.Buckets.StateMachine.Requests;
+using OrleansStore.Buckets.StateMachine.Transactions;
+
+namespace OrleansStore.Buckets.StateMachine;
+
+/// <summary>Creates and connects the classes behind a <see cref="BucketState"/>.</summary>
+internal sealed class StateParts
+{
+    /// <summary>Creates the parts of a state without records, sessions, idempotency keys or votes.</summary>
+    public StateParts(BucketSettings settings, ChangeJournal journal)
+        : this(settings, journal, new RecordTable(), new SessionTable(settings.Limits), new KeyTable(settings.Limits), new PartTable(settings.Limits))
+    {
+    }
+
+    private StateParts(BucketSettings settings, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys, PartTable parts)
+    {
+        (Settings, Journal, Records, Sessions, Keys, Parts) = (settings, journal, records, sessions, keys, parts);
+        Outbox = new OutboxReader(records);
+        Leases = new LeaseReader(records);
+        Writer = new RecordWriter(settings, journal, records, Outbox);
+        Deduplicator = new Deduplicator(settings.Limits, journal, records, sessions, keys);
+        Locks = new PreparedLocks(records, parts);
+        Seal = new KeyspaceSeal(records, parts);
+        Preconditions = new Preconditions(settings, journal, records, Leases);
+        var steps = new StepRunner(settings, journal, records, Writer);
+        var ordered = new OrderedRunner(settings, journal, records, Writer, Leases);
+        var transactions = new TransactionRunner(journal, records, Writer, Preconditions, steps, ordered);
+        Queries = new QueryRunner(journal, records, transactions);
+        Loader = new BackupLoader(settings, journal, records, Writer, keys, parts);
+        Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader);
+        Voter = new PartVoter(journal, Deduplicator, parts, Locks, Seal, Preconditions, steps, transactions, Loader);
+    }
+
+    public BucketSettings Settings { get; }
+
+    public ChangeJournal Journal { get; }
+
+    public RecordTable Records { get; }
+
+    public SessionTable Sessions { get; }
+
+    public KeyTable Keys { get; }
+
+    public PartTable Parts { get; }
+
+    public OutboxReader Outbox { get; }
+
+    public LeaseReader Leases { get; }
+
+    public RecordWriter Writer { get; }
+
+    public Deduplicator Deduplicator { get; }
+
+    public PreparedLocks Locks { get; }
+
+    public KeyspaceSeal Seal { get; }
+
+    public Preconditions Preconditions { get; }
+
+    public QueryRunner Queries { get; }
+
+    public BackupLoader Loader { get; }
+
+    public RequestDecider Decider { get; }
+
+    public PartVoter Voter { get; }
+
+    /// <summary>Returns an independent copy without the history. The tables use copy-on-write afterwards.</summary>
+    public StateParts Fork()
+    {
+        var settings = Settings.Fork();
+        return new StateParts(settings, Journal.Fork(settings), Records.Fork(), Sessions.Fork(), Keys.Fork(), Parts.Fork());
+    }
+}

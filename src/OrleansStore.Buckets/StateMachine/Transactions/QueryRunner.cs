@@ -1,0 +1,58 @@
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Diagnostics;
+
+namespace OrleansStore.Buckets.StateMachine.Transactions;
+
+/// <summary>Runs read-only transactions outside the log.</summary>
+internal sealed class QueryRunner(ChangeJournal journal, RecordTable records, TransactionRunner transactions)
+{
+    /// <summary>Runs a query, unless the answer that the caller got at revision <paramref name="since"/> is still valid.</summary>
+    public WriteResult Run(Transaction transaction, Revision? since)
+    {
+        Invariant.Check(transaction.IsReadOnly, "a query changes nothing");
+        return since is { } seen && !WasTouched(transaction, seen) ? new WriteResult(WriteStatus.Applied, seen)
+            : HasTooLargeRange(transaction) ? new WriteResult(WriteStatus.RangeTooLarge, Revision.None)
+            : transactions.Run(transaction);
+    }
+
+    /// <summary>Whether a range that a transaction compares or counts has more than <see cref="StoreLimits.MaxRangeRecords"/> records.</summary>
+    /// <remarks>
+    /// The leader checks this before it proposes, and the check is not repeated at apply time. The limit only bounds the replicas' work, so a few extra records
+    /// do no harm.
+    /// </remarks>
+    public bool HasTooLargeRange(Transaction transaction) => transaction.IsExtended && (
+        transaction.Guards.Any(guard => guard.Kind == GuardKind.CompareRange && guard.Field != CompareField.Count && IsTooLarge(guard.Key))
+        || transaction.AllOperations.Any(step => step.Kind == OperationKind.GetRange && step.Limit == 0 && IsTooLarge(step.Key)));
+
+    private bool IsTooLarge(StoreKey prefix) => records.Reader.Range(prefix).Skip(StoreLimits.MaxRangeRecords).Any();
+
+    /// <summary>Whether a key that the transaction reads may have changed after a revision, even if it has since changed back.</summary>
+    private bool WasTouched(Transaction transaction, Revision since)
+    {
+        var history = journal.History.Current;
+        if (journal.Revision == since)
+        {
+            return false;
+        }
+
+        if (since < history.Compacted || since > journal.Revision)
+        {
+            return true;
+        }
+
+        var changes = new KeyLocks();
+        var cursor = history.Start();
+        cursor.SkipChunksBelow(since.Next);
+        while (cursor.MoveNext())
+        {
+            if (cursor.Current.Revision > since)
+            {
+                changes.AddChange(cursor.Current.StoreKey);
+            }
+        }
+
+        return changes.Blocks(transaction);
+    }
+}
