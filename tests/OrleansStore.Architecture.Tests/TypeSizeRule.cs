@@ -11,7 +11,6 @@ internal static partial class TypeSizeRule
     /// <summary>The types that still have to be split. Remove a type when it fits, and do not add any.</summary>
     public static readonly string[] Oversized =
     [
-        "OrleansStore.Consensus.RaftCore",
         "OrleansStore.Datacenters.Identity.StoreFormation",
         "OrleansStore.Service.Routing.Keyspaces.KeyspaceRouter",
         "OrleansStore.Storage.Log.WriteAheadLog",

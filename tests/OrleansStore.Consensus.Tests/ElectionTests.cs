@@ -38,8 +38,8 @@ public sealed class ElectionTests
         group[2].IsCut = true;
         group[1].Core.Campaign(group.Now);
         group.Collect();
-        group[1].Core.BecomeCandidate();
-        group[1].Core.BecomePreCandidate();
+        group[1].Core.Transitions.BecomeCandidate();
+        group[1].Core.Transitions.BecomePreCandidate();
         group.Collect();
         Assert.Equal((RaftRole.PreCandidate, new Term(2)), (group[1].Core.Role, group[1].Core.Term));
         group[1].Core.Campaign(group.Now);

@@ -24,8 +24,6 @@ internal sealed class LeaderLease(TimeSpan trustedDuration)
         }
     }
 
-    public bool IsValidAt(MonotonicTime now, ProgressTracker tracker, ReplicaId self) => EndAt(now, tracker, self) is { } end && now < end;
-
     /// <summary>
     /// Returns the expiry time of the lease, given the confirmations received by <paramref name="now"/>. It may be in the past. Null if a majority has
     /// confirmed nothing.

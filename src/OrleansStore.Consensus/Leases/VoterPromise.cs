@@ -9,12 +9,12 @@ namespace OrleansStore.Consensus.Leases;
 /// after s. The promise lasts a full duration on the voter's clock, which is at least duration · (1 - drift) on the leader's clock. So at time r, none of these
 /// voters has since voted for another candidate. No other leader can have been elected, and this leader knows every committed entry.
 /// </remarks>
-internal struct VoterPromise(TimeSpan duration, MonotonicTime until)
+internal sealed class VoterPromise(TimeSpan duration, MonotonicTime until)
 {
     /// <summary>The time at which the promise expires.</summary>
     public MonotonicTime Until { get; private set; } = until;
 
-    public readonly bool IsActiveAt(MonotonicTime now) => now < Until;
+    public bool IsActiveAt(MonotonicTime now) => now < Until;
 
     /// <summary>Renews the promise because a message from the leader arrived at <paramref name="now"/>. Never shortens the promise.</summary>
     public void Extend(MonotonicTime now)

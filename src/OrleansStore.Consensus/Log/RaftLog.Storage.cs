@@ -54,6 +54,20 @@ internal sealed partial class RaftLog
     public bool HasEntriesToApply(bool allowUndurable) =>
         !_isApplyingPaused && ApplyAllowanceBytes > 0 && InstallingSnapshot is null && Applying < MaxAppliable(allowUndurable);
 
+    /// <summary>Whether a committed configuration change has not been applied yet.</summary>
+    public bool HasConfigChangeToApply()
+    {
+        foreach (ref readonly var entry in Slice(Applied.Next, Commit).Span)
+        {
+            if (entry.Type == EntryType.ConfigChange)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the next committed entries for the state machine, up to the byte limit.</summary>
     public ReadOnlyMemory<Entry> EntriesToApply(bool allowUndurable) => HasEntriesToApply(allowUndurable)
         ? Limit(Slice(Applying.Next, MaxAppliable(allowUndurable)), Math.Min(_maxApplyingBytes - _applyingBytes, ApplyAllowanceBytes))

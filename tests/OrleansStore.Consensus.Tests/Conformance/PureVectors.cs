@@ -153,16 +153,16 @@ internal static class PureVectors
             switch (VectorJson.Role(body.Text("to")!))
             {
                 case RaftRole.Follower:
-                    node.Core.BecomeFollower(new Term(body.U64("to_term")), body.Id("to_lead"));
+                    node.Core.Transitions.BecomeFollower(new Term(body.U64("to_term")), body.Id("to_lead"));
                     break;
                 case RaftRole.PreCandidate:
-                    node.Core.BecomePreCandidate();
+                    node.Core.Transitions.BecomePreCandidate();
                     break;
                 case RaftRole.Candidate:
-                    node.Core.BecomeCandidate();
+                    node.Core.Transitions.BecomeCandidate();
                     break;
                 default:
-                    node.Core.BecomeLeader();
+                    node.Core.Transitions.BecomeLeader();
                     break;
             }
         }

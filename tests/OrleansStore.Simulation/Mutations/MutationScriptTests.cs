@@ -10,7 +10,7 @@ public sealed class MutationScriptTests
         // The first of the two bugs is one line that is not there while the other is planted.
         var run = await RunAsync(
             """
-            grep -c 'MustSync = !ready.Entries.IsEmpty;' src/OrleansStore.Consensus/RaftCore.Ready.cs >> "$RAN"
+            grep -c 'MustSync = !ready.Entries.IsEmpty;' src/OrleansStore.Consensus/Driving/ReadyBuilder.cs >> "$RAN"
             pwd >> "$RAN"
             echo 'seed 12 at 00:00:03.5, found by LeaderPerTerm: two leaders'; exit 1
             """,

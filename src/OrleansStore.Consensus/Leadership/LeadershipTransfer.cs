@@ -1,0 +1,63 @@
+using OrleansStore.Consensus.Leases;
+using OrleansStore.Consensus.Log;
+using OrleansStore.Consensus.Messages;
+using OrleansStore.Consensus.Replication;
+using OrleansStore.Consensus.State;
+
+namespace OrleansStore.Consensus.Leadership;
+
+/// <summary>Leadership transfer (Raft thesis, section 3.10): the leader completes the target's log, and then tells the target to campaign.</summary>
+internal sealed class LeadershipTransfer(
+    ReplicaState self, RaftLog log, ProgressTracker tracker, ElectionTimer electionTimer, LeaderLease lease, AppendSender appends, Outbox outbox)
+{
+    /// <summary>The target of the current transfer; <see cref="ReplicaId.None"/> if there is none.</summary>
+    public ReplicaId Target { get; private set; }
+
+    public bool IsInProgress => Target != ReplicaId.None;
+
+    /// <summary>Starts a transfer on a leader. A follower forwards the request to its leader.</summary>
+    public void Request(ReplicaId target)
+    {
+        if (self.HasLeaderToFollow)
+        {
+            outbox.Send(new RaftMessage { Type = RaftMessageType.TransferLeadership, From = target, To = self.Leader });
+        }
+
+        if (!self.IsLeader || tracker.Find(target) is not { IsLearner: false } member || Target == target)
+        {
+            return;
+        }
+
+        // A new request replaces the previous one, even if its target is the current leader.
+        Abort();
+        if (target == self.Id)
+        {
+            return;
+        }
+
+        // The transfer gets a whole election timeout.
+        electionTimer.Restart();
+        Target = target;
+        if (!TryHandOver(member))
+        {
+            appends.Send(member);
+        }
+    }
+
+    /// <summary>Tells a member to campaign, if it is the target and holds the whole log.</summary>
+    public bool TryHandOver(Progress member)
+    {
+        if (member.Id != Target || member.Match != log.LastIndex)
+        {
+            return false;
+        }
+
+        // Invariant "lease safety": from now on, voters may grant votes despite their promises, for as long as this message or the vote requests that it
+        // triggers may be in flight.
+        lease.Forfeit();
+        outbox.Send(new RaftMessage { Type = RaftMessageType.TimeoutNow, To = member.Id });
+        return true;
+    }
+
+    public void Abort() => Target = ReplicaId.None;
+}
