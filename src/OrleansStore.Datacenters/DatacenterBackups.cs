@@ -18,7 +18,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     {
         _scheduler = environment.Scheduler;
         var runner = new BackupRunner(router, silo, environment.Random, options.Hold);
-        router.Backups = Service = new BackupService(options, new BackupEnvironment(
+        router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
             router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger));
     }
 

@@ -104,7 +104,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _access.Attach(((IRequestExecutor)_router).Access!);
         Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo.Contents, isEncrypted: keys is not null);
         status.Files = Files.Keeping.Health;
-        _router.DefaultKeyspace.Files = Files.Runtime;
+        _router.DefaultKeyspace.Environment.Files = Files.Runtime;
         Backups = new DatacenterBackups(options.Backup, environment, _router.DefaultKeyspace, _silo);
     }
 

@@ -5,7 +5,7 @@ using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Files;
 
-/// <summary>What file requests need from their process. The engine creates it and sets it as <see cref="KeyspaceRouter.Files"/>.</summary>
+/// <summary>What file requests need from their process. The engine creates it and sets it as the <c>Files</c> of the routers.</summary>
 /// <param name="Blocks">Stores and reads blocks.</param>
 /// <param name="Disks">Gives orders to disks.</param>
 /// <param name="Options">The sizes and times of requests.</param>
@@ -21,5 +21,5 @@ internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileR
 
     /// <exception cref="StoreException">The process has no file system.</exception>
     public static FileRuntime Of(KeyspaceRouter router) =>
-        router.Files as FileRuntime ?? throw new StoreException(ErrorCode.Unavailable, "This process does not serve files yet.", isTransient: true);
+        router.Environment.Files as FileRuntime ?? throw new StoreException(ErrorCode.Unavailable, "This process does not serve files yet.", isTransient: true);
 }

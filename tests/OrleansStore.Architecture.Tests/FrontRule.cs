@@ -9,7 +9,7 @@ internal static class FrontRule
     public static readonly string[] Fronts = ["OrleansStore.Http", "OrleansStore.Grains", "OrleansStore.S3", "OrleansStore.Consul", "OrleansStore.Etcd"];
 
     private static readonly string[] ForbiddenTypes =
-        ["InternalPrincipal", "KeyspaceRouter", "StoreRouter", "RequestPipeline", "CoordinationSteps", "CoordinationListing"];
+        ["InternalPrincipal", "KeyspaceRouter", "KeyspaceDirectory", "StoreRouter", "RequestPipeline", "CoordinationSteps", "CoordinationListing"];
 
     // These methods of the service are no requests of a caller: one selects a keyspace, and the host calls the others when it starts and stops.
     private static readonly string[] AllowedMethods = ["OpenKeyspaceAsync", "AnnounceAsync", "PrepareToStop"];

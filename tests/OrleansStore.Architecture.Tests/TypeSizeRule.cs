@@ -12,7 +12,6 @@ internal static partial class TypeSizeRule
     public static readonly string[] Oversized =
     [
         "OrleansStore.Datacenters.Identity.StoreFormation",
-        "OrleansStore.Service.Routing.Keyspaces.KeyspaceRouter",
         "OrleansStore.Storage.Log.WriteAheadLog",
     ];
 

@@ -99,7 +99,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     private async Task CopyAsync(Cut cut, KeyspaceStatus keyspace, BackupWriter writer, CancellationToken cancellationToken)
     {
         var reader = new CutReader(cut, router, silo);
-        var blocks = new BlockReader(await router.OpenKeyspaceAsync(keyspace.Name, cancellationToken));
+        var blocks = new BlockReader(await router.Directory.OpenAsync(keyspace.Name, cancellationToken));
         var (copier, origin) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), Interlocked.Read(ref _origin));
         try
         {

@@ -71,7 +71,7 @@ internal sealed class BlockReader(KeyspaceRouter router)
 
     private async ValueTask ReadSurvivingAsync(BlockHome home, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
     {
-        block = block with { Copies = block.Copies.RemoveAll(copy => !router.IsReachable(copy.Datacenter)) };
+        block = block with { Copies = block.Copies.RemoveAll(copy => !router.Environment.Client.IsReachable(copy.Datacenter)) };
         for (var attempt = 1; attempt <= MaxAttempts && !block.Copies.IsEmpty; attempt++)
         {
             try

@@ -91,7 +91,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         async Task WakeAsync(BucketId bucket, CancellationToken stop)
         {
             // If the topology has changed, the bucket may be gone. The attempt then fails, and the next one has the new topology.
-            if (IsCurrent(placement) && !await router.TryReachLeaderAsync(bucket, LeaderTimeout, stop) && IsCurrent(placement))
+            if (IsCurrent(placement) && !await router.Directory.TryReachLeaderAsync(bucket, LeaderTimeout, stop) && IsCurrent(placement))
             {
                 throw Unavailable($"A backup needs a majority of every bucket, but {Describe(placement, bucket)} has none. See 'ostore status'.");
             }

@@ -107,7 +107,7 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
             if (router.Now - since > WakeDelay)
             {
                 // A follower may not know that the entry is committed. A leader tells it.
-                await router.TryReachLeaderAsync(bucket, CallTimeout, cancellationToken);
+                await router.Directory.TryReachLeaderAsync(bucket, CallTimeout, cancellationToken);
             }
         }
     }

@@ -44,7 +44,7 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
         _storeId?.Value ?? throw new StoreException(ErrorCode.Unavailable, "This datacenter has not joined its store yet.", isTransient: true);
 
     public static BackupService Of(KeyspaceRouter router) =>
-        router.Backups as BackupService ?? throw new StoreException(ErrorCode.BadRequest, "This store runs without support for backups.");
+        router.Environment.Backups as BackupService ?? throw new StoreException(ErrorCode.BadRequest, "This store runs without support for backups.");
 
     public void Start(StoreId store) => _storeId = new StrongBox<StoreId>(store);
 

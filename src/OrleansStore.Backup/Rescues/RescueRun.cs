@@ -47,7 +47,7 @@ internal sealed class RescueRun
         var buckets = await SurveyAsync(cancellationToken);
         var transactions = await TransactionDecisions.MakeAsync(_survivors, buckets, cancellationToken);
         var report = new RescueReport(_topology, buckets, _filling?.Manifest.Summary.Id);
-        notes.InsertRange(0, report.Summarize([.. _topology.Datacenters.Where(each => !_router.IsReachable(each.Id))], transactions));
+        notes.InsertRange(0, report.Summarize([.. _topology.Datacenters.Where(each => !_router.Environment.Client.IsReachable(each.Id))], transactions));
         notes.ForEach(operation.AddNote);
         if (startWriter is null)
         {
@@ -106,7 +106,7 @@ internal sealed class RescueRun
     private async Task<List<string>> CopyAsync(
         string keyspace, List<SurvivingBucket> buckets, TransactionDecisions transactions, BackupWriter writer, CancellationToken cancellationToken)
     {
-        var blocks = new BlockReader(await _router.OpenKeyspaceAsync(keyspace, cancellationToken)) { UsesOnlySurvivors = true };
+        var blocks = new BlockReader(await _router.Directory.OpenAsync(keyspace, cancellationToken)) { UsesOnlySurvivors = true };
         var (copier, changing) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), 0);
         await Workers.ForEachAsync(buckets, ParallelCopies, CopyBucketAsync, cancellationToken);
         List<string> notes = [];

@@ -3,6 +3,8 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
+using OrleansStore.Service;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Backup.Rescues;
@@ -87,9 +89,11 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
     /// <returns>Null if the datacenter is unreachable, or has no replica with records.</returns>
     private async Task<CutAnswer?> TryAskAsync(DatacenterId datacenter, BucketId bucket, CutRequest request, bool isExpected, CancellationToken token)
     {
-        for (var attempt = 1; router.IsReachable(datacenter); attempt++)
+        for (var attempt = 1; router.Environment.Client.IsReachable(datacenter); attempt++)
         {
-            var reply = await router.AskReplicaAsync(datacenter, bucket, request with { Deadline = router.Now + CallTimeout }, token);
+            var context = new RequestContext(CallTimeout, InternalPrincipal.Store);
+            var call = await router.Environment.Client.CallAsync(datacenter, bucket, request with { Deadline = router.Now + CallTimeout }, context, token);
+            var reply = call.Reply;
             if (reply.Cut is { Status: not CutStatus.Unavailable } answer)
             {
                 return answer.Status == CutStatus.Read ? answer : null;

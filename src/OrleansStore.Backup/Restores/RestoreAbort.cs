@@ -13,7 +13,7 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task RunAsync(Action<string> note, CancellationToken cancellationToken)
     {
-        await router.CatchUpWithTopologyAsync(cancellationToken);
+        await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var marks = router.Map.Topology.Restores;
         foreach (var mark in marks)
         {

@@ -26,7 +26,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     /// <exception cref="StoreException">The restore is refused.</exception>
     public async Task<List<KeyspaceRestore>> PlanAsync(CancellationToken cancellationToken)
     {
-        await router.CatchUpWithTopologyAsync(cancellationToken);
+        await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, reader.Manifest, router.Map.Topology, router.Wall);
         try
         {
@@ -72,7 +72,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         var plans = await PlanAsync(cancellationToken);
         return plans[0] is { IsDefault: true, IsResumed: false, Replaces: false }
-            && await router.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 }
+            && await router.Statistics.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 }
             ? throw RestorePlan.DefaultIsNotEmpty()
             : plans;
     }
@@ -127,7 +127,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         }
 
         await router.Status.Restores.OpenAsync([.. keyspaces.Select(static each => each.Channel.Mark)], token);
-        await router.CatchUpWithTopologyAsync(token);
+        await router.Directory.CatchUpWithTopologyAsync(token);
     }
 
     /// <summary>Removes what the keyspace replaces, and creates it with a mark.</summary>
@@ -135,7 +135,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         if (plan is { Replaces: true, IsDefault: false })
         {
-            await router.DeleteKeyspaceAsync(plan.Spec.Name, cancellationToken);
+            await router.Directory.DeleteAsync(plan.Spec.Name, cancellationToken);
         }
         else if (plan.Replaces && router.Map.Topology.FindRestore(KeyspaceId.Default) is { } other)
         {
@@ -143,8 +143,8 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         }
 
         var mark = await router.Status.Restores.MarkAsync(plan.LoadingSpec, spec.Backup.ToString(), plan.Source.Name, cancellationToken);
-        await router.CatchUpWithTopologyAsync(cancellationToken);
-        return new RestoreChannel(await router.OpenKeyspaceAsync(plan.Spec.Name, cancellationToken), mark);
+        await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
+        return new RestoreChannel(await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken), mark);
     }
 
     /// <returns>Whether an earlier attempt has loaded everything.</returns>
@@ -155,7 +155,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         {
             // A caller wrote to the default keyspace just before it was closed. No other keyspace has been touched yet.
             await new RestoreAbort(router).EmptyDefaultAsync(channel.Mark, cancellationToken);
-            await router.CatchUpWithTopologyAsync(cancellationToken);
+            await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
             throw RestorePlan.DefaultIsNotEmpty();
         }
 

@@ -27,7 +27,7 @@ internal sealed partial class RegistryView(RegistryStore store, TimeProvider tim
     {
         while (true)
         {
-            var nextTopology = store.Router.NextTopology;
+            var nextTopology = store.Router.Directory.NextTopology;
             var keyspace = store.Known;
             if (_snapshot.Keyspace is { } followed && followed != keyspace)
             {

@@ -1,5 +1,6 @@
 using OrleansStore.Files.Contents;
 using OrleansStore.Service;
+using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Files.Requests;
 
@@ -15,7 +16,7 @@ internal static class TransactionReplay
     /// <returns>A failed guard that is not one of the caller's has an index beyond them.</returns>
     public static async ValueTask<StoreReply<WriteResult>?> FindAsync(FileScope scope, Transaction shape, RequestId id, CancellationToken cancellationToken)
     {
-        var plan = await scope.Router.PlanWriteAsync(shape, cancellationToken);
+        var plan = await WritePlanner.PlanAsync(scope.Router, shape, cancellationToken);
         List<OutcomeResult> outcomes = [];
         foreach (var steps in plan.Split?.Shares.Select(static share => share.Transaction) ?? [shape])
         {

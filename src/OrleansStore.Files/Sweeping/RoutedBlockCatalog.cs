@@ -58,7 +58,7 @@ internal sealed class RoutedBlockCatalog(KeyspaceRouter router, TimeSpan timeout
     private async ValueTask<FileRecords> OpenAsync(KeyspaceId keyspace, CancellationToken cancellationToken)
     {
         var name = router.Map.Topology.Keyspaces.FirstOrDefault(other => other.Id == keyspace)?.Name;
-        var opened = name is null ? router : await router.OpenKeyspaceAsync(name, cancellationToken);
+        var opened = name is null ? router : await router.Directory.OpenAsync(name, cancellationToken);
 
         // The name may meanwhile belong to a new keyspace, whose records say nothing about the copies of this one.
         return opened.Map.Keyspace == keyspace

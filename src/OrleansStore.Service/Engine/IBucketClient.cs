@@ -19,6 +19,9 @@ public interface IBucketClient
     /// <inheritdoc cref="IMemberDirectory.FeatureFloor"/>
     internal ushort FeatureFloor => FeatureLevels.Supported;
 
+    /// <summary>The longest time by which a call outlasts the deadline of its request; null if the engine states no bound.</summary>
+    internal TimeSpan? MaxCallOverrun => null;
+
     /// <summary>Whether a datacenter can be reached directly now; true for the local one.</summary>
     bool IsReachable(DatacenterId datacenter);
 

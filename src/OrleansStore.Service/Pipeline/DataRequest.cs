@@ -38,7 +38,7 @@ internal abstract class DataRequest<TResult> : StoreRequest<TResult>
 
     public sealed override bool TryAdmit(KeyspaceRouter router, out InFlightLimit? slots, out TResult refusal)
     {
-        var limit = IsScan ? router.ScanSlots : router.RequestSlots;
+        var limit = IsScan ? router.Environment.ScanSlots : router.Environment.RequestSlots;
         slots = TryTakeQuota(router) && limit.TryEnter() ? limit : null;
         refusal = slots is null ? Throttled(router) : default!;
         return slots is not null;

@@ -56,7 +56,7 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
 
         return RevisionWatch.Handles(request)
             ? RevisionWatch.RunAsync(router, request, context, cancellationToken)
-            : router.WatchAsync(request, cancellationToken);
+            : router.Watches.Open(request, cancellationToken);
     }
 
     private async IAsyncEnumerable<WatchEvent> RunAsync(

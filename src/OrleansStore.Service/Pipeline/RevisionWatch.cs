@@ -17,7 +17,7 @@ internal static class RevisionWatch
 
     public static ValueTask ValidateAsync(KeyspaceRouter router, WatchRequest request, CancellationToken cancellationToken) => request.Initial
         ? throw new StoreException(ErrorCode.BadRequest, "A watch either starts at a revision or lists the current records first. Choose one of the two.")
-        : router.RequireRevisionsAsync(request.Range, cancellationToken);
+        : router.Watches.RequireRevisionsAsync(request.Range, cancellationToken);
 
     /// <summary>Runs a watch that was validated and authorized.</summary>
     public static async IAsyncEnumerable<WatchEvent> RunAsync(
@@ -25,7 +25,7 @@ internal static class RevisionWatch
     {
         var range = request.Range;
         var scan = new ScanRequest(range.Namespace, range.CommonPrefix, range.Start, range.End, limit: 1, includeValues: false) { IncludeTotals = true };
-        var page = await router.ScanAsync(scan, context with { Timeout = ReadTimeout }, cancellationToken);
+        var page = await router.Scanner.ScanAsync(scan, context with { Timeout = ReadTimeout }, cancellationToken);
         var totals = page.Totals ?? throw new StoreException(
             page.Status == ReadStatus.Throttled ? ErrorCode.Throttled : ErrorCode.Unavailable,
             "The watch cannot start, because the leader of its bucket did not report the current revision in time.",
@@ -37,7 +37,7 @@ internal static class RevisionWatch
             yield return new WatchEvent(WatchEventKind.Open) { Token = RevisionToken.Of(from), Revision = totals.Current };
             yield return new WatchEvent(WatchEventKind.Compacted)
             {
-                Bucket = router.BucketOf(range),
+                Bucket = router.Watches.BucketOf(range),
                 Oldest = totals.OldestWatch,
                 Revision = totals.Current,
                 Detail = $"Revision {from} is no longer in the history, which begins at {totals.OldestWatch}. Read the records again, and watch from there.",
@@ -47,7 +47,7 @@ internal static class RevisionWatch
 
         // The watch needs nothing up to this revision, even if the nearby replica has not reached it.
         var known = new Revision(Math.Min(from.Value - 1, totals.Current.Value));
-        await foreach (var next in router.WatchAsync(request with { FromRevision = from }, cancellationToken))
+        await foreach (var next in router.Watches.Open(request with { FromRevision = from }, cancellationToken))
         {
             yield return next.Kind switch
             {

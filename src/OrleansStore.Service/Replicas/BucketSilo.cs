@@ -8,6 +8,7 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
+using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Cuts;
 using OrleansStore.Service.Replicas.Hosts;
@@ -112,6 +113,9 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     public Readiness Readiness => ReadinessDecider.Decide(GatherFacts());
 
     ushort IBucketClient.FeatureFloor => Topology.Members.FeatureFloor;
+
+    // The first tick after the grace ends a call. The second tick allows for a late timer.
+    TimeSpan? IBucketClient.MaxCallOverrun => PendingCalls.ReplyGrace + (2 * Options.Raft.TickInterval);
 
     IChangeSource IBucketClient.Changes => _parts.Watches;
 

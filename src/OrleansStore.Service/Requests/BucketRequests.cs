@@ -13,7 +13,7 @@ internal sealed class BucketStatusRequest(uint number) : StoreRequest<BucketDeta
     public override void RequireAccess(AccessCheck access) => access.Monitor();
 
     public override ValueTask<BucketDetails> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        new(router.AdministrationOf(number).GetStatusAsync(context.Timeout, cancellationToken));
+        new(router.Routes.AdministrationOf(number).GetStatusAsync(context.Timeout, cancellationToken));
 }
 
 /// <summary>Takes a snapshot of this datacenter's replica of a bucket.</summary>
@@ -26,7 +26,7 @@ internal sealed class BucketSnapshotRequest(uint number) : StoreRequest<BucketDe
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<BucketDetails> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        new(router.AdministrationOf(number).TakeSnapshotAsync(context.Timeout, cancellationToken));
+        new(router.Routes.AdministrationOf(number).TakeSnapshotAsync(context.Timeout, cancellationToken));
 }
 
 /// <summary>Transfers the leadership of a bucket to a datacenter.</summary>
@@ -39,5 +39,5 @@ internal sealed class BucketTransferRequest(uint number, string datacenter) : St
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<BucketDetails> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        new(router.AdministrationOf(number).TransferLeadershipAsync(datacenter, context.Timeout, cancellationToken));
+        new(router.Routes.AdministrationOf(number).TransferLeadershipAsync(datacenter, context.Timeout, cancellationToken));
 }

@@ -25,8 +25,9 @@ internal sealed class BucketTimeRequest(StoreKey key) : StoreRequest<WallTime>
     public override async ValueTask<WallTime> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         var bucket = router.BucketOf(key);
-        var advanced = await router.DeliverAsync(bucket, Advance, cancellationToken);
-        return advanced.Status == WriteStatus.Applied && await router.ReadStatisticsAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
+        var advanced = await router.BucketWriter.DeliverAsync(bucket, Advance, cancellationToken);
+        return advanced.Status == WriteStatus.Applied
+            && await router.Statistics.ReadAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
             ? survey.Time
             : throw new StoreException(ErrorCode.Unavailable, $"Bucket {bucket} did not report its time. Try again.", isTransient: true);
     }

@@ -65,8 +65,8 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         }
 
         _plan = await (transaction.NeedsOrdering
-            ? router.PlanOrderedAsync(OrderedTranslation.Translate(transaction), cancellationToken)
-            : router.PlanWriteAsync(transaction, cancellationToken));
+            ? WritePlanner.PlanOrderedAsync(router, OrderedTranslation.Translate(transaction), cancellationToken)
+            : WritePlanner.PlanAsync(router, transaction, cancellationToken));
     }
 
     public override void RequireAccess(AccessCheck access)
@@ -97,19 +97,19 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     }
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        transaction.NeedsOrdering ? WriteOrderedAsync(context, cancellationToken) : _plan.Router.WriteAsync(_plan, identity, context, cancellationToken);
+        transaction.NeedsOrdering ? WriteOrderedAsync(context, cancellationToken) : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
 
     protected override bool TryTakeQuota(KeyspaceRouter router) => _plan.Keyspaces is { } keyspaces
-        ? Array.TrueForAll(keyspaces, static part => part.Router.TryTakeQuota(part.Steps))
-        : _plan.Router.TryTakeQuota(_plan.Transaction);
+        ? Array.TrueForAll(keyspaces, static part => part.Router.Quotas.TryTake(part.Steps))
+        : _plan.Router.Quotas.TryTake(_plan.Transaction);
 
-    protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.ThrottledWrite());
+    protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.Environment.ThrottledWrite());
 
     private async ValueTask<StoreReply<WriteResult>> WriteOrderedAsync(RequestContext context, CancellationToken cancellationToken)
     {
-        var reply = await _plan.Router.WriteAsync(_plan, identity, context, cancellationToken);
+        var reply = await _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
         return reply with { Result = OrderedTranslation.TranslateBack(transaction, reply.Result) };
     }
 

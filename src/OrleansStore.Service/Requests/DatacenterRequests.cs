@@ -14,7 +14,7 @@ internal sealed class StatusRequest : StoreRequest<StoreStatus>
     public override void RequireAccess(AccessCheck access) => access.Monitor();
 
     public override ValueTask<StoreStatus> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.GetStatusAsync();
+        router.Reporter.GetStatusAsync();
 }
 
 /// <summary>Returns whether this datacenter may be stopped now.</summary>

@@ -36,7 +36,8 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
         foreach (var token in deletion.Locks)
         {
             // Finding the keyspace of a lock can cost a request, which mode off does not need.
-            _locks.Add((router.Access.Mode == AccessMode.Off ? router : await router.LocateLockAsync(token, cancellationToken), token.Name));
+            var keyspace = router.Access.Mode == AccessMode.Off ? null : await router.Locks.FindKeyspaceAsync(token, cancellationToken);
+            _locks.Add((keyspace is null ? router : router.Directory.Find(keyspace) ?? router, token.Name));
         }
     }
 
@@ -61,7 +62,7 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
     }
 
     public override ValueTask<PrefixDeletionResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.DeletePrefixAsync(deletion, context, cancellationToken);
+        router.Deleter.DeleteAsync(deletion, context, cancellationToken);
 
     public override string StatusOf(PrefixDeletionResult result) => result.Status.ToString();
 

@@ -14,12 +14,12 @@ internal sealed class EndpointsRequest : DataRequest<StoreEndpoints>
 
     public override void RequireAccess(AccessCheck access)
     {
-        access.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.System, KeyspaceRouter.EndpointPrefix);
+        access.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.System, EndpointRegistry.KeyPrefix);
         access.Client();
     }
 
     public override ValueTask<StoreEndpoints> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.GetEndpointsAsync(context, cancellationToken);
+        router.Endpoints.ListAsync(context, cancellationToken);
 
     protected override StoreEndpoints Throttled(KeyspaceRouter router) =>
         throw new StoreException(ErrorCode.Throttled, "Too many requests are in progress. Try again later.", isTransient: true);

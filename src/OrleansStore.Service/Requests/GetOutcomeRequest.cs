@@ -28,7 +28,7 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
     }
 
     public override ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
+        router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
 
     public override string StatusOf(StoreReply<OutcomeResult> result) => result.Result.Status.ToString();
 

@@ -22,11 +22,11 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
     public override void RequireAccess(AccessCheck access) => access.At(consistency).Record(StoreAction.Read, key);
 
     public override ValueTask<StoreReply<ReadResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.ReadAsync(key, consistency, context, cancellationToken);
+        router.Reader.ReadAsync(key, consistency, context, cancellationToken);
 
     public override string StatusOf(StoreReply<ReadResult> result) => result.Result.Status.ToString();
 
-    protected override bool TryTakeQuota(KeyspaceRouter router) => router.TryTakeQuota(key.Namespace, consistency == ReadConsistency.Linearizable);
+    protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(key.Namespace, consistency == ReadConsistency.Linearizable);
 
     protected override StoreReply<ReadResult> Throttled(KeyspaceRouter router) => new(
         router.BucketOf(key),

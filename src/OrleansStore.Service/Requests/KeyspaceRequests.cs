@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Writes;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Requests;
@@ -14,7 +15,7 @@ internal sealed class ListKeyspacesRequest : StoreRequest<ImmutableArray<Keyspac
     public override void RequireAccess(AccessCheck access) => access.Monitor();
 
     public override ValueTask<ImmutableArray<KeyspaceStatus>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.ListKeyspacesAsync(cancellationToken);
+        router.Directory.ListAsync(cancellationToken);
 }
 
 /// <summary>Returns the size of the keyspace in which it is executed.</summary>
@@ -25,7 +26,7 @@ internal sealed class KeyspaceUsageRequest : StoreRequest<KeyspaceUsage>
     public override void RequireAccess(AccessCheck access) => access.Monitor();
 
     public override ValueTask<KeyspaceUsage> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.GetUsageAsync(cancellationToken);
+        router.Statistics.GetUsageAsync(cancellationToken);
 }
 
 /// <summary>Creates or changes a keyspace.</summary>
@@ -58,7 +59,7 @@ internal sealed class DeleteKeyspaceRequest(string name, bool abandons) : StoreR
 
     public override async ValueTask<bool> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
-        await (abandons ? router.Status.DeleteKeyspaceAsync(Name, cancellationToken) : router.DeleteKeyspaceAsync(Name, cancellationToken));
+        await (abandons ? router.Status.DeleteKeyspaceAsync(Name, cancellationToken) : router.Directory.DeleteAsync(Name, cancellationToken));
         return true;
     }
 }
@@ -79,5 +80,5 @@ internal sealed class AdvanceRevisionsRequest(int firstBucket) : StoreRequest<(R
     }
 
     public override ValueTask<(Revision Lowest, int? Next)> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.AdvanceRevisionsAsync(firstBucket, cancellationToken);
+        new RevisionAdvancer(router.BucketWriter, router.Status, router.Time).AdvanceAsync(router.Map, firstBucket, cancellationToken);
 }

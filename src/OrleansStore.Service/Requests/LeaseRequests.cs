@@ -71,7 +71,7 @@ internal sealed class KeepLeasesRequest(ImmutableArray<LeaseId> leases) : DataRe
     }
 
     public override ValueTask<ImmutableArray<TimeSpan?>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.KeepLeasesAsync(leases, context, cancellationToken);
+        router.Leases.KeepAliveAsync(leases, context, cancellationToken);
 
     public override string StatusOf(ImmutableArray<TimeSpan?> result) => nameof(ReadStatus.Found);
 

@@ -20,7 +20,7 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
-        _plan = await router.PlanOrderedAsync(transaction, cancellationToken);
+        _plan = await WritePlanner.PlanOrderedAsync(router, transaction, cancellationToken);
     }
 
     public override void RequireAccess(AccessCheck access)
@@ -36,7 +36,9 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
     }
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        transaction.IsReadOnly ? router.QueryAsync(_plan, context, cancellationToken) : router.WriteAsync(_plan, identity, context, cancellationToken);
+        transaction.IsReadOnly
+            ? router.BucketWriter.QueryAsync(_plan.Bucket, _plan.Transaction, context, cancellationToken)
+            : router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
 
@@ -47,9 +49,9 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
         _ => ErrorCode.Unavailable,
     };
 
-    protected override bool TryTakeQuota(KeyspaceRouter router) => router.TryTakeQuota(_plan.Transaction);
+    protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(_plan.Transaction);
 
-    protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.ThrottledWrite());
+    protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.Environment.ThrottledWrite());
 
     private static void RequireAccess(AccessCheck access, ReadOnlySpan<StepCondition> conditions)
     {

@@ -37,7 +37,7 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
         }
 
         await base.ValidateAsync(router, context, cancellationToken);
-        await router.RequireRevisionsAsync(range, cancellationToken);
+        await router.Watches.RequireRevisionsAsync(range, cancellationToken);
     }
 
     public override void RequireAccess(AccessCheck access) => access.At(Consistency).Records(range.IsOneKey ? StoreAction.Read : StoreAction.Scan, range);
@@ -60,7 +60,7 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
         async ValueTask<ScanReply> ReadAsync(ScanRequest scan)
         {
             // A nearby replica may lag. Only the leader can tell that a revision is in the future.
-            var page = await router.ScanAsync(scan, context.After(router.Now - started), cancellationToken);
+            var page = await router.Scanner.ScanAsync(scan, context.After(router.Now - started), cancellationToken);
             return page.Status == ReadStatus.NotReached && scan.Consistency != ReadConsistency.Linearizable
                 ? await ReadAsync(scan.At(ReadConsistency.Linearizable))
                 : page;
@@ -69,7 +69,7 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
 
     public override string StatusOf(RangeReply result) => result.Status.ToString();
 
-    protected override bool TryTakeQuota(KeyspaceRouter router) => router.TryTakeQuota(range.Namespace, Consistency == ReadConsistency.Linearizable);
+    protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(range.Namespace, Consistency == ReadConsistency.Linearizable);
 
     protected override RangeReply Throttled(KeyspaceRouter router) => new(ReadStatus.Throttled, []) { RetryAfter = router.Options.ThrottleDelay };
 

@@ -17,7 +17,7 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
     {
         ArgumentNullException.ThrowIfNull(scan);
         await base.ValidateAsync(router, context, cancellationToken);
-        router.CheckMoment(scan);
+        router.Scanner.CheckMoment(scan);
         if (scan.Namespace.BelongsToFiles || !scan.Delimiter.IsEmpty)
         {
             await router.RequireFilesAsync(cancellationToken);
@@ -32,11 +32,11 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         access.At(scan.Consistency).Records(StoreAction.Scan, scan.Namespace, scan.Prefix, scan.Start, scan.End);
 
     public override ValueTask<ScanReply> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.ScanAsync(scan, context, cancellationToken);
+        router.Scanner.ScanAsync(scan, context, cancellationToken);
 
     public override string StatusOf(ScanReply result) => result.Status.ToString();
 
-    protected override bool TryTakeQuota(KeyspaceRouter router) => router.TryTakeQuota(scan.Namespace, scan.Consistency == ReadConsistency.Linearizable);
+    protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(scan.Namespace, scan.Consistency == ReadConsistency.Linearizable);
 
     protected override ScanReply Throttled(KeyspaceRouter router) => new(ReadStatus.Throttled, [], null) { RetryAfter = router.Options.ThrottleDelay };
 }

@@ -41,8 +41,8 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
 
         foreach (var range in ranges)
         {
-            await router.RequireRevisionsAsync(range, cancellationToken);
-            if (router.BucketOf(range) != router.BucketOf(ranges[0]))
+            await router.Watches.RequireRevisionsAsync(range, cancellationToken);
+            if (router.Watches.BucketOf(range) != router.Watches.BucketOf(ranges[0]))
             {
                 throw new StoreException(ErrorCode.CrossBucket, "A revision belongs to one bucket, so all ranges of a wait must be in the same bucket.");
             }
@@ -75,7 +75,7 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
         var request = WatchRequest.ForRange(range.Namespace, default, range.Start, range.End) with { FromRevision = from };
         try
         {
-            await foreach (var next in router.WatchAsync(request, end.Token))
+            await foreach (var next in router.Watches.Open(request, end.Token))
             {
                 if (next.Kind is WatchEventKind.Change or WatchEventKind.Compacted)
                 {

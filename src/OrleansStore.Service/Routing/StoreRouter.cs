@@ -9,6 +9,7 @@ using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
@@ -25,6 +26,9 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     private readonly KeyspaceRouter _router;
     private readonly RequestPipeline _pipeline;
+
+    // Null in the entrances of named keyspaces, whose resources belong to that of the default keyspace.
+    private readonly IDisposable? _subscription;
 
     /// <summary>Creates the router of a datacenter. The caller disposes it; requests that are in progress then still finish.</summary>
     /// <param name="client">Reaches the replicas.</param>
@@ -61,10 +65,20 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
             throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
+        var first = topology.Current;
+        var datacenter = first.Find(client.Local)?.Name
+            ?? throw new ArgumentException($"The topology does not contain the local datacenter {client.Local}.", nameof(topology));
         var policy = authorizer as IAccessPolicy ?? new AuthorizerPolicy(authorizer);
-        _router = new KeyspaceRouter(
-            client, topology, status, time, random, options, router => router.IsDefault ? this : new StoreRouter(router, policy));
-        _pipeline = new RequestPipeline(_router, policy);
+        var environment = new RouterEnvironment(datacenter, client, status, time, random, options);
+        var directory = new KeyspaceDirectory(environment, first, router => router.IsDefault ? this : new StoreRouter(router, policy));
+        (_router, _pipeline) = (directory.Default, new RequestPipeline(directory.Default, policy));
+        environment.Access = new AccessControl(options.Access, new RoutedAccessRecords(_router), time, () => client.Now, () => client.Wall);
+        _subscription = topology.Subscribe(directory);
+        client.UseCarrier(Carrier);
+
+        // The subscription reports only later changes, and the topology may have changed since it was read above.
+        directory.OnTopologyChanged(topology.Current);
+        environment.Access.SetStoredMode(topology.Current.AccessMode);
     }
 
     private StoreRouter(KeyspaceRouter router, IAccessPolicy policy) => (_router, _pipeline) = (router, new RequestPipeline(router, policy));
@@ -85,7 +99,7 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     AccessGate? IRequestExecutor.Gate => _pipeline.Gate;
 
-    RouteHint? IRequestExecutor.FindRoute(BucketId bucket) => new(_router.Map.BucketCount.Value, _router.Local, _router.FindLeader(bucket));
+    RouteHint? IRequestExecutor.FindRoute(BucketId bucket) => new(_router.Map.BucketCount.Value, _router.Environment.Local, _router.Routes.FindLeader(bucket));
 
     /// <inheritdoc/>
     public ValueTask<StoreReply<ReadResult>> ReadAsync(
@@ -168,31 +182,40 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     /// <inheritdoc/>
     public async ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
-        (await _router.OpenKeyspaceAsync(name ?? throw new ArgumentNullException(nameof(name)), cancellationToken)).Service;
+        (await _router.Directory.OpenAsync(name ?? throw new ArgumentNullException(nameof(name)), cancellationToken)).Service;
 
     /// <inheritdoc/>
     public ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken) =>
-        _router.AnnounceAsync(address ?? throw new ArgumentNullException(nameof(address)), cancellationToken);
+        _router.Endpoints.AnnounceAsync(address ?? throw new ArgumentNullException(nameof(address)), cancellationToken);
 
     /// <inheritdoc/>
     public void PrepareToStop() => _router.Status.PrepareToStop();
 
     /// <inheritdoc/>
     public ValueTask<WriteResult> DeliverAsync(BucketId target, Transaction delivery, CancellationToken cancellationToken) =>
-        _router.DeliverAsync(target, delivery, cancellationToken);
+        Carrier.DeliverAsync(target, delivery, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask SettleAsync(BucketId bucket, PartSettlement settlement, CancellationToken cancellationToken) =>
-        _router.SettleAsync(bucket, settlement, cancellationToken);
+        Carrier.SettleAsync(bucket, settlement, cancellationToken);
 
     /// <inheritdoc/>
-    public void OnTopologyChanged(Topology topology) => _router.OnTopologyChanged(topology);
+    public void OnTopologyChanged(Topology topology) => _router.Directory.OnTopologyChanged(topology);
 
     /// <inheritdoc/>
-    public void Dispose() => _router.Dispose();
+    public void Dispose()
+    {
+        if (_subscription is not null)
+        {
+            _subscription.Dispose();
+            _router.Environment.Dispose();
+        }
+    }
 
     /// <summary>The router of the default keyspace, for the parts of the process that are built on records.</summary>
     internal KeyspaceRouter DefaultKeyspace => _router;
+
+    private OutboxCarrier Carrier => new(_router.Directory);
 
     ValueTask<TResult> IRequestExecutor.ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
         _pipeline.ExecuteAsync(request, context, cancellationToken);
@@ -203,9 +226,9 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     IAsyncEnumerable<WatchEvent> IRequestExecutor.StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken) =>
         _pipeline.StreamAsync(request, context, cancellationToken);
 
-    /// <inheritdoc cref="KeyspaceRouter.AbandonWaitingRequests"/>
-    internal void AbandonWaitingRequests() => _router.AbandonWaitingRequests();
+    /// <inheritdoc cref="Calls.BucketCaller.AbandonWaitingRequests"/>
+    internal void AbandonWaitingRequests() => _router.Environment.Caller.AbandonWaitingRequests();
 
-    /// <inheritdoc cref="KeyspaceRouter.TryDetachAsync(CancellationToken)"/>
-    internal Task<bool> TryDetachAsync(CancellationToken cancellationToken) => _router.TryDetachAsync(cancellationToken);
+    /// <inheritdoc cref="KeyspaceDetacher.TryDetachAsync(CancellationToken)"/>
+    internal Task<bool> TryDetachAsync(CancellationToken cancellationToken) => _router.Detacher.TryDetachAsync(cancellationToken);
 }

@@ -49,7 +49,7 @@ internal static class KeptStore
     {
         var through = cluster.Running.First();
         return cluster.Run(through, async () =>
-            await work(new FileRecords(await cluster[through].Files.Router.OpenKeyspaceAsync(keyspace, CancellationToken.None), TimeSpan.FromSeconds(10))));
+            await work(new FileRecords(await cluster[through].Files.Router.Directory.OpenAsync(keyspace, CancellationToken.None), TimeSpan.FromSeconds(10))));
     }
 
     public static List<StoreRecord> RecordsOf(this VirtualCluster cluster, ContentKind kind, string keyspace = "default") => cluster.WithRecords(

@@ -100,7 +100,7 @@ public sealed class RestoredDataTests : IDisposable
 
         int Count(ContentKind kind) => _original.Run(1, async () =>
         {
-            var records = new Files.Records.FileRecords(await _original.RouterOf(1).OpenKeyspaceAsync("copy", default), TimeSpan.FromSeconds(10));
+            var records = new Files.Records.FileRecords(await _original.RouterOf(1).Directory.OpenAsync("copy", default), TimeSpan.FromSeconds(10));
             return (await records.ScanPageAsync(new ScanRequest(NamespaceId.Contents, new[] { (byte)kind }), default)).Records.Length;
         });
     }

@@ -47,7 +47,7 @@ public sealed class FileStore : IAsyncLifetime, IBlockStore
         var router = ((StoreRouter)Secured.Store).DefaultKeyspace;
         var runtime = FileRuntime.Of(router);
         _blocks = runtime.Blocks;
-        router.Files = runtime with { Blocks = this, Options = runtime.Options with { BlockBytes = BlockBytes } };
+        router.Environment.Files = runtime with { Blocks = this, Options = runtime.Options with { BlockBytes = BlockBytes } };
     }
 
     public Task DisposeAsync() => Secured.DisposeAsync();

@@ -14,7 +14,7 @@ internal static class BucketRecords
         this KeyspaceRouter router, KeyspaceId keyspace, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var name = router.Map.Topology.Keyspaces.FirstOrDefault(each => each.Id == keyspace)?.Name ?? Keyspace.DefaultName;
-        var opened = await router.OpenKeyspaceAsync(name, cancellationToken);
+        var opened = await router.Directory.OpenAsync(name, cancellationToken);
         return opened.Map.Keyspace == keyspace
             ? new FileRecords(opened, timeout)
             : throw new StoreException(ErrorCode.KeyspaceNotFound, $"The store has no keyspace with the number {keyspace.Value}.");

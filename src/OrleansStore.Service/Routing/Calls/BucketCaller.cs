@@ -32,7 +32,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         {
             clock.ThrowIfCallerCancelled();
             var now = client.Now;
-            if (now >= clock.LastAttempt || clock.Token.IsCancellationRequested || (_abandonedUntil is { } abandoned && clock.Started <= abandoned.Value))
+            if (now >= clock.LastAttempt || clock.HasEnded || (_abandonedUntil is { } abandoned && clock.Started <= abandoned.Value))
             {
                 return tracker.GiveUp();
             }
@@ -41,9 +41,28 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             var isReachable = plan.TryNext(out var hop);
             if (isReachable)
             {
-                verdict = await TryAsync(plan, tracker, hop, now, context, clock);
+                // The attempt is awaited here, because a method of its own would cost every request another state machine.
+                var deadline = now + plan.TimeFor(hop, clock.LastAttempt - now);
+                var (request, token) = (WithQuotas(tracker.CreateAttempt(deadline), plan), clock.TokenFor(deadline));
+                using var span = context.Trace is { } parent ? AttemptSpan.Start(parent, plan, hop, client.Local) : null;
+                CallResult call;
+                try
+                {
+                    call = await SendAsync(hop, plan.Bucket, request, context with { Trace = span?.Span }, token);
+                }
+                catch (OperationCanceledException) when (token.IsCancellationRequested)
+                {
+                    // The attempt may still take effect.
+                    clock.ThrowIfCallerCancelled();
+                    call = new CallResult(CallStatus.Lost);
+                }
+
+                verdict = tracker.Judge(call);
+                span?.Report(call, verdict);
+                plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= deadline);
                 if (verdict == AttemptVerdict.Settled)
                 {
+                    RecordPosition(context.Seen, plan.Bucket, call.Reply);
                     return tracker.Answer!;
                 }
 
@@ -66,47 +85,23 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             : request;
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<AttemptVerdict> TryAsync<TResult>(
-        RoutePlan plan, RequestTracker<TResult> tracker, RouteHop hop, MonotonicTime now, RequestContext context, RequestClock clock)
-        where TResult : class
+    private ValueTask<CallResult> SendAsync(RouteHop hop, BucketId bucket, BucketRequest request, in RequestContext context, CancellationToken token)
     {
-        var end = now + plan.TimeFor(hop, clock.LastAttempt - now);
-        var deadline = end < clock.LastAttempt ? end : clock.LastAttempt;
-        var request = tracker.CreateAttempt(deadline);
-        using var span = context.Trace is { } parent ? AttemptSpan.Start(parent, plan, hop, client.Local) : null;
-        var call = await SendAsync(hop, plan.Bucket, WithQuotas(request, plan), context with { Trace = span?.Span }, clock);
-        var verdict = tracker.Judge(call);
-        span?.Report(call, verdict);
-        plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= end);
-        if (verdict == AttemptVerdict.Settled && (call.Reply.Applied != LogIndex.None || call.Reply is { Read: null, Page: null }))
+        if (hop.Relay == DatacenterId.None)
         {
-            // A read that was not served has shown nothing.
-            context.Seen?.Note(plan.Bucket, call.Reply.Applied);
+            return client.CallAsync(hop.Target, bucket, request, context, token);
         }
 
-        return verdict;
+        metrics.CountRelay();
+        return client.RelayAsync(hop.Relay, hop.Target, bucket, request, context, token);
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<CallResult> SendAsync(
-        RouteHop hop, BucketId bucket, Buckets.Replicas.BucketRequest request, RequestContext context, RequestClock clock)
+    private static void RecordPosition(StorePosition? seen, BucketId bucket, in BucketReply reply)
     {
-        try
+        // A read that was not served has shown nothing.
+        if (reply.Applied != LogIndex.None || reply is { Read: null, Page: null })
         {
-            if (hop.Relay == DatacenterId.None)
-            {
-                return await client.CallAsync(hop.Target, bucket, request, context, clock.Token);
-            }
-
-            metrics.CountRelay();
-            return await client.RelayAsync(hop.Relay, hop.Target, bucket, request, context, clock.Token);
-        }
-        catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
-        {
-            // The attempt may still take effect.
-            clock.ThrowIfCallerCancelled();
-            return new CallResult(CallStatus.Lost);
+            seen?.Note(bucket, reply.Applied);
         }
     }
 

@@ -63,13 +63,13 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         return TryProbe(out hop);
     }
 
-    /// <summary>Returns the timeout of an attempt.</summary>
+    /// <summary>Returns the timeout of an attempt, which is at most the remaining time.</summary>
     /// <param name="hop">The route of the attempt.</param>
     /// <param name="remaining">The time that is left for attempts.</param>
     public TimeSpan TimeFor(RouteHop hop, TimeSpan remaining)
     {
         var (first, doublings) = hop.IsKnownLeader ? (options.AttemptTimeout, _leaderTimeouts) : (options.ProbeTimeout, _probeTimeouts);
-        var time = first * Math.Pow(2, Math.Min(doublings, MaxDoublings));
+        var time = first * (1 << Math.Min(doublings, MaxDoublings));
 
         // A replica that is cut off from the leader waits for an election that never comes. Do not let it use the whole timeout of a short request, or the
         // leader would never be found.

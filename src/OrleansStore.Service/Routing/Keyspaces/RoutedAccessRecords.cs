@@ -7,12 +7,16 @@ namespace OrleansStore.Service.Routing.Keyspaces;
 internal sealed class RoutedAccessRecords(KeyspaceRouter router) : IAccessRecordStore
 {
     public async ValueTask<ReadResult> ReadAsync(StoreKey key, TimeSpan timeout) =>
-        (await router.ReadAsync(key, ReadConsistency.Linearizable, ContextOf(timeout), CancellationToken.None)).Result;
+        (await router.Reader.ReadAsync(key, ReadConsistency.Linearizable, ContextOf(timeout), CancellationToken.None)).Result;
 
-    public ValueTask<ScanReply> ScanAsync(ScanRequest request, TimeSpan timeout) => router.ScanAsync(request, ContextOf(timeout), CancellationToken.None);
+    public ValueTask<ScanReply> ScanAsync(ScanRequest request, TimeSpan timeout) =>
+        router.Scanner.ScanAsync(request, ContextOf(timeout), CancellationToken.None);
 
-    public async ValueTask<WriteResult> WriteAsync(Transaction transaction, TimeSpan timeout, CancellationToken cancellationToken) =>
-        (await router.WriteAsync(await router.PlanWriteAsync(transaction, cancellationToken), default, ContextOf(timeout), cancellationToken)).Result;
+    public async ValueTask<WriteResult> WriteAsync(Transaction transaction, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken);
+        return (await router.Writer.WriteAsync(plan, default, ContextOf(timeout), cancellationToken)).Result;
+    }
 
     private RequestContext ContextOf(TimeSpan timeout) =>
         new(timeout > TimeSpan.Zero && timeout < router.Options.MaxTimeout ? timeout : router.Options.MaxTimeout, InternalPrincipal.Administration);

@@ -82,7 +82,7 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
         var transaction = step.ToTransaction();
         for (var since = router.Now; ;)
         {
-            var result = await router.DeliverAsync(bucket, transaction, cancellationToken);
+            var result = await router.BucketWriter.DeliverAsync(bucket, transaction, cancellationToken);
             switch (RestoreStep.OutcomeOf(result))
             {
                 case RestoreOutcome.Repeat:

@@ -25,15 +25,6 @@ internal sealed class SessionPool(RequestScope scope, SessionAllowance allowance
 
     public void MarkRefused(MonotonicTime now) => Volatile.Write(ref _refusedUntil, (now + RefusalTime).Ticks);
 
-    /// <summary>Makes the id for a write outside of any session.</summary>
-    public RequestId MakeKey()
-    {
-        lock (_lock)
-        {
-            return RequestId.ForKey($"{random.NextUInt64():x16}{random.NextUInt64():x16}");
-        }
-    }
-
     /// <summary>Takes a sequence number for one write.</summary>
     /// <param name="now">The engine's clock.</param>
     /// <param name="wall">The wall clock, which a new session's id holds.</param>
@@ -42,10 +33,17 @@ internal sealed class SessionPool(RequestScope scope, SessionAllowance allowance
     {
         lock (_lock)
         {
-            _sessions.RemoveAll(session => now - session.LastUse >= options.SessionRenewal);
-            var session = _sessions.Find(each => each.Window.HasRoom && !each.HasUnknown)
+            for (var i = _sessions.Count - 1; i >= 0; i--)
+            {
+                if (now - _sessions[i].LastUse >= options.SessionRenewal)
+                {
+                    _sessions.RemoveAt(i);
+                }
+            }
+
+            var session = _sessions.Find(static each => each.Window.HasRoom && !each.HasUnknown)
                 ?? TryCreate(now, wall)
-                ?? _sessions.Find(each => each.Window.HasRoom);
+                ?? _sessions.Find(static each => each.Window.HasRoom);
             return session is null ? null : new WriteTicket(this, session, session.Window.Take(), now);
         }
     }

@@ -1,51 +1,44 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Scans;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
-/// <content>Watches.</content>
-internal sealed partial class KeyspaceRouter
+/// <summary>Opens the watches of one keyspace at the engine's change source. Safe for concurrent use.</summary>
+internal sealed class WatchOpener(RouterEnvironment environment, KeyspaceRoutes routes)
 {
-    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken)
+    public IAsyncEnumerable<WatchEvent> Open(WatchRequest request, CancellationToken cancellationToken)
     {
-        if (_client.Changes is not { } changes)
+        if (environment.Client.Changes is not { } changes)
         {
             throw new StoreException(ErrorCode.Unavailable, "This store does not support watches.");
         }
 
-        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request.Range), cancellationToken), cancellationToken);
+        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(routes.Map, request.Range), cancellationToken), cancellationToken);
         return request.IncludePrevious ? WithPreviousAsync(events, request.IncludeValues, cancellationToken) : events;
     }
 
     /// <summary>Returns the bucket of a range for which <see cref="RequireRevisionsAsync"/> has completed.</summary>
-    public BucketId BucketOf(KeyRange range) => BucketsOf(_map, range)[0];
+    public BucketId BucketOf(KeyRange range) => BucketsOf(routes.Map, range)[0];
 
     /// <summary>Completes if requests can name revisions of a range: its keys share a bucket, and the store is at feature level 3.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.CrossBucket"/> or <see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public ValueTask RequireRevisionsAsync(KeyRange range, CancellationToken cancellationToken) => BucketsOf(_map, range).Length > 1
+    public ValueTask RequireRevisionsAsync(KeyRange range, CancellationToken cancellationToken) => BucketsOf(routes.Map, range).Length > 1
         ? throw new StoreException(
             ErrorCode.CrossBucket,
             "A revision belongs to one bucket, but these keys are spread over all buckets. " +
             "Name a partition key in braces, such as {cart-7}/, or use a keyspace with one bucket.")
-        : RequireLevel3Async("Reading or watching a range by revision", cancellationToken);
+        : environment.RequireLevel3Async("Reading or watching a range by revision", cancellationToken);
 
-    /// <summary>Completes if the store is at feature level 3.</summary>
-    /// <param name="subject">The action that needs the level, as the start of a sentence.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public ValueTask RequireLevel3Async(string subject, CancellationToken cancellationToken) =>
-        _client.FeatureFloor >= FeatureLevels.Restore ? default : LevelGate.RequireAsync(_status, _time, subject, cancellationToken);
-
-    /// <summary>Adds to the end of an unavailable watch why this datacenter is not ready, for example because it was removed.</summary>
+    /// <summary>If a watch ends as unavailable, adds the reason why this datacenter is not ready, such as its removal from the store.</summary>
     private async IAsyncEnumerable<WatchEvent> WithReadinessAsync(
         IAsyncEnumerable<WatchEvent> events, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await foreach (var each in events.WithCancellation(cancellationToken))
         {
-            yield return each.Kind == WatchEventKind.Unavailable && _status.NotReadyReason is { } reason
+            yield return each.Kind == WatchEventKind.Unavailable && environment.Status.NotReadyReason is { } reason
                 ? each with { Detail = $"{each.Detail} This datacenter is not ready: {reason}" }
                 : each;
         }

@@ -1,14 +1,13 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
-using OrleansStore.Service.Engine;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Writes;
 
 /// <summary>Advances the revisions of a keyspace's buckets, a page of buckets at a time.</summary>
-/// <param name="carrier">Writes to a bucket.</param>
+/// <param name="writer">Writes to a bucket.</param>
 /// <param name="status">Reports the feature level of the store.</param>
 /// <param name="time">The clock.</param>
-internal sealed class RevisionAdvancer(IErrandCarrier carrier, IStoreStatusSource status, TimeProvider time)
+internal sealed class RevisionAdvancer(BucketWriter writer, IStoreStatusSource status, TimeProvider time)
 {
     private const int PageBuckets = 128;
 
@@ -24,7 +23,7 @@ internal sealed class RevisionAdvancer(IErrandCarrier carrier, IStoreStatusSourc
         await LevelGate.RequireAsync(status, time, "Advancing revisions", cancellationToken);
         var end = Math.Min(count, first + PageBuckets);
         var results = await Task.WhenAll(Enumerable.Range(first, end - first).Select(number =>
-            carrier.DeliverAsync(new BucketId((uint)number) { Keyspace = map.Keyspace }, RevisionAdvance.Write, cancellationToken).AsTask()));
+            writer.DeliverAsync(new BucketId((uint)number) { Keyspace = map.Keyspace }, RevisionAdvance.Write, cancellationToken).AsTask()));
 
         // A leader that has not learned the new level yet applies the write without advancing.
         var failed = Array.FindIndex(results, static result => result.Status != WriteStatus.Applied || !RevisionAdvance.IsAdvanced(result.Revision));

@@ -1,16 +1,17 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
-/// <content>Reports the status of the store.</content>
-internal sealed partial class KeyspaceRouter
+/// <summary>Reports the status of the store and of one keyspace's buckets, as this datacenter sees them. Safe for concurrent use.</summary>
+internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRoutes routes)
 {
     public async ValueTask<StoreStatus> GetStatusAsync()
     {
-        var map = _map;
-        var find = await _status.FindReplicasAsync();
+        var map = routes.Map;
+        var find = await environment.Status.FindReplicasAsync();
         var topology = map.Topology;
         var buckets = ImmutableArray.CreateBuilder<BucketStatus>(map.BucketCount.Value);
         foreach (var bucket in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace))
@@ -19,39 +20,37 @@ internal sealed partial class KeyspaceRouter
         }
 
         return new StoreStatus(
-            Datacenter,
-            _status.StoreId,
+            environment.Datacenter,
+            environment.Status.StoreId,
             topology.Epoch,
             [.. topology.Datacenters.Select(each => new DatacenterStatus(each.Id, each.Name, (uint)each.Weight))],
-            _status.Links(),
+            environment.Status.Links(),
             buckets.MoveToImmutable())
         {
-            Readiness = _status.Readiness,
-            Keyspaces = _status.Removal is null ? [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))] : [],
+            Readiness = environment.Status.Readiness,
+            Keyspaces = environment.Status.Removal is null ? [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))] : [],
         };
     }
 
+    /// <summary>Whether a majority of the voters of each bucket of a keyspace is reachable.</summary>
+    public bool ReachesAllBuckets(Keyspace keyspace)
+    {
+        var map = routes.Map;
+        return BucketsOf(map, keyspace).All(bucket => environment.ReachesMajority(map, bucket));
+    }
+
+    private static IEnumerable<BucketId> BucketsOf(PlacementMap map, Keyspace keyspace) =>
+        Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains);
+
     private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)
     {
-        var buckets = Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id })
-            .Where(map.Contains).ToArray();
+        var buckets = BucketsOf(map, keyspace).ToArray();
         return new KeyspaceHealth(
             KeyspaceStatus.Of(map.Topology, keyspace),
             buckets.Count(bucket => find(bucket)?.State == "leader"),
-            buckets.Count(bucket => !ReachesMajority(map, bucket)),
-            [.. keyspace.Layout.All.Where(datacenter => !_client.IsReachable(datacenter)).Select(datacenter => NameOf(map, datacenter)).OfType<string>()]);
-    }
-
-    private bool ReachesMajority(PlacementMap map, BucketId bucket)
-    {
-        var voters = map.DatacentersOf(bucket);
-        var reached = 0;
-        foreach (var voter in voters)
-        {
-            reached += _client.IsReachable(voter) ? 1 : 0;
-        }
-
-        return reached > voters.Length / 2;
+            buckets.Count(bucket => !environment.ReachesMajority(map, bucket)),
+            [.. keyspace.Layout.All.Where(datacenter => !environment.Client.IsReachable(datacenter))
+                .Select(datacenter => NameOf(map, datacenter)).OfType<string>()]);
     }
 
     private BucketStatus StatusOf(PlacementMap map, BucketId bucket, Func<BucketId, LocalReplicaStatus?> find)
@@ -65,7 +64,7 @@ internal sealed partial class KeyspaceRouter
 
         // Without a local replica, only the router's leader hint is available.
         var local = find(bucket)
-            ?? new LocalReplicaStatus(_hints.Find(bucket), Term.None, LogIndex.None, LogIndex.None, "absent");
+            ?? new LocalReplicaStatus(routes.FindLeader(bucket), Term.None, LogIndex.None, LogIndex.None, "absent");
         return new BucketStatus(bucket, names[0], NameOf(map, local.Leader), local.Term, local.Commit, local.Applied, local.State, names.MoveToImmutable());
     }
 

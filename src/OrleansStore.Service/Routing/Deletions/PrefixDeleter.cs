@@ -2,29 +2,31 @@ using System.Collections.Immutable;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
-using OrleansStore.Service.Routing.Deletions;
+using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Scans;
 using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Routing.Transactions;
 
-namespace OrleansStore.Service.Routing.Keyspaces;
+namespace OrleansStore.Service.Routing.Deletions;
 
-/// <content>Deletes records by key prefix.</content>
-internal sealed partial class KeyspaceRouter
+/// <summary>Deletes or counts the records of one keyspace by key prefix. Safe for concurrent use.</summary>
+internal sealed class PrefixDeleter(
+    RouterEnvironment environment, KeyspaceRoutes routes, IKeyspaceLookup keyspaces, LockLocator locks, TransactionCoordinator transactions)
 {
-    public async ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken)
+    /// <summary>Works for at most half of the timeout. The result has a cursor if records are left.</summary>
+    public async ValueTask<PrefixDeletionResult> DeleteAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken)
     {
-        var (map, started) = (_map, _client.Now);
-        using var clock = StartClock(started, context, cancellationToken);
+        var map = routes.Map;
+        using var clock = environment.StartClock(context, cancellationToken);
         var deletion = new PendingDeletion(request, map, ScanRun.BucketsOf(map, new ScanRequest(request.Namespace, request.Prefix)), context, clock);
-        return request.IsDryRun ? await CountAsync(deletion) : await DeleteAsync(deletion, started + (context.Timeout / 2), cancellationToken);
+        return request.IsDryRun ? await CountAsync(deletion) : await RunAsync(deletion, clock.Started + (context.Timeout / 2), cancellationToken);
     }
 
-    private async ValueTask<PrefixDeletionResult> DeleteAsync(PendingDeletion deletion, MonotonicTime end, CancellationToken cancellationToken)
+    private async ValueTask<PrefixDeletionResult> RunAsync(PendingDeletion deletion, MonotonicTime end, CancellationToken cancellationToken)
     {
         var (request, buckets) = (deletion.Request, deletion.Buckets);
         DeletionPosition position;
-        var guarded = default(long?);
+        var expectedByCommand = default(long?);
         if (request.From is { } token)
         {
             position = DeletionPosition.Decode(token, request, buckets.Length, out var madeAt);
@@ -39,11 +41,11 @@ internal sealed partial class KeyspaceRouter
         }
         else
         {
-            position = DeletionPosition.Begin(request.Id ?? _sessions.Of(buckets[0]).MakeKey().Key!, buckets.Length);
+            position = DeletionPosition.Begin(request.Id ?? environment.CreateRequestKey().Key!, buckets.Length);
             if (request.Expected is { } expected && buckets.Length == 1 && expected <= StoreLimits.MaxRangeRecords)
             {
-                // The first command compares the number itself.
-                guarded = expected;
+                // One command can delete all records, so it checks the expected count itself.
+                expectedByCommand = expected;
             }
             else if (request.Expected is not null && await CompareCountAsync(deletion, position.Run) is { Status: not WriteStatus.Applied } refusal)
             {
@@ -52,40 +54,41 @@ internal sealed partial class KeyspaceRouter
         }
 
         var run = new DeletionRun(
-            request, buckets, () => _client.Now < end, (bucket, command, id) => RemoveAsync(deletion, bucket, command, id, cancellationToken));
-        var (result, next) = await run.RunAsync(position, guarded);
+            request, buckets, () => environment.Now < end, (bucket, command, id) => RemoveAsync(deletion, bucket, command, id, cancellationToken));
+        var (result, next) = await run.RunAsync(position, expectedByCommand);
         return result.Status == WriteStatus.PreconditionFailed ? CountDiffers(await CountAsync(deletion))
             : next is null ? result
-            : result with { Next = next.Encode(request, _client.Wall) };
+            : result with { Next = next.Encode(request, environment.Wall) };
     }
 
-    /// <summary>Performs a command that removes records of one bucket, wherever its locks are.</summary>
+    /// <summary>Removes records of one bucket. If a lock that protects the deletion is in another bucket, it uses a transaction over both.</summary>
     private async ValueTask<WriteResult> RemoveAsync(
         PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id, CancellationToken cancellationToken)
     {
         var (context, clock) = (deletion.Context, deletion.Clock);
-        command = await LocateLocksAsync(command, cancellationToken);
+        command = await locks.LocateLocksAsync(command, cancellationToken);
         if (!command.NamesKeyspaces && deletion.Request.Locks.All(held => deletion.Map.BucketOf(held.Name.Namespace, held.Name.Bytes.Span) == bucket))
         {
             return await WriteAsync(deletion, bucket, command, id);
         }
 
-        // The commands of all buckets meet in the bucket of the lock, where their ids must differ.
+        // The bucket of the lock takes part in the commands of all buckets, so their ids must differ.
         id = RequestId.ForKey($"{id.Key}-{bucket.Number:x}");
         var fenced = new FencedDeletion(
-            page => _caller.CallAsync(Plan(), new PageTracker(page, _options), context, clock),
-            async batch => (await TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
-            () => _caller.CallAsync(Plan(), new OutcomeTracker(deletion.Scope.Apply(id), _client.Wall, _options), context, clock));
+            page => environment.Caller.CallAsync(Plan(), new PageTracker(page, environment.Options), context, clock),
+            async batch => (await transactions.TransactAsync(
+                SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
+            () => environment.Caller.CallAsync(Plan(), new OutcomeTracker(deletion.Scope.Apply(id), environment.Wall, environment.Options), context, clock));
         return await fenced.RunAsync(command);
 
-        RoutePlan Plan() => PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable);
+        RoutePlan Plan() => routes.ToLeader(deletion.Map, bucket);
 
         PlacementMap MapOf(string? keyspace) => keyspace is null ? deletion.Map
-            : Open(keyspace)?._map ?? throw new StoreException(ErrorCode.LockLost, $"The lock was deleted with its keyspace '{keyspace}'.");
+            : keyspaces.FindRoutes(keyspace)?.Map ?? throw new StoreException(ErrorCode.LockLost, $"The lock was deleted with its keyspace '{keyspace}'.");
     }
 
     // After this time, buckets may have forgotten the ids of the run's commands, and would treat retries as new commands.
-    private bool IsForgotten(WallTime made) => _client.Wall - made > _options.Limits.KeyRetention - _options.MaxTimeout;
+    private bool IsForgotten(WallTime made) => environment.Wall - made > environment.Options.Limits.KeyRetention - environment.Options.MaxTimeout;
 
     /// <summary>Counts the records of several buckets and decides whether they are as many as expected.</summary>
     /// <remarks>
@@ -130,8 +133,8 @@ internal sealed partial class KeyspaceRouter
 
     private async ValueTask<PrefixDeletionResult> CountAsync(PendingDeletion deletion)
     {
-        var count = new PrefixCount(deletion.Buckets, ScanParallelism, (bucket, page) =>
-            _caller.CallAsync(PlanFor(deletion.Map, bucket, page.Consistency), new PageTracker(page, _options), deletion.Context, deletion.Clock));
+        var count = new PrefixCount(deletion.Buckets, environment.ScanParallelism, (bucket, page) => environment.Caller.CallAsync(
+            routes.PlanFor(deletion.Map, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock));
         var (number, fault) = await count.RunAsync(deletion.Request.Namespace, deletion.Request.Prefix);
         return fault is null ? new PrefixDeletionResult(WriteStatus.Applied, number)
             : new PrefixDeletionResult(fault.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable, 0)
@@ -140,8 +143,8 @@ internal sealed partial class KeyspaceRouter
             };
     }
 
-    private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id) => _caller.CallAsync(
-        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteTracker(command, new RequestIdentity(deletion.Scope.Apply(id)), _options),
+    private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id) => environment.Caller.CallAsync(
+        routes.ToLeader(deletion.Map, bucket), new WriteTracker(command, new RequestIdentity(deletion.Scope.Apply(id)), environment.Options),
         deletion.Context, deletion.Clock);
 
     private sealed record PendingDeletion(

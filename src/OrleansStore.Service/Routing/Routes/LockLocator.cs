@@ -1,24 +1,16 @@
 using System.Collections.Immutable;
-using OrleansStore.Placement;
-using OrleansStore.Service.Routing.Access;
 
-namespace OrleansStore.Service.Routing.Keyspaces;
+namespace OrleansStore.Service.Routing.Routes;
 
-/// <content>Finds the keyspaces of the locks that protect a write.</content>
-internal sealed partial class KeyspaceRouter
+/// <summary>Finds the keyspaces of the locks that protect the writes to one keyspace. Safe for concurrent use.</summary>
+internal sealed class LockLocator(KeyspaceRoutes routes, IKeyspaceLookup keyspaces)
 {
-    /// <summary>This keyspace, as the checks of access control see it.</summary>
-    public CheckedKeyspace CheckedKeyspace =>
-        new(_map.Keyspace, KeyspaceName, IsServedInGrace: _keyspace?.Layout is { VoterCount: 1, Synchronous: [var voter] } && voter == _client.Local);
-
-    private string KeyspaceName => _keyspace?.Name ?? Keyspace.DefaultName;
-
-    /// <summary>Returns the keyspace in which a write that the token protects will look for the lock.</summary>
-    public async ValueTask<KeyspaceRouter> LocateLockAsync(LockToken token, CancellationToken cancellationToken) =>
-        (await LocateAsync(Guard.HoldsLock(token), cancellationToken)).Keyspace is { } name ? Open(name) ?? this : this;
+    /// <summary>Returns the name of the keyspace in which a write will look for the lock; null for the keyspace of the write.</summary>
+    public async ValueTask<string?> FindKeyspaceAsync(LockToken token, CancellationToken cancellationToken) =>
+        (await LocateAsync(Guard.HoldsLock(token), cancellationToken)).Keyspace;
 
     /// <summary>Returns the transaction with the keyspace named in each guard whose lock was taken in another keyspace.</summary>
-    private async ValueTask<Transaction> LocateLocksAsync(Transaction transaction, CancellationToken cancellationToken)
+    public async ValueTask<Transaction> LocateLocksAsync(Transaction transaction, CancellationToken cancellationToken)
     {
         if (!transaction.Guards.Any(MayBeInOtherKeyspace))
         {
@@ -47,15 +39,14 @@ internal sealed partial class KeyspaceRouter
         if (FindKeyspaceOfLock(nonce) is null)
         {
             // The keyspace may be so new that this datacenter does not know it yet.
-            await _default.CatchUpWithTopologyAsync(cancellationToken);
+            await keyspaces.CatchUpWithTopologyAsync(cancellationToken);
         }
 
         return guard.In(FindKeyspaceOfLock(nonce));
     }
 
     private bool MayBeInOtherKeyspace(Guard guard) => guard is { Kind: GuardKind.HoldsLock, Keyspace: null }
-        && LockToken.OfKey(guard.Key).Nonce is var nonce && LockNonce.MayNameKeyspace(nonce) && !LockNonce.Names(nonce, KeyspaceName);
+        && LockToken.OfKey(guard.Key).Nonce is var nonce && LockNonce.MayNameKeyspace(nonce) && !LockNonce.Names(nonce, routes.Name);
 
-    private string? FindKeyspaceOfLock(ulong nonce) =>
-        _default._keyspaces.Keys.Prepend(Keyspace.DefaultName).FirstOrDefault(name => LockNonce.Names(nonce, name));
+    private string? FindKeyspaceOfLock(ulong nonce) => keyspaces.Names.FirstOrDefault(name => LockNonce.Names(nonce, name));
 }

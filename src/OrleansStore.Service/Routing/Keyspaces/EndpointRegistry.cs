@@ -1,0 +1,57 @@
+using System.Text;
+using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Reads;
+using OrleansStore.Service.Routing.Routes;
+using OrleansStore.Service.Routing.Writes;
+using OrleansStore.Service.Status;
+
+namespace OrleansStore.Service.Routing.Keyspaces;
+
+/// <summary>Stores and lists the client addresses of the datacenters. Safe for concurrent use.</summary>
+/// <remarks>Each datacenter has one record, and all are in one bucket. A record remains when its datacenter stops.</remarks>
+internal sealed class EndpointRegistry(RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, BucketWriter writer)
+{
+    private static readonly TimeSpan AnnounceTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The key prefix of the addresses. The name of the datacenter follows it.</summary>
+    public static readonly byte[] KeyPrefix = [.. "A{endpoints}"u8];
+
+    public async ValueTask<StoreEndpoints> ListAsync(RequestContext context, CancellationToken cancellationToken)
+    {
+        var map = routes.Map;
+        using var clock = environment.StartClock(context, cancellationToken);
+        var request = new ScanRequest(NamespaceId.System, KeyPrefix, limit: ScanRequest.MaxLimit, consistency: ReadConsistency.Eventual);
+        var page = await reader.ReadPageAsync(map, map.BucketOf(NamespaceId.System, KeyPrefix), request, context, clock);
+        if (page.Status != ReadStatus.Found)
+        {
+            throw new StoreException(ErrorCode.Unavailable, "No replica of the bucket that stores the addresses responded in time.", isTransient: true);
+        }
+
+        // Skip the records that removed datacenters have left behind.
+        var names = map.Topology.Datacenters.Select(static datacenter => datacenter.Name).ToHashSet(StringComparer.Ordinal);
+        var known = page.Records.Select(
+            static record => new DatacenterEndpoint(
+                Encoding.UTF8.GetString(record.Key.Bytes.Span[KeyPrefix.Length..]), Encoding.UTF8.GetString(record.Value.Span)));
+        return new StoreEndpoints(environment.Status.StoreId, environment.Datacenter, [.. known.Where(endpoint => names.Contains(endpoint.Datacenter))]);
+    }
+
+    /// <summary>Stores the address of this datacenter if it has changed, and returns whether it is stored now.</summary>
+    public async ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken)
+    {
+        var key = new StoreKey(NamespaceId.System, (byte[])[.. KeyPrefix, .. Encoding.UTF8.GetBytes(environment.Datacenter)]);
+        var value = Encoding.UTF8.GetBytes(address.GetLeftPart(UriPartial.Authority));
+        var map = routes.Map;
+        var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
+        var context = new RequestContext(AnnounceTimeout, InternalPrincipal.Store);
+        using var clock = environment.StartClock(context, cancellationToken);
+        var known = await reader.ReadAsync(map, bucket, key, ReadConsistency.Linearizable, context, clock);
+        if (known.Status is not (ReadStatus.Found or ReadStatus.NotFound) || (known.Record is { } record && record.Value.Span.SequenceEqual(value)))
+        {
+            return known.Status == ReadStatus.Found;
+        }
+
+        var write = new PendingWrite(Transaction.Of(Operation.Put(key, value)), routes.ToLeader(map, bucket), context, clock);
+        return (await writer.WriteAsync(write, callersId: default)).Result.Status == WriteStatus.Applied;
+    }
+}

@@ -1,0 +1,73 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Routing.Policies;
+using OrleansStore.Service.Routing.Reads;
+using OrleansStore.Service.Routing.Routes;
+
+namespace OrleansStore.Service.Routing.Keyspaces;
+
+/// <summary>Enforces the quotas of one keyspace. Requests drive it, so an unused keyspace costs nothing. Safe for concurrent use.</summary>
+internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes routes, BucketStatistics statistics, CallerFollower follower)
+{
+    private readonly RequestQuota _requestQuota = new();
+
+    /// <summary>Counts a request against the quota. Lock and lease requests are exempt, so that a busy keyspace cannot make holders lose them.</summary>
+    /// <remarks>The contents of files are exempt too, so that repairs continue. A request for a file counts once, when it uses the name.</remarks>
+    /// <returns>False if the keyspace has exceeded its request rate.</returns>
+    public bool TryTake(NamespaceId space, bool needsLeader)
+    {
+        if (routes.Definition is not { Rules: var rules } keyspace)
+        {
+            return true;
+        }
+
+        if (needsLeader && rules.FollowsCallers)
+        {
+            follower.CountRequest(keyspace);
+        }
+
+        return rules.QuotaRequests == 0 || space == NamespaceId.System || space == NamespaceId.Contents
+            || _requestQuota.TryTake(environment.Now, rules.QuotaRequests);
+    }
+
+    /// <inheritdoc cref="TryTake(NamespaceId, bool)"/>
+    public bool TryTake(Transaction transaction) => routes.Definition is null || TryTake(
+        transaction.AllOperations is [var only] ? only.Key.Namespace
+        : transaction.UsesFiles && transaction.AllOperations.All(static step => step.Key.Namespace == NamespaceId.Contents) ? NamespaceId.Contents
+        : NamespaceId.Default,
+        needsLeader: true);
+
+    /// <summary>Refreshes the estimated sizes of the keyspace before a write, waiting for at most a tenth of its timeout.</summary>
+    public Task RefreshSizesAsync(Transaction transaction, RequestContext context)
+    {
+        var rules = routes.Rules;
+        var records = rules.QuotaBytes > 0 ? RefreshAsync(routes.RecordSize!, rules.QuotaBytes, transaction, context) : Task.CompletedTask;
+        return rules.QuotaFileBytes > 0 && transaction.UsesFiles
+            ? Task.WhenAll(records, RefreshAsync(routes.FileSize!, rules.QuotaFileBytes, transaction, context))
+            : records;
+    }
+
+    private Task RefreshAsync(ByteQuota estimate, long quota, Transaction transaction, RequestContext context)
+    {
+        var (measures, awaited) = estimate.GrowthOf(transaction) is > 0 and var bytes ? estimate.Admit(environment.Now, bytes, quota) : default;
+        if (measures)
+        {
+            _ = MeasureAsync(estimate);
+        }
+
+        return awaited is null ? Task.CompletedTask : Task.WhenAny(awaited, Task.Delay(context.Timeout / 10, environment.Time));
+    }
+
+    private async Task MeasureAsync(ByteQuota estimate)
+    {
+        List<BucketSurvey?> surveys = [];
+        try
+        {
+            surveys = await statistics.QueryAllBucketsAsync(
+                bucket => statistics.ReadAsync(bucket, ReadConsistency.Eventual, CancellationToken.None), isFailure: static _ => false);
+        }
+        finally
+        {
+            estimate.Complete(surveys);
+        }
+    }
+}

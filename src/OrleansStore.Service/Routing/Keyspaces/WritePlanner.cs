@@ -1,0 +1,131 @@
+using OrleansStore.Placement;
+using OrleansStore.Placement.Hashing;
+using OrleansStore.Service.Routing.Transactions;
+
+namespace OrleansStore.Service.Routing.Keyspaces;
+
+/// <summary>Finds the keyspaces and buckets of the steps of a transaction.</summary>
+internal static class WritePlanner
+{
+    /// <summary>Plans a transaction that enters through the given keyspace.</summary>
+    /// <exception cref="StoreException">A keyspace does not exist, or a range lies in several buckets.</exception>
+    public static ValueTask<WritePlan> PlanAsync(KeyspaceRouter router, Transaction transaction, CancellationToken cancellationToken) =>
+        transaction.UsesLocks || transaction.NamesKeyspaces
+            ? PlanWithKeyspacesAsync(router, transaction, cancellationToken)
+            : new(PlanInKeyspace(router, transaction));
+
+    /// <summary>Finds the bucket of an ordered transaction.</summary>
+    /// <exception cref="StoreException">The store is below feature level 3, or the transaction uses several buckets.</exception>
+    public static async ValueTask<WritePlan> PlanOrderedAsync(KeyspaceRouter router, OrderedTransaction transaction, CancellationToken cancellationToken)
+    {
+        await router.RequireLevel3Async("A transaction with ranges or ordered steps", cancellationToken);
+        return new WritePlan(router, new Transaction(transaction), OrderedPlacement.BucketOf(router.Map, transaction), split: null, keyspaces: null);
+    }
+
+    private static WritePlan PlanInKeyspace(KeyspaceRouter router, Transaction transaction)
+    {
+        var map = router.Map;
+        var split = ShareBucket(map, transaction, out var bucket) ? null : SplitTransaction.Create(map, transaction);
+        return new WritePlan(router, transaction, bucket, split, keyspaces: null);
+    }
+
+    /// <summary>Plans a transaction whose steps, or whose locks, may be in other keyspaces.</summary>
+    private static async ValueTask<WritePlan> PlanWithKeyspacesAsync(KeyspaceRouter entry, Transaction transaction, CancellationToken cancellationToken)
+    {
+        transaction = await entry.Locks.LocateLocksAsync(transaction, cancellationToken);
+        if (!transaction.NamesKeyspaces)
+        {
+            return PlanInKeyspace(entry, transaction);
+        }
+
+        List<(string? Name, KeyspaceRouter Router)> routers = [];
+        foreach (var name in transaction.Guards.Select(static guard => guard.Keyspace)
+            .Concat(transaction.AllOperations.Select(static operation => operation.Keyspace)).Distinct())
+        {
+            routers.Add((name, name is null ? entry : await entry.Directory.OpenAsync(name, cancellationToken)));
+        }
+
+        var parts = routers.Select(static each => each.Router).Distinct()
+            .Select(router => (Router: router, Steps: SelectSteps(transaction, name => RouterOf(name) == router))).ToArray();
+        if (parts is [var only])
+        {
+            return await PlanAsync(only.Router, only.Steps, cancellationToken);
+        }
+
+        foreach (var (router, steps) in parts)
+        {
+            // This throws if a range spans several buckets.
+            _ = ShareBucket(router.Map, steps, out _);
+        }
+
+        var split = SplitTransaction.Create(name => RouterOf(name).Map, transaction);
+        return new WritePlan(entry, split.Whole, split.Shares[0].Bucket, split, parts);
+
+        KeyspaceRouter RouterOf(string? name) => routers.Find(each => each.Name == name).Router;
+    }
+
+    /// <summary>Returns the steps that are in one keyspace, with its name removed from them.</summary>
+    /// <exception cref="StoreException">
+    /// Two steps change the same key, one with and one without the keyspace name. Or the transaction has an else branch and spans keyspaces.
+    /// </exception>
+    private static Transaction SelectSteps(Transaction transaction, Func<string?, bool> isHere)
+    {
+        if (transaction.HasOtherwise
+            && !(transaction.Guards.All(guard => isHere(guard.Keyspace)) && transaction.AllOperations.All(operation => isHere(operation.Keyspace))))
+        {
+            throw new StoreException(ErrorCode.CrossBucket, "A transaction over several keyspaces cannot have an else branch.");
+        }
+
+        try
+        {
+            return new Transaction(
+                [.. transaction.Guards.Where(guard => isHere(guard.Keyspace)).Select(static guard => guard.In(null))],
+                [.. transaction.Operations.Where(operation => isHere(operation.Keyspace)).Select(static operation => operation.In(null))],
+                transaction.HasOtherwise ? [.. transaction.Otherwise.Select(static operation => operation.In(null))] : default,
+                StoreLimits.MaxValueBytes);
+        }
+        catch (ArgumentException reason)
+        {
+            throw new StoreException(ErrorCode.BadRequest, "Two operations change the same key.", innerException: reason);
+        }
+    }
+
+    /// <summary>Whether all keys of a transaction are in one bucket.</summary>
+    /// <param name="map">The placement of the keys.</param>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="first">The bucket of the first key.</param>
+    /// <exception cref="StoreException">A range lies in several buckets.</exception>
+    private static bool ShareBucket(PlacementMap map, Transaction transaction, out BucketId first)
+    {
+        BucketId? bucket = null;
+        var isShared = true;
+        foreach (var guard in transaction.Guards)
+        {
+            Join(guard.Key, guard.Kind == GuardKind.CompareRange);
+        }
+
+        foreach (var operation in transaction.AllOperations)
+        {
+            Join(operation.Key, operation.Kind is OperationKind.GetRange or OperationKind.DeleteRange);
+        }
+
+        // A transaction has at least one guard or operation.
+        first = bucket!.Value;
+        return isShared;
+
+        void Join(StoreKey key, bool isPrefix)
+        {
+            // Keys are spread by hash: without a partition key a range lies in all buckets.
+            if (isPrefix && map.BucketCount.Value > 1 && !KeyHash.IsFixedBy(key.Namespace, key.Bytes.Span))
+            {
+                throw new StoreException(
+                    ErrorCode.CrossBucket,
+                    "The keys of a range are spread over all buckets, unless their prefix names a partition key in braces, such as {cart-7}/.");
+            }
+
+            var own = map.BucketOf(key.Namespace, key.Bytes.Span);
+            bucket ??= own;
+            isShared &= own == bucket;
+        }
+    }
+}

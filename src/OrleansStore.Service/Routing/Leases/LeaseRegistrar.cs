@@ -1,0 +1,119 @@
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Routes;
+
+namespace OrleansStore.Service.Routing.Leases;
+
+/// <summary>Registers buckets with the leases that their writes name. Safe for concurrent use.</summary>
+/// <remarks>A write contacts the owning bucket of a lease only if its own bucket does not know the lease yet.</remarks>
+internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRoutes routes)
+{
+    // The first pause while a registration travels to the bucket of the write. Each further pause is twice as long.
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
+
+    // Once the pauses are this long, the lease may have ended, so the registration is repeated before each attempt.
+    private static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Whether a lease may be the reason for a result, so that <see cref="FollowUpAsync"/> must be called.</summary>
+    public static bool NeedsFollowUp(WriteResult result) => result.Status is WriteStatus.LeaseEnded or WriteStatus.NeverApplied;
+
+    /// <summary>Registers the leases that the bucket does not know and retries the write, or reports that a lease has ended.</summary>
+    public async ValueTask<WriteResult> FollowUpAsync(PendingWrite write, WriteTracker tracker, WriteResult result) =>
+        result.Status == WriteStatus.LeaseEnded ? await RegisterAndRetryAsync(write, tracker, result)
+        : await HasEndedLeaseAsync(write) ? new WriteResult(WriteStatus.LeaseEnded, result.Revision)
+        : result;
+
+    /// <summary>Registers the bucket of a write with all leases that the write names.</summary>
+    /// <returns>The first failure, which is <see cref="WriteStatus.PreconditionFailed"/> if the lease does not exist; null if there is none.</returns>
+    public async ValueTask<WriteResult?> RegisterAsync(PendingWrite write)
+    {
+        foreach (var lease in LeasesOf(write.Transaction))
+        {
+            if (await RegisterBucketAsync(lease, write) is { Status: not WriteStatus.Applied } failure)
+            {
+                return failure;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a write that was never applied names an ended lease. A repeated request then gets the same result as the first.</summary>
+    private async ValueTask<bool> HasEndedLeaseAsync(PendingWrite write)
+    {
+        foreach (var lease in LeasesOf(write.Transaction))
+        {
+            var found = await environment.Caller.CallAsync(
+                routes.ToLeader(routes.BucketOf(lease.Key)), new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options),
+                write.Context, write.Clock);
+            if (found.Status == ReadStatus.NotFound)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static IEnumerable<LeaseId> LeasesOf(Transaction transaction) => !transaction.UsesLeases ? []
+        : transaction.AllOperations.Where(static step => step.Owner is { Kind: RecordOwnerKind.Lease }).Select(static step => new LeaseId(step.Owner!.Value.Id))
+            .Distinct();
+
+    private async ValueTask<WriteResult> RegisterAndRetryAsync(PendingWrite write, WriteTracker tracker, WriteResult refusal)
+    {
+        var result = refusal;
+        for (var pause = FirstPause; result.Status == WriteStatus.LeaseEnded; pause *= 2)
+        {
+            if ((pause == FirstPause || pause >= LongPause) && await RegisterAsync(write) is { } failure)
+            {
+                return failure.Status == WriteStatus.PreconditionFailed ? refusal
+                    : tracker.MayBeInFlight || failure.Status == WriteStatus.OutcomeUnknown ? tracker.GiveUp()
+                    : failure;
+            }
+
+            if (pause >= write.Clock.LastAttempt - environment.Now)
+            {
+                return tracker.GiveUp();
+            }
+
+            try
+            {
+                await Task.Delay(pause, environment.Time, write.Clock.Token);
+            }
+            catch (OperationCanceledException) when (write.Clock.Token.IsCancellationRequested)
+            {
+                write.Clock.ThrowIfCallerCancelled();
+                return tracker.GiveUp();
+            }
+
+            // Reuse the id, because a refusal for an unknown lease is not remembered.
+            result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
+        }
+
+        return result;
+    }
+
+    /// <summary>Registers the write's bucket with the lease's owning bucket, which then sends it an outbox message about the lease.</summary>
+    /// <returns>Applied if the lease exists, PreconditionFailed if it does not, or why the owning bucket did not answer.</returns>
+    private async ValueTask<WriteResult> RegisterBucketAsync(LeaseId lease, PendingWrite write)
+    {
+        var plan = routes.ToLeader(routes.BucketOf(lease.Key));
+        if (plan.Bucket != write.Plan.Bucket)
+        {
+            var registration = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
+            var tracker = new WriteTracker(registration, default(RequestIdentity), environment.Options);
+            return await environment.Caller.CallAsync(plan, tracker, write.Context, write.Clock);
+        }
+
+        // The owning bucket needs no reference. The message that deletes one could arrive after the id is used again, and end the next lease.
+        var found = await environment.Caller.CallAsync(
+            plan, new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options), write.Context, write.Clock);
+        var status = found.Status switch
+        {
+            ReadStatus.Found => WriteStatus.Applied,
+            ReadStatus.NotFound => WriteStatus.PreconditionFailed,
+            ReadStatus.Throttled => WriteStatus.Throttled,
+            _ => WriteStatus.Unavailable,
+        };
+        return new WriteResult(status, found.Revision) { RetryAfter = found.RetryAfter };
+    }
+}

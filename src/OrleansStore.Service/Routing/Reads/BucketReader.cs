@@ -1,0 +1,135 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Leases;
+using OrleansStore.Service.Routing.Routes;
+
+namespace OrleansStore.Service.Routing.Reads;
+
+/// <summary>Reads one bucket of a keyspace, at its leader or at a nearby replica that is recent enough for the caller. Safe for concurrent use.</summary>
+internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes routes, LeaseReader leases)
+{
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(5);
+
+    // This record never exists. Reading it only returns the leader's applied index.
+    private static readonly StoreKey PositionKey = new(NamespaceId.System, "position"u8.ToArray());
+
+    private readonly LeaderPositions _leaderPositions = new();
+
+    /// <summary>Reads a record. The state of a lease also lists its records in other buckets.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
+        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
+    {
+        var map = routes.Map;
+        var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
+        using var clock = environment.StartClock(context, cancellationToken);
+        var result = await ReadAsync(map, bucket, key, consistency, context, clock);
+        if (result.Status == ReadStatus.Found && key.Namespace == NamespaceId.System && LeaseId.IsState(key, out var lease))
+        {
+            result = await leases.DescribeAsync(lease, result, context, clock);
+        }
+
+        return new(bucket, RequestId.None, result);
+    }
+
+    /// <summary>Reads a key in a given bucket, as one step of a request.</summary>
+    public ValueTask<ReadResult> ReadAsync(
+        PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock) =>
+        consistency is ReadConsistency.Eventual or ReadConsistency.Bounded
+            ? ReadNearbyAsync(map, bucket, key, consistency, context, clock)
+            : environment.Caller.CallAsync(routes.PlanFor(map, bucket, consistency), new ReadTracker(key, consistency, environment.Options), context, clock);
+
+    /// <summary>Reads a page of one bucket, as one step of a request.</summary>
+    public async ValueTask<ScanPage> ReadPageAsync(PlacementMap map, BucketId bucket, ScanRequest request, RequestContext context, RequestClock clock)
+    {
+        if (FindNeeded(map, bucket, request.Consistency, context) is { } needed)
+        {
+            var nearby = request.Consistency == ReadConsistency.Bounded ? request.At(ReadConsistency.Eventual) : request;
+            var page = await environment.Caller.CallAsync(
+                routes.PlanFor(map, bucket, nearby.Consistency), new PageTracker(nearby, environment.Options, needed), context, clock);
+            if (page.Status != ReadStatus.NotLeader)
+            {
+                return page;
+            }
+        }
+
+        var sentAt = environment.Now;
+        var answer = await environment.Caller.CallAsync(
+            routes.ToLeader(map, bucket), new PageTracker(request.At(ReadConsistency.Linearizable), environment.Options), context, clock);
+        RecordLeaderPosition(bucket, request.Consistency, sentAt, answer.Status, answer.AppliedIndex);
+        return answer;
+    }
+
+    /// <summary>Wakes a bucket, and returns whether a leader has confirmed that it has a majority.</summary>
+    public async ValueTask<bool> TryReachLeaderAsync(BucketId bucket, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var context = new RequestContext(timeout, InternalPrincipal.Store);
+        using var clock = environment.StartClock(context, cancellationToken);
+        return (await ReadAsync(routes.Map, bucket, PositionKey, ReadConsistency.Linearizable, context, clock)).Status == ReadStatus.NotFound;
+    }
+
+    /// <summary>Reads at a nearby replica, and falls back to the leader if that replica is not known to be recent enough.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ReadResult> ReadNearbyAsync(
+        PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock)
+    {
+        if (FindNeeded(map, bucket, consistency, context) is { } needed)
+        {
+            var tracker = new ReadTracker(key, ReadConsistency.Eventual, environment.Options, needed);
+            var result = await environment.Caller.CallAsync(routes.PlanFor(map, bucket, ReadConsistency.Eventual), tracker, context, clock);
+            if (result.Status != ReadStatus.NotLeader)
+            {
+                return result;
+            }
+        }
+
+        var sentAt = environment.Now;
+        var answer = await environment.Caller.CallAsync(
+            routes.ToLeader(map, bucket), new ReadTracker(key, ReadConsistency.Linearizable, environment.Options), context, clock);
+        RecordLeaderPosition(bucket, consistency, sentAt, answer.Status, answer.AppliedIndex);
+        return answer;
+    }
+
+    /// <summary>Finds the index that a replica must have applied to serve a read.</summary>
+    /// <returns><see cref="LogIndex.None"/> if there is no minimum; null if the read must go to the leader.</returns>
+    private LogIndex? FindNeeded(PlacementMap map, BucketId bucket, ReadConsistency consistency, RequestContext context)
+    {
+        if (consistency is not (ReadConsistency.Eventual or ReadConsistency.Bounded))
+        {
+            return LogIndex.None;
+        }
+
+        var seen = context.Seen is { } position ? position.Find(bucket) : LogIndex.None;
+        if (seen is null || consistency == ReadConsistency.Eventual)
+        {
+            return seen;
+        }
+
+        var recent = _leaderPositions.Find(bucket, environment.Now, context.MaxStaleness, out var isRenewalDue);
+        if (isRenewalDue)
+        {
+            // Not awaited. If the refresh fails, a later read asks the leader itself.
+            _ = RenewAsync(map, bucket);
+        }
+
+        return recent > seen ? recent : recent is null ? null : seen;
+    }
+
+    private void RecordLeaderPosition(BucketId bucket, ReadConsistency consistency, MonotonicTime sentAt, ReadStatus status, LogIndex applied)
+    {
+        if (consistency == ReadConsistency.Bounded && status is ReadStatus.Found or ReadStatus.NotFound && applied != LogIndex.None)
+        {
+            _leaderPositions.Note(bucket, sentAt, applied);
+        }
+    }
+
+    /// <summary>Refreshes the leader's position before it expires, so that bounded reads need not wait for the leader.</summary>
+    private async Task RenewAsync(PlacementMap map, BucketId bucket)
+    {
+        var context = new RequestContext(RenewalTimeout, InternalPrincipal.Store);
+        using var clock = environment.StartClock(context, CancellationToken.None);
+        await ReadAsync(map, bucket, PositionKey, ReadConsistency.Bounded, context, clock);
+    }
+}

@@ -1,0 +1,80 @@
+using OrleansStore.Placement;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Policies;
+
+namespace OrleansStore.Service.Routing.Routes;
+
+/// <summary>The placement and leader hints of one keyspace, from which it plans the route of each request to a bucket. Safe for concurrent use.</summary>
+internal sealed class KeyspaceRoutes
+{
+    private readonly RouterEnvironment _environment;
+    private readonly LeaderHints _hints;
+
+    // Invariant: its epoch only rises.
+    private volatile PlacementMap _map;
+    private volatile Keyspace? _definition;
+
+    /// <summary>Creates the routes of a keyspace.</summary>
+    /// <param name="environment">The shared ports.</param>
+    /// <param name="map">The placement of its buckets.</param>
+    /// <param name="definition">Its entry in the topology; null for the default keyspace.</param>
+    public KeyspaceRoutes(RouterEnvironment environment, PlacementMap map, Keyspace? definition)
+    {
+        (_environment, _map, _definition) = (environment, map, definition);
+        _hints = new LeaderHints(map.BucketCount.Value);
+        if (definition is not null)
+        {
+            RecordSize = new ByteQuota(map.BucketCount.Value);
+            FileSize = new ByteQuota(map.BucketCount.Value, countsFiles: true);
+        }
+    }
+
+    /// <summary>The current placement of the keyspace's buckets.</summary>
+    public PlacementMap Map => _map;
+
+    /// <summary>The keyspace's entry in the topology; null for the default keyspace.</summary>
+    public Keyspace? Definition => _definition;
+
+    public string Name => _definition?.Name ?? Keyspace.DefaultName;
+
+    /// <summary>The rules of the keyspace. The default keyspace has none.</summary>
+    public KeyspaceRules Rules => _definition?.Rules ?? KeyspaceRules.None;
+
+    /// <summary>The estimated size of the records, by which routes flag writes as over the quota; null for the default keyspace.</summary>
+    public ByteQuota? RecordSize { get; }
+
+    /// <summary>Like <see cref="RecordSize"/>, for files.</summary>
+    public ByteQuota? FileSize { get; }
+
+    /// <summary>The mark of the backup that is being loaded into the keyspace; null if there is none.</summary>
+    public RestoreMark? Restore => _map is { Topology.Restores.IsEmpty: false } map ? map.Topology.FindRestore(map.Keyspace) : null;
+
+    /// <summary>Adopts a later topology. Calls must not overlap.</summary>
+    public void Update(PlacementMap map, Keyspace? definition) => (_map, _definition) = (map, definition);
+
+    public BucketId BucketOf(StoreKey key) => _map.BucketOf(key.Namespace, key.Bytes.Span);
+
+    /// <summary>Returns the last known leader of a bucket; <see cref="DatacenterId.None"/> if there is none, or the bucket is of another keyspace.</summary>
+    public DatacenterId FindLeader(BucketId bucket) => bucket.Keyspace == _map.Keyspace ? _hints.Find(bucket) : DatacenterId.None;
+
+    /// <summary>Returns the administration operations for the local replica of a bucket.</summary>
+    public IBucketAdministration AdministrationOf(uint number) => _environment.Client.AdministrationOf(new BucketId(number) { Keyspace = _map.Keyspace });
+
+    /// <summary>Plans the route to the leader of a bucket, by the current placement.</summary>
+    public RoutePlan ToLeader(BucketId bucket) => ToLeader(_map, bucket);
+
+    /// <summary>Plans the route to the leader of a bucket, by the placement with which a request began.</summary>
+    public RoutePlan ToLeader(PlacementMap map, BucketId bucket) => PlanFor(map, bucket, ReadConsistency.Linearizable);
+
+    /// <summary>Plans the route to a replica that can serve a read with the given consistency.</summary>
+    public RoutePlan PlanFor(PlacementMap map, BucketId bucket, ReadConsistency consistency)
+    {
+        var rules = Rules;
+        return new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _environment.Client, _environment.Options)
+        {
+            IsOverQuota = rules.QuotaBytes > 0 && RecordSize!.Bytes >= rules.QuotaBytes,
+            IsOverFileQuota = rules.QuotaFileBytes > 0 && FileSize!.Bytes >= rules.QuotaFileBytes,
+        };
+    }
+}

@@ -1,0 +1,117 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
+using OrleansStore.Service.Access;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Routing.Calls;
+
+namespace OrleansStore.Service.Routing.Routes;
+
+/// <summary>The ports, options and limits that the routers of all keyspaces in a process share. Safe for concurrent use.</summary>
+internal sealed class RouterEnvironment : IDisposable
+{
+    /// <summary>Creates the environment of a process.</summary>
+    /// <param name="datacenter">The name of the local datacenter.</param>
+    /// <param name="client">Reaches the replicas.</param>
+    /// <param name="status">The engine's status of this datacenter.</param>
+    /// <param name="time">The clock for pauses and deadlines.</param>
+    /// <param name="random">The source for retry jitter and ids, which must not be used elsewhere.</param>
+    /// <param name="options">Valid options.</param>
+    public RouterEnvironment(string datacenter, IBucketClient client, IStoreStatusSource status, TimeProvider time, IRandomSource random, RouterOptions options)
+    {
+        (Datacenter, Client, Status, Time, Options) = (datacenter, client, status, time, options);
+        Random = new LockedRandom(random);
+        RequestSlots = new InFlightLimit(options.MaxInFlight);
+        ScanSlots = new InFlightLimit(options.MaxScans);
+        Metrics = new RouterMetrics(datacenter, () => RequestSlots.Count, () => status.Readiness);
+        Caller = new BucketCaller(client, time, Random, options, Metrics);
+    }
+
+    public string Datacenter { get; }
+
+    public IBucketClient Client { get; }
+
+    /// <summary>The status and administration of this datacenter, which the engine provides.</summary>
+    public IStoreStatusSource Status { get; }
+
+    public TimeProvider Time { get; }
+
+    public IRandomSource Random { get; }
+
+    public RouterOptions Options { get; }
+
+    public RouterMetrics Metrics { get; }
+
+    public BucketCaller Caller { get; }
+
+    /// <summary>Limits the concurrent requests for single keys and transactions.</summary>
+    public InFlightLimit RequestSlots { get; }
+
+    /// <summary>Limits the concurrent requests that visit all buckets.</summary>
+    public InFlightLimit ScanSlots { get; }
+
+    /// <summary>The access control of this process. It reads its records through a router, so it is attached once the routers exist.</summary>
+    public AccessControl Access
+    {
+        get => field ?? throw new InvalidOperationException("Access control is not attached yet.");
+        set;
+    }
+
+    /// <summary>The file system of this process; null until the engine has attached one.</summary>
+    public IFileLayer? Files { get; set; }
+
+    /// <summary>The backups of this process; null until the engine has attached them.</summary>
+    public IBackupLayer? Backups { get; set; }
+
+    public DatacenterId Local => Client.Local;
+
+    public MonotonicTime Now => Client.Now;
+
+    public WallTime Wall => Client.Wall;
+
+    /// <summary>The number of buckets that a scan may query at a time, given the scans in progress.</summary>
+    public int ScanParallelism => Math.Max(Options.SharedScanParallelism, Options.ScanParallelism / Math.Max(1, ScanSlots.Count));
+
+    public RequestClock StartClock(in RequestContext context, CancellationToken cancellationToken) =>
+        new(Client, context.Timeout, Options.AnswerMargin, Time, cancellationToken);
+
+    /// <summary>Creates a random idempotency key, for a write outside of any session.</summary>
+    public RequestId CreateRequestKey() => RequestId.ForKey($"{Random.NextUInt64():x16}{Random.NextUInt64():x16}");
+
+    public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
+
+    /// <summary>Completes if the store is at feature level 3.</summary>
+    /// <param name="subject">The action that needs the level, as the start of a sentence.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
+    public ValueTask RequireLevel3Async(string subject, CancellationToken cancellationToken) =>
+        Client.FeatureFloor >= FeatureLevels.Restore ? default : LevelGate.RequireAsync(Status, Time, subject, cancellationToken);
+
+    /// <summary>Whether a majority of a bucket's voters is directly reachable.</summary>
+    public bool ReachesMajority(PlacementMap map, BucketId bucket)
+    {
+        var voters = map.DatacentersOf(bucket);
+        return CountReachable(voters) > voters.Length / 2;
+    }
+
+    /// <summary>Whether a voter or a learner of a bucket is directly reachable.</summary>
+    public bool ReachesAnyReplica(PlacementMap map, BucketId bucket) =>
+        CountReachable(map.DatacentersOf(bucket)) > 0 || CountReachable(map.LearnersOf(bucket)) > 0;
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Metrics.Dispose();
+        Access.Dispose();
+    }
+
+    private int CountReachable(ReadOnlySpan<DatacenterId> datacenters)
+    {
+        var count = 0;
+        foreach (var datacenter in datacenters)
+        {
+            count += Client.IsReachable(datacenter) ? 1 : 0;
+        }
+
+        return count;
+    }
+}

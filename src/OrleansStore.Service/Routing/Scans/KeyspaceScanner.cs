@@ -1,0 +1,57 @@
+using OrleansStore.Service.Routing.Reads;
+using OrleansStore.Service.Routing.Routes;
+
+namespace OrleansStore.Service.Routing.Scans;
+
+/// <summary>Starts the scans of one keyspace. Safe for concurrent use.</summary>
+internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader)
+{
+    // A caller's clock may be this far ahead of the local one.
+    private static readonly TimeSpan MaxFuture = TimeSpan.FromSeconds(2);
+
+    /// <summary>Reads one page of a scan.</summary>
+    public async ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken)
+    {
+        using var clock = environment.StartClock(context, cancellationToken);
+
+        // The first bucket that fails cancels the reads of the others.
+        clock.StartTimer();
+        var map = routes.Map;
+        var run = new ScanRun(
+            map,
+            request,
+            environment.ScanParallelism,
+            clock,
+            bucket => !environment.ReachesAnyReplica(map, bucket),
+            (bucket, page) => reader.ReadPageAsync(map, bucket, page, context, clock));
+        return await run.RunAsync();
+    }
+
+    /// <summary>Checks that a scan can be served at the moment that it names.</summary>
+    /// <exception cref="StoreException">It cannot.</exception>
+    public void CheckMoment(ScanRequest request)
+    {
+        if (request.Moment.IsNow)
+        {
+            return;
+        }
+
+        if (request.Consistency != ReadConsistency.Linearizable)
+        {
+            throw new StoreException(ErrorCode.BadRequest, "A read of the past must be linearizable, because only the leaders serve it.");
+        }
+
+        if (request.Moment.Time - environment.Wall > MaxFuture)
+        {
+            throw new StoreException(ErrorCode.BadRequest, $"The requested time {request.Moment.Time} is in the future.");
+        }
+
+        if (request.Moment.Revision != Revision.None && ScanRun.BucketsOf(routes.Map, request).Length > 1)
+        {
+            throw new StoreException(
+                ErrorCode.CrossBucket,
+                "A revision belongs to one bucket, but these keys are spread over all buckets. " +
+                "Read at a time instead, or name a partition key in braces, such as {cart-7}/.");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Routes;
+using OrleansStore.Service.Routing.Sessions;
+
+namespace OrleansStore.Service.Routing.Transactions;
+
+/// <summary>Starts the transactions over several buckets that enter through one keyspace. Safe for concurrent use.</summary>
+/// <remarks>If this process abandons a transaction, the leaders of its buckets commit or abort it themselves.</remarks>
+internal sealed class TransactionCoordinator(RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions)
+{
+    /// <summary>Performs a transaction. The token prevents further attempts, but does not end the current one.</summary>
+    /// <returns>The id by which the caller can query the outcome, and the result.</returns>
+    public async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync(
+        SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
+    {
+        // A caller may later query the outcome of its own id, so such a transaction must go through the logs.
+        if (split.Whole.IsReadOnly && callersId.Id.Form != RequestIdForm.Opaque && await ReadAsync(split, context, clock) is { } read)
+        {
+            return (callersId.Id, read);
+        }
+
+        var port = new Port(environment, participants, decisions, context, clock);
+        while (true)
+        {
+            // Use an idempotency key, because a session belongs to a single bucket.
+            var identity = callersId.Id == RequestId.None ? new RequestIdentity(environment.CreateRequestKey()) : callersId;
+            var result = await new TransactionRun(split, RequestScope.Of(context.Principal).Apply(identity), port).RunAsync(cancellationToken);
+            if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
+            {
+                return (identity.Id, result);
+            }
+
+            // A response was lost, and the bucket has since compacted the records that were read. A read-only transaction can safely run again.
+        }
+    }
+
+    private ValueTask<WriteResult?> ReadAsync(SplitTransaction split, RequestContext context, RequestClock clock) =>
+        new InstantRead(split, (share, since) => participants.QueryAsync(share, since, context, clock)).RunAsync();
+
+    private sealed class Port(
+        RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, RequestContext context, RequestClock clock) : ITransactionPort
+    {
+        public WriteResult Throttled => environment.ThrottledWrite();
+
+        public UInt128 CreateAttempt() => new(environment.Random.NextUInt64(), environment.Random.NextUInt64());
+
+        public WallTime TimeOf(BucketId bucket) => participants.TimeOf(bucket);
+
+        public void LearnTime(BucketId bucket, WallTime time) => participants.LearnTime(bucket, time);
+
+        public bool IsInReach(BucketId bucket) => participants.IsInReach(bucket);
+
+        public ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits) => participants.AskAsync(bucket, command, waits, context, clock);
+
+        // Not awaited: the task has its own timeout, and a participant that misses the decision asks for it.
+        public void SendDecision(SplitTransaction split, PartId[] ids, PartVerdict verdict) =>
+            _ = decisions.SendAsync([.. split.Shares.Select((share, i) => (share.Bucket, ids[i]))], verdict);
+
+        public ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share) => participants.OpenLeasesAsync(share, context, clock);
+
+        public async ValueTask<bool> PauseAsync(int attempt)
+        {
+            // A random backoff lets conflicting transactions finish before this one retries.
+            var longest = environment.Options.FirstRetryDelay * Math.Min(1 << Math.Min(attempt, 5), 20);
+            var pause = longest * ((1 + environment.Random.Next(1024)) / 1024.0);
+            if (pause >= clock.LastAttempt - environment.Now)
+            {
+                return false;
+            }
+
+            try
+            {
+                await Task.Delay(pause, environment.Time, clock.Token);
+                return true;
+            }
+            catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
+            {
+                return false;
+            }
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Leases;
+using OrleansStore.Service.Routing.Routes;
+using OrleansStore.Service.Routing.Sessions;
+
+namespace OrleansStore.Service.Routing.Writes;
+
+/// <summary>Writes to one bucket of a keyspace, and queries outcomes. Safe for concurrent use.</summary>
+/// <remarks>It upholds the invariants "exactly once" and "unknown is not failed".</remarks>
+internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes routes)
+{
+    private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly SessionPools _sessions = new(routes.Map.BucketCount.Value, environment.Options, environment.Random, environment.Metrics);
+    private readonly LeaseRegistrar _leases = new(environment, routes);
+
+    /// <summary>Performs a write under the caller's id, or in a session of this router if the caller has none.</summary>
+    /// <returns>The id by which the caller can query the outcome, and the result.</returns>
+    public ValueTask<(RequestId Id, WriteResult Result)> WriteAsync(in PendingWrite write, RequestIdentity callersId) =>
+        callersId.Id == RequestId.None ? WriteInSessionAsync(write) : WriteWithIdAsync(write, callersId);
+
+    /// <summary>Performs a write of the store itself, without an id and without the limits for callers. The write must be idempotent.</summary>
+    /// <returns>The result; <see cref="WriteStatus.Unavailable"/> if the bucket belongs to another keyspace.</returns>
+    public async ValueTask<WriteResult> DeliverAsync(BucketId target, Transaction delivery, CancellationToken cancellationToken)
+    {
+        if (target.Keyspace != routes.Map.Keyspace)
+        {
+            return new WriteResult(WriteStatus.Unavailable, Revision.None);
+        }
+
+        var context = new RequestContext(DeliveryTimeout, InternalPrincipal.Store);
+        using var clock = environment.StartClock(context, cancellationToken);
+        return await environment.Caller.CallAsync(
+            routes.ToLeader(target), new WriteTracker(delivery, default(RequestIdentity), environment.Options), context, clock);
+    }
+
+    /// <summary>Performs a read-only transaction in one bucket as a linearizable read, without the log.</summary>
+    public async ValueTask<StoreReply<WriteResult>> QueryAsync(
+        BucketId bucket, Transaction transaction, RequestContext context, CancellationToken cancellationToken)
+    {
+        using var clock = environment.StartClock(context, cancellationToken);
+        var tracker = new QueryTracker(transaction, since: null, environment.Options);
+        return new(bucket, RequestId.None, await environment.Caller.CallAsync(routes.ToLeader(bucket), tracker, context, clock));
+    }
+
+    /// <summary>Queries the outcome of an earlier write to the bucket of a key.</summary>
+    public async ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
+        StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken)
+    {
+        var bucket = routes.BucketOf(key);
+        using var clock = environment.StartClock(context, cancellationToken);
+        var plan = routes.ToLeader(bucket);
+        var tracker = new OutcomeTracker(RequestScope.Of(context.Principal).Apply(requestId), firstSent, environment.Options);
+        return new(bucket, requestId, await environment.Caller.CallAsync(plan, tracker, context, clock));
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<(RequestId Id, WriteResult Result)> WriteWithIdAsync(PendingWrite write, RequestIdentity callersId)
+    {
+        var identity = RequestScope.Of(write.Context.Principal).Apply(callersId);
+        var tracker = new WriteTracker(write.Transaction, identity, environment.Options);
+        var result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
+        return (callersId.Id, await FollowUpAsync(write, tracker, identity.Id, result));
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<(RequestId Id, WriteResult Result)> WriteInSessionAsync(PendingWrite write)
+    {
+        var scope = RequestScope.Of(write.Context.Principal);
+        var now = environment.Now;
+        var sessions = _sessions.Of(write.Plan.Bucket, scope, now);
+        for (var renewals = 0; !sessions.AreRefused(now); renewals++)
+        {
+            if (sessions.TryTake(now, environment.Wall) is not { } ticket)
+            {
+                if (scope.UserId != 0)
+                {
+                    // Other users may have used up the allowance for new sessions.
+                    break;
+                }
+
+                return (RequestId.None, environment.ThrottledWrite());
+            }
+
+            var tracker = new WriteTracker(write.Transaction, ticket, environment.Options);
+            WriteResult? result = null;
+            var isIdSpent = false;
+            try
+            {
+                result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
+                result = await FollowUpAsync(write, tracker, ticket.Id, result);
+                isIdSpent = tracker.IsIdSpent;
+            }
+            finally
+            {
+                // After an exception, the caller never learns the id and so cannot query the outcome.
+                ticket.End(result, isIdSpent);
+            }
+
+            if (!isIdSpent)
+            {
+                return (ticket.CallersId, result);
+            }
+
+            now = environment.Now;
+            if (renewals == environment.Options.MaxSessionRenewals)
+            {
+                sessions.MarkRefused(now);
+            }
+        }
+
+        // No session is available, or the local clock or that of a former leader is off by minutes. An idempotency key contains no timestamp.
+        return await WriteWithIdAsync(write, new RequestIdentity(environment.CreateRequestKey()));
+    }
+
+    /// <summary>Turns a result that is not final into one that is. For most writes it completes synchronously, with the same result.</summary>
+    private async ValueTask<WriteResult> FollowUpAsync(PendingWrite write, WriteTracker tracker, RequestId id, WriteResult result)
+    {
+        if (LeaseRegistrar.NeedsFollowUp(result))
+        {
+            result = await _leases.FollowUpAsync(write, tracker, result);
+        }
+
+        return tracker.IsAnswerUncertain ? await ConfirmRejectionAsync(write, id, result) : result;
+    }
+
+    /// <summary>Queries the final outcome of a write that a leader rejected without the log while another attempt may be in flight.</summary>
+    /// <param name="write">The write.</param>
+    /// <param name="id">Its id.</param>
+    /// <param name="rejection">The leader's rejection.</param>
+    private async ValueTask<WriteResult> ConfirmRejectionAsync(PendingWrite write, RequestId id, WriteResult rejection)
+    {
+        var outcome = await environment.Caller.CallAsync(write.Plan, new OutcomeTracker(id, firstSent: null, environment.Options), write.Context, write.Clock);
+        return outcome.Status switch
+        {
+            OutcomeStatus.Applied or OutcomeStatus.Rejected when outcome.Result is { } result => result,
+
+            // All other attempts are refused from now on, so the rejection is final.
+            OutcomeStatus.NeverApplied => rejection,
+            _ => new WriteResult(WriteStatus.OutcomeUnknown, Revision.None),
+        };
+    }
+}
