@@ -43,6 +43,13 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:05")]
     ValueTask<bool> SendAsync([Immutable] StreamBatch batch);
 
+    /// <summary>Delivers bytes like <see cref="SendAsync"/>, without a response. If the call is lost, the stream stalls until the links break it.</summary>
+    /// <param name="batch">The bytes and their position in the stream.</param>
+    /// <remarks>Older releases lack this method, so it is called only after a batch with <see cref="StreamBatch.AcceptsOneWayCalls"/> has arrived.</remarks>
+    [Alias("post")]
+    [OneWay]
+    ValueTask PostAsync([Immutable] StreamBatch batch);
+
     /// <summary>Aborts a stream in both directions. An unknown stream is ignored.</summary>
     /// <param name="stream">Its id.</param>
     /// <param name="from">The caller's datacenter.</param>

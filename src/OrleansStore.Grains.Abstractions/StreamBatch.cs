@@ -9,4 +9,9 @@ namespace OrleansStore.Grains.Abstractions;
 [GenerateSerializer, Immutable, Alias("orleansstore.batch")]
 public sealed record StreamBatch(
     [property: Id(0)] StreamId Stream, [property: Id(1)] string From, [property: Id(2)] long Sequence, [property: Id(3)] byte[] Bytes,
-    [property: Id(4)] bool IsLast);
+    [property: Id(4)] bool IsLast)
+{
+    /// <summary>Whether all silos of the sender have <see cref="IPeerGatewayGrain.PostAsync"/>, so that the opposite direction may use it.</summary>
+    [Id(5)]
+    public bool AcceptsOneWayCalls { get; init; }
+}

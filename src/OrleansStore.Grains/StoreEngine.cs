@@ -84,6 +84,9 @@ internal sealed partial class StoreEngine(
             await RequireAloneAsync(cluster);
         }
 
+        // One-way calls came with the same release as replica grains.
+        var silos = services.GetRequiredService<StoreSilos>();
+        streams.AcceptsOneWayCalls = () => silos.HaveReplicaGrains;
         var gateways = new RemoteGateways(_options.Remotes, new ClusterClients(_options, loggers).Connect);
         try
         {

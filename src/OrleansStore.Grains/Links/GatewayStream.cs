@@ -14,8 +14,8 @@ namespace OrleansStore.Grains.Links;
 ///   links ← Input  ← ReceiveAsync ← own gateway grain                (answered when there is room)
 /// </code>
 /// <para>Back-pressure: a batch is acknowledged once it has been written to the input pipe in order and the pipe has capacity. With <see cref="MaxUnderWay"/>
-/// unacknowledged batches the pump waits, and once the output pipe reaches its threshold the writer waits. So at most <see cref="MaxUnderWay"/> batches and two
-/// pipes are held, whatever the speed of the reader.</para>
+/// acknowledgements outstanding the pump waits, and once the output pipe reaches its threshold the writer waits. On a busy stream, one acknowledgement covers
+/// several small batches (<see cref="AcknowledgementSchedule"/>). So the memory is bounded, whatever the speed of the reader.</para>
 /// <para>No turn of a bucket waits for any of this: payloads are queued by the links, and dropped when that queue is full.</para>
 /// </remarks>
 internal sealed class GatewayStream : IPeerConnection
@@ -23,7 +23,7 @@ internal sealed class GatewayStream : IPeerConnection
     /// <summary>The most bytes of a batch.</summary>
     public const int MaxBatchBytes = 64 << 10;
 
-    /// <summary>The maximum number of unacknowledged batches.</summary>
+    /// <summary>The maximum number of outstanding acknowledgements.</summary>
     public const int MaxUnderWay = 8;
 
     /// <summary>The same for a stream of blocks: 16 MiB, which keeps a long and fast line busy.</summary>
@@ -43,8 +43,11 @@ internal sealed class GatewayStream : IPeerConnection
     private readonly Pipe _output;
     private readonly SemaphoreSlim _underWay;
     private readonly int _maxEarly;
+
+    // Null for a stream of blocks. It has no heartbeats that would reveal a lost one-way call, so every batch is acknowledged.
+    private readonly AcknowledgementSchedule? _acknowledgements;
     private readonly SemaphoreSlim _receiving = new(1);
-    private readonly SortedDictionary<long, StreamBatch> _early = [];
+    private readonly Dictionary<long, StreamBatch> _early = [];
 
     // It has no timer, so it holds no resources. It is not disposed of, because late callers may still read its token.
     private readonly CancellationTokenSource _broken = new();
@@ -53,7 +56,9 @@ internal sealed class GatewayStream : IPeerConnection
     private readonly GatewayStreams _streams;
     private Task _pump = Task.CompletedTask;
     private long _nextReceived;
+    private long _earlyBytes;
     private int _isBroken;
+    private volatile bool _peerAcceptsOneWayCalls;
     private volatile bool _isEnded;
 
     /// <summary>Creates a stream that sends nothing until <see cref="OpenAsync"/> is called.</summary>
@@ -66,6 +71,7 @@ internal sealed class GatewayStream : IPeerConnection
     {
         var (pipes, underWay) = isForBlocks ? (Wide, MaxBlocksUnderWay) : (Bounded, MaxUnderWay);
         (_input, _output, _underWay, _maxEarly) = (new Pipe(pipes), new Pipe(pipes), new SemaphoreSlim(underWay), underWay * EarlyFactor);
+        _acknowledgements = isForBlocks ? null : new AcknowledgementSchedule(streams.Time);
         Id = id;
         _local = local;
         _gateway = gateway;
@@ -118,13 +124,15 @@ internal sealed class GatewayStream : IPeerConnection
         await _receiving.WaitAsync();
         try
         {
-            if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= _maxEarly)
+            if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= _maxEarly * AcknowledgementSchedule.MaxBatches
+                || _earlyBytes >= (long)_maxEarly * MaxBatchBytes || !_early.TryAdd(batch.Sequence, batch))
             {
                 Break("the peer sent an invalid batch");
                 return false;
             }
 
-            _early[batch.Sequence] = batch;
+            _earlyBytes += batch.Bytes.Length;
+            _peerAcceptsOneWayCalls = batch.AcceptsOneWayCalls;
             return await DeliverAsync();
         }
         catch (OperationCanceledException)
@@ -156,6 +164,7 @@ internal sealed class GatewayStream : IPeerConnection
         while (_early.Remove(_nextReceived, out var next))
         {
             _nextReceived++;
+            _earlyBytes -= next.Bytes.Length;
             _input.Writer.Write(next.Bytes);
             if (next.IsLast)
             {
@@ -178,7 +187,10 @@ internal sealed class GatewayStream : IPeerConnection
                 var read = await _output.Reader.ReadAsync(_broken.Token);
                 var isAll = read.Buffer.Length <= MaxBatchBytes;
                 var taken = isAll ? read.Buffer : read.Buffer.Slice(0, MaxBatchBytes);
-                var batch = new StreamBatch(Id, _local, sequence, taken.ToArray(), IsLast: read.IsCompleted && isAll);
+                var batch = new StreamBatch(Id, _local, sequence, taken.ToArray(), IsLast: read.IsCompleted && isAll)
+                {
+                    AcceptsOneWayCalls = _streams.AcceptsOneWayCalls(),
+                };
                 _output.Reader.AdvanceTo(taken.End);
                 var sending = SendAsync(batch);
                 if (batch.IsLast)
@@ -204,7 +216,8 @@ internal sealed class GatewayStream : IPeerConnection
     {
         try
         {
-            if (!await _gateway.SendAsync(batch))
+            var isPosted = _peerAcceptsOneWayCalls && !batch.IsLast && _acknowledgements?.IsDue(batch.Bytes.Length) == false && _gateway.TryPost(batch);
+            if (!isPosted && !await _gateway.SendAsync(batch))
             {
                 Break($"{Remote} does not know the connection any more");
             }

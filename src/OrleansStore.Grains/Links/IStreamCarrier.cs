@@ -12,6 +12,10 @@ internal interface IStreamCarrier
     /// <remarks>It fails with the exceptions that <see cref="RemoteGateway.IsFailure"/> recognizes.</remarks>
     ValueTask<bool> SendAsync(StreamBatch batch);
 
+    /// <summary>Sends a batch without an acknowledgement, or returns false if the carrier cannot do that.</summary>
+    /// <remarks>It fails like <see cref="SendAsync"/>.</remarks>
+    bool TryPost(StreamBatch batch) => false;
+
     /// <summary>Notifies the other end that a stream is broken. This is best effort and does not wait.</summary>
     void Abort(StreamId stream, string from);
 }

@@ -92,6 +92,13 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
         return client.CallAsync(client.Gateway.SendAsync(batch));
     }
 
+    /// <inheritdoc/>
+    public bool TryPost(StreamBatch batch)
+    {
+        _ = Client().Gateway.PostAsync(batch).AsTask();
+        return true;
+    }
+
     /// <summary>Notifies the other side that a stream is broken. This is best effort and does not wait.</summary>
     public void Abort(StreamId stream, string from)
     {

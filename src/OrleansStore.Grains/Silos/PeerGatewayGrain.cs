@@ -22,6 +22,9 @@ internal sealed class PeerGatewayGrain(StoreEngine engine, ISiloCluster cluster,
 
     public ValueTask<bool> SendAsync(StreamBatch batch) => OtherHolder?.SendAsync(batch) ?? streams.ReceiveAsync(batch);
 
+    // The sender learns of a lost stream from its next acknowledged batch.
+    public async ValueTask PostAsync(StreamBatch batch) => await SendAsync(batch);
+
     public ValueTask AbortAsync(StreamId stream, string from)
     {
         if (OtherHolder is { } holder)

@@ -89,6 +89,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["OpenAsync"] = static result => result is false,
         ["OpenBlocksAsync"] = static result => result is false,
         ["SendAsync"] = static result => result is false,
+        ["PostAsync"] = static result => result is null,
         ["AbortAsync"] = static result => result is null,
         ["GetRosterAsync"] = static result => result is byte[],
     };

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Links;
 
@@ -44,16 +46,52 @@ public sealed class GatewayStreamTests
         await Assert.ThrowsAsync<IOException>(async () => await ReadToEndAsync(stream));
     }
 
-    [Fact]
-    public async Task Stream_Breaks_WhenABatchIsMissingForTooLong()
+    [Theory]
+    [InlineData(GatewayStream.MaxBatchBytes, 64)]
+    [InlineData(1, 64 * AcknowledgementSchedule.MaxBatches)]
+    public async Task Stream_Breaks_WhenABatchIsMissingForTooLong(int bytes, int limit)
     {
         var stream = Create();
-        for (var n = 1; n <= 64; n++)
+        for (var n = 1; n <= limit; n++)
         {
-            Assert.True(await stream.ReceiveAsync(Batch(n, [1])));
+            Assert.True(await stream.ReceiveAsync(Batch(n, new byte[bytes])));
         }
 
-        Assert.False(await stream.ReceiveAsync(Batch(65, [1])));
+        Assert.False(await stream.ReceiveAsync(Batch(limit + 1, [1])));
+    }
+
+    [Fact]
+    public void Acknowledgement_IsDue_ByCountBytesAndTime()
+    {
+        var time = new FakeTimeProvider();
+        var schedule = new AcknowledgementSchedule(time);
+
+        var due = Enumerable.Range(0, 40).Where(_ => schedule.IsDue(10)).ToList();
+        Assert.Equal([0, AcknowledgementSchedule.MaxBatches, 2 * AcknowledgementSchedule.MaxBatches], due);
+        Assert.True(schedule.IsDue(GatewayStream.MaxBatchBytes));
+        Assert.False(schedule.IsDue(10));
+        time.Advance(AcknowledgementSchedule.Interval);
+        Assert.True(schedule.IsDue(10));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Batches_AreSentOneWay_OnlyToAPeerThatAcceptsThat(bool accepts)
+    {
+        var carrier = new RecordingCarrier();
+        await using var stream = new GatewayStream(Id, "dc1", carrier, new GatewayStreams { Time = new FakeTimeProvider() });
+        await stream.ReceiveAsync(Batch(0, [1]) with { AcceptsOneWayCalls = accepts });
+        await stream.OpenAsync(CancellationToken.None);
+
+        List<bool> oneWay = [];
+        for (var n = 0; n < 3; n++)
+        {
+            await stream.Output.WriteAsync(new byte[] { 1 });
+            oneWay.Add(await carrier.Calls.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+        }
+
+        Assert.Equal([false, accepts, accepts], oneWay);
     }
 
     [Fact]
@@ -122,5 +160,19 @@ public sealed class GatewayStreamTests
         }
 
         return batches;
+    }
+
+    private sealed class RecordingCarrier : IStreamCarrier
+    {
+        /// <summary>For each call, whether it was one-way.</summary>
+        public Channel<bool> Calls { get; } = Channel.CreateUnbounded<bool>();
+
+        public string Remote => "dc2";
+
+        public ValueTask<bool> SendAsync(StreamBatch batch) => new(Calls.Writer.TryWrite(false));
+
+        public bool TryPost(StreamBatch batch) => Calls.Writer.TryWrite(true);
+
+        public void Abort(StreamId stream, string from) => Calls.Writer.Complete();
     }
 }
