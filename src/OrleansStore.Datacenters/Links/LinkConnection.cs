@@ -131,6 +131,7 @@ internal sealed class LinkConnection
 
     private void ProcessFrames(ref ReadOnlySequence<byte> buffer)
     {
+        using var wakeups = WakeupScope.Begin();
         while (FrameFormat.TryReadHeader(buffer, out var header) && buffer.Length >= header.FrameBytes)
         {
             var payload = buffer.Slice(FrameFormat.HeaderBytes, header.PayloadBytes);

@@ -6,7 +6,7 @@ namespace OrleansStore.Datacenters.Links;
 
 /// <summary>The outgoing frames of one connection. It has many writers and one reader, is bounded in bytes, and allocates nothing per frame.</summary>
 /// <remarks>Each frame is encoded once, on the caller's thread. The reader sees a stream of bytes that the connection may split anywhere.</remarks>
-internal sealed class SendQueue
+internal sealed class SendQueue : IWakeable
 {
     private readonly Lock _gate = new();
     private readonly Pipe _pipe;
@@ -51,9 +51,22 @@ internal sealed class SendQueue
             Interlocked.Add(ref _queuedBytes, header.Length + payload.Length);
             _pipe.Writer.Write(header);
             _pipe.Writer.Write(payload);
-            var flushed = _pipe.Writer.FlushAsync();
-            Invariant.Check(flushed.IsCompleted, "a pipe without a threshold never makes its writer wait");
-            return true;
+        }
+
+        WakeupScope.Wake(this);
+        return true;
+    }
+
+    /// <summary>Shows the appended frames to the reader.</summary>
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            if (!_isClosed)
+            {
+                var flushed = _pipe.Writer.FlushAsync();
+                Invariant.Check(flushed.IsCompleted, "a pipe without a threshold never makes its writer wait");
+            }
         }
     }
 

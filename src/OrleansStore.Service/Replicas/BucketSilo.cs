@@ -348,7 +348,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     {
         if (_parts.Hosts.Find(completion.Bucket) is { } host)
         {
-            host.Mailbox.Post(new HostInput.Completed(completion), _parts.TurnsAfterSync);
+            host.Mailbox.PostInBatch(new HostInput.Completed(completion));
         }
         else
         {
@@ -430,7 +430,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     void IPeerHandler.OnBatchEnd() => _parts.Dispatcher.OnBatchEnd();
 
-    void ILogCompletions.OnBatchEnd() => _parts.TurnsAfterSync.Start();
+    void ILogCompletions.OnBatchEnd() => _parts.Scheduler.Wake();
 
     void ILogCompletions.OnWritten(TimeSpan waited, TimeSpan took) => Metrics.RecordLogWrite(waited, took);
 

@@ -46,7 +46,6 @@ internal sealed class SiloParts
         DueTimes = new DueTimes(Clock);
         HistoryTimer = new HistoryPollTimer(Clock);
         Outbox = new OutboxCourier(Work);
-        TurnsAfterSync = new TurnGroup(Scheduler);
         Cuts = new CutTable(options.Raft.TickInterval);
         Contents = new ContentFeed(Loaded, Cuts);
         SnapshotSender = new SnapshotSender(
@@ -117,8 +116,6 @@ internal sealed class SiloParts
     public HistoryPollTimer HistoryTimer { get; }
 
     public OutboxCourier Outbox { get; }
-
-    public TurnGroup TurnsAfterSync { get; }
 
     public CutTable Cuts { get; }
 

@@ -12,7 +12,7 @@ namespace OrleansStore.Storage.Log;
 /// segment list. It does so under the lock, and may read them without it. (3) After a failure, nothing more is written, and every queued or later append fails
 /// with the first error.</para>
 /// </remarks>
-internal sealed partial class WriteAheadLog : IAsyncDisposable
+internal sealed partial class WriteAheadLog : IAsyncDisposable, IWakeable
 {
     // Also check free space after this many bytes, because a fast disk could fill the whole reserve within one check interval.
     private const long SpaceCheckBytes = 16L << 20;
@@ -172,7 +172,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
             _filling.AddCompletion(new QueuedCompletion(writer.Bucket, writer.Writer, token, Barrier: null));
         }
 
-        _signal.Set();
+        WakeupScope.Wake(this);
         return AppendStatus.Queued;
     }
 

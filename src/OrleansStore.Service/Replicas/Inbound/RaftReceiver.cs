@@ -11,16 +11,13 @@ namespace OrleansStore.Service.Replicas.Inbound;
 /// <summary>Checks the Raft messages from other datacenters, and passes them to their buckets. Safe for concurrent use.</summary>
 internal sealed class RaftReceiver(HostTable hosts, IMemberDirectory members, PeerMessenger messenger, TurnScheduler scheduler)
 {
-    // The buckets that need a turn for the messages of one read of a link.
-    private readonly TurnGroup _turns = new(scheduler);
-
     /// <summary>Posts a message. Its turn is scheduled by <see cref="StartTurns"/>.</summary>
     public void OnMessage(DatacenterId from, BucketId bucket, in RaftMessage message)
     {
         // Invariant "checked before use": the connection has authenticated the peer. Ignore messages from a former incarnation.
         if (message.Type != RaftMessageType.InstallSnapshot && IsFrom(from, message) && HostFor(message.Type, bucket) is { } host && message.To == host.Id)
         {
-            host.Mailbox.Post(new HostInput.Message(message), _turns);
+            host.Mailbox.PostInBatch(new HostInput.Message(message));
         }
     }
 
@@ -46,7 +43,7 @@ internal sealed class RaftReceiver(HostTable hosts, IMemberDirectory members, Pe
         messenger.Return(heartbeats);
     }
 
-    public void StartTurns() => _turns.Start();
+    public void StartTurns() => scheduler.Wake();
 
     // Only a leader can know of a membership that this datacenter does not know yet. After a bucket has moved away, messages from other replicas that are
     // unaware of the move would keep the local one awake.

@@ -42,13 +42,13 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         Schedule();
     }
 
-    /// <summary>Adds an input, and lets a group schedule the turn.</summary>
-    public void Post(HostInput input, TurnGroup group)
+    /// <summary>Adds an input without starting a worker. <see cref="TurnScheduler.Wake"/> must follow the last input of the batch.</summary>
+    public void PostInBatch(HostInput input)
     {
         Add(input);
         if (TryReserveTurn())
         {
-            group.Add(turn);
+            scheduler.Add(turn);
         }
     }
 
@@ -72,7 +72,8 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
     {
         if (TryReserveTurn())
         {
-            scheduler.RunTurn(turn);
+            scheduler.Add(turn);
+            WakeupScope.Wake(scheduler);
         }
     }
 
