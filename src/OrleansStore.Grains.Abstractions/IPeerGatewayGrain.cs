@@ -3,8 +3,8 @@ using Orleans.Concurrency;
 namespace OrleansStore.Grains.Abstractions;
 
 /// <summary>
-/// The entry point for the clusters of other datacenters. It carries the byte streams of the links, one batch per flush. It is a stateless worker with key 0,
-/// so a call is handled by the silo whose gateway received it.
+/// The entry point for the clusters of other datacenters. It carries the byte streams of the links, one batch per flush. It is a stateless worker, so a call
+/// is handled by the silo whose gateway received it. All keys behave alike, but a client may reach different keys through different gateways.
 /// </summary>
 /// <remarks>
 /// <para>The content of the streams (hellos, checksummed frames and payloads) is opaque here and has its own versioning.</para> <para>Calls of one stream may
@@ -63,4 +63,10 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [Alias("roster")]
     [ResponseTimeout("00:00:30")]
     ValueTask<byte[]> GetRosterAsync();
+
+    /// <summary>Returns whether the silo that receives this call is one of several and holds their links. Older releases lack this method.</summary>
+    /// <returns>False if the silo would relay the calls of a stream, or if its store has not started.</returns>
+    [Alias("holds-links")]
+    [ResponseTimeout("00:00:01")]
+    ValueTask<bool> HoldsLinksAsync();
 }

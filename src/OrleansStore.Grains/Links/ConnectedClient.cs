@@ -4,15 +4,15 @@ using OrleansStore.Grains.Abstractions;
 namespace OrleansStore.Grains.Links;
 
 /// <summary>A connected cluster client that tracks whether its calls get responses. Safe for concurrent use.</summary>
-internal sealed class ConnectedClient(IPeerGatewayGrain gateway)
+internal sealed class ConnectedClient(GatewaySelector gateways)
 {
     private readonly TaskCompletionSource _silent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private int _missed;
     private long _lastMissedAt;
 
-    /// <summary>The grain that its calls go to.</summary>
-    public IPeerGatewayGrain Gateway => gateway;
+    /// <summary>The grain for the next call.</summary>
+    public IPeerGatewayGrain Gateway => gateways.Select();
 
     /// <summary>Completes when several consecutive calls have timed out.</summary>
     public Task Silent => _silent.Task;

@@ -22,6 +22,11 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
     private int _leftOut = -1;
     private long _leftOutSince;
 
+    /// <summary>The number of endpoints, including those that are left out or do not resolve.</summary>
+    public int Count => endpoints.Count;
+
+    public TimeProvider Time => time;
+
     public TimeSpan MaxStaleness => refreshPeriod;
 
     public bool IsUpdatable => true;

@@ -131,7 +131,9 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
                 await _gateways.WaitAsync(_stop.Token);
                 host = _createClient();
                 await host.StartAsync(_stop.Token);
-                _client = new ConnectedClient(host.Services.GetRequiredService<IClusterClient>().GetGrain<IPeerGatewayGrain>(0));
+                var grains = host.Services.GetRequiredService<IClusterClient>();
+                _client = new ConnectedClient(
+                    new GatewaySelector(Datacenter, key => grains.GetGrain<IPeerGatewayGrain>(key), _gateways.Count, _gateways.Time, _logger));
                 await _client.Silent.WaitAsync(_stop.Token);
                 _gateways.LeaveOutNext();
                 LogSilent(_logger, Datacenter);

@@ -40,4 +40,6 @@ internal sealed class PeerGatewayGrain(StoreEngine engine, ISiloCluster cluster,
     public ValueTask<byte[]> GetRosterAsync() => new(engine.Uplink is { } uplink
         ? Roster.Of(uplink.Formed.IsCompletedSuccessfully ? uplink.StoreId : StoreId.None, uplink.Topology, uplink.Local.Id).Encode()
         : []);
+
+    public ValueTask<bool> HoldsLinksAsync() => new(engine.Switch?.Holder == cluster.Self);
 }

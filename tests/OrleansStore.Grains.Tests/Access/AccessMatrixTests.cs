@@ -92,6 +92,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["PostAsync"] = static result => result is null,
         ["AbortAsync"] = static result => result is null,
         ["GetRosterAsync"] = static result => result is byte[],
+        ["HoldsLinksAsync"] = static result => result is bool,
     };
 
     // These members of the router send nothing.
