@@ -17,6 +17,13 @@ internal sealed partial class DatabaseLog
         {
             while (Failing() is null && await StepAsync())
             {
+                if (ShouldYield())
+                {
+                    // A flush costs far more than an entry. Work that is ready to run, in this process and then in others, may add to the next one.
+                    // Both calls return at once if a core is free.
+                    await Task.Yield();
+                    Thread.Yield();
+                }
             }
         }
         catch (OperationCanceledException) when (_abandon.IsCancellationRequested)
@@ -49,6 +56,15 @@ internal sealed partial class DatabaseLog
         lock (_gate)
         {
             return _failure;
+        }
+    }
+
+    // In virtual time no work competes for a core.
+    private bool ShouldYield()
+    {
+        lock (_gate)
+        {
+            return !_filling.IsEmpty && _environment.Scheduler == TaskScheduler.Default;
         }
     }
 
