@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>A session, in the format used both in memory and in snapshots.</summary>
+/// <summary>A session, in the format of snapshots.</summary>
 /// <remarks>
 /// <code>
 /// offset  size  field

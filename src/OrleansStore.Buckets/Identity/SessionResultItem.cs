@@ -28,18 +28,13 @@ internal readonly struct SessionResultItem(byte[] bytes)
     /// <summary>The request's fingerprint, followed by its encoded result.</summary>
     public ReadOnlyMemory<byte> Memory => Bytes.AsMemory(KeyBytes);
 
-    public static byte[] Create(SessionId session, ulong sequence, Fingerprint content, WriteResult answer)
+    public static SessionResultItem Create(SessionId session, ulong sequence, Fingerprint content, WriteResult answer)
     {
         var bytes = new byte[AnswerOffset + AnswerCodec.Measure(answer)];
-        WriteKey(bytes, session, sequence);
+        BinaryPrimitives.WriteUInt128BigEndian(bytes, session.Value);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(SequenceOffset), sequence);
         BinaryPrimitives.WriteUInt128LittleEndian(bytes.AsSpan(KeyBytes), content.Value);
         AnswerCodec.Write(answer, bytes.AsSpan(AnswerOffset));
-        return bytes;
-    }
-
-    public static void WriteKey(Span<byte> destination, SessionId session, ulong sequence)
-    {
-        BinaryPrimitives.WriteUInt128BigEndian(destination, session.Value);
-        BinaryPrimitives.WriteUInt64BigEndian(destination[SequenceOffset..], sequence);
+        return new SessionResultItem(bytes);
     }
 }

@@ -19,12 +19,12 @@ public sealed class StateEncoder
     private readonly byte[] _small = new byte[StateFormat.HeaderBytes];
     private readonly XxHash64 _hash = new();
     private TreeCursor<ByKey> _records;
-    private TreeCursor<SessionById> _sessions;
-    private TreeCursor<SessionResultBySequence> _results;
     private TreeCursor<KeyByText> _keys;
     private TreeCursor<PartById> _parts;
     private HistoryCursor _history;
     private int _settingsWritten;
+    private int _sessionsWritten;
+    private int _resultsWritten;
 
     // The pending output: first the small buffer, then the item.
     private StateSection _section = StateSection.Header;
@@ -40,8 +40,6 @@ public sealed class StateEncoder
         ArgumentNullException.ThrowIfNull(view);
         _view = view;
         _records = view.RecordTree.Seek([]);
-        _sessions = view.Sessions.Seek([]);
-        _results = view.SessionResults.Seek([]);
         _keys = view.Keys.Seek([]);
         _parts = view.Parts.Seek([]);
         _history = view.History.Start();
@@ -107,8 +105,8 @@ public sealed class StateEncoder
         {
             StateSection.Settings => LoadSetting(),
             StateSection.Records => LoadItem(ref _records),
-            StateSection.Sessions => LoadItem(ref _sessions),
-            StateSection.SessionResults => LoadItem(ref _results),
+            StateSection.Sessions => LoadItem(_view.Sessions.Sessions, ref _sessionsWritten),
+            StateSection.SessionResults => LoadItem(_view.Sessions.Results, ref _resultsWritten),
             StateSection.Keys => LoadItem(ref _keys),
             StateSection.Parts => LoadItem(ref _parts),
             StateSection.History => LoadEvent(),
@@ -128,8 +126,8 @@ public sealed class StateEncoder
             {
                 StateSection.Settings => StateFormat.SettingCount,
                 StateSection.Records => (ulong)_view.RecordTree.Count,
-                StateSection.Sessions => (ulong)_view.Sessions.Count,
-                StateSection.SessionResults => (ulong)_view.SessionResults.Count,
+                StateSection.Sessions => (ulong)_view.Sessions.Sessions.Length,
+                StateSection.SessionResults => (ulong)_view.Sessions.Results.Length,
                 StateSection.Keys => (ulong)_view.Keys.Count,
                 StateSection.Parts => (ulong)_view.Parts.Count,
                 StateSection.History => (ulong)_view.History.Count,
@@ -147,6 +145,8 @@ public sealed class StateEncoder
 
     private bool LoadItem<TKey>(ref TreeCursor<TKey> cursor)
         where TKey : struct, IItemKey => cursor.MoveNext() && LoadItem(cursor.Current);
+
+    private bool LoadItem(byte[][] items, ref int written) => written < items.Length && LoadItem(items[written++]);
 
     private bool LoadItem(ReadOnlyMemory<byte> item)
     {

@@ -167,12 +167,11 @@ public sealed class BucketState
         return result with { Events = journal.Events };
     }
 
-    /// <summary>Returns an immutable view of the current state in O(1). Later commands use copy-on-write.</summary>
+    /// <summary>Returns an immutable view of the current state. Only the sessions are copied; later commands use copy-on-write for the rest.</summary>
     public BucketView TakeView() => new(Limits, FeatureLevel, AppliedTime, Revision)
     {
         RecordTree = _state.Records.View(),
         Sessions = _state.Sessions.View(),
-        SessionResults = _state.Sessions.ViewResults(),
         Keys = _state.Keys.View(),
         Parts = _state.Parts.View(),
         KeysForgottenThrough = _state.Keys.ForgottenThrough,
@@ -253,7 +252,7 @@ public sealed class BucketState
     /// <param name="remaining">The remaining time to live, which only a leader knows, or null if unknown.</param>
     public StoreRecord? DescribeLease(LeaseId lease, TimeSpan? remaining = null) => _state.Leases.Describe(lease, remaining);
 
-    /// <summary>Returns an independent copy of this state, without its history, in O(1). Both states use copy-on-write afterwards.</summary>
+    /// <summary>Returns an independent copy of this state, without its history. Only the sessions are copied; the rest uses copy-on-write.</summary>
     internal BucketState Fork() => new(_state.Fork());
 
     /// <summary>Returns a log-only state with the same settings.</summary>

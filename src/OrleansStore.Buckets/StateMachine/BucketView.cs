@@ -34,9 +34,7 @@ public sealed class BucketView
 
     internal TreeView<ByKey> RecordTree { get; init; }
 
-    internal TreeView<SessionById> Sessions { get; init; }
-
-    internal TreeView<SessionResultBySequence> SessionResults { get; init; }
+    internal SessionsView Sessions { get; init; }
 
     internal TreeView<KeyByText> Keys { get; init; }
 

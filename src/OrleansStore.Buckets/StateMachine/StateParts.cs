@@ -71,7 +71,7 @@ internal sealed class StateParts
 
     public PartVoter Voter { get; }
 
-    /// <summary>Returns an independent copy without the history. The tables use copy-on-write afterwards.</summary>
+    /// <summary>Returns an independent copy without the history.</summary>
     public StateParts Fork()
     {
         var settings = Settings.Fork();

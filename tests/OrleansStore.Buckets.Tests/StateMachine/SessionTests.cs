@@ -198,6 +198,41 @@ public sealed class SessionTests
     }
 
     [Fact]
+    public void IdleSessions_EndByLastUseAndThenById_WhateverOrderTheyOpenedIn()
+    {
+        var state = BucketState.Create(new BucketLimits { MaxSessionEndsPerCommand = 2 });
+        foreach (var (at, session, sequence) in new (long, ulong, ulong)[] { (0, 1, 1), (1, 3, 1), (2, 2, 1), (3, 4, 1), (5, 3, 2), (5, 2, 2), (9, 1, 2) })
+        {
+            state.Put(at, "a", "1", Make.InSession(session, sequence));
+        }
+
+        state.Apply(new AdvanceTimeCommand(Make.At(Idle + 100)));
+
+        var put = Transaction.Of(Make.Put("a", "1"));
+        Assert.Equal(
+            [WriteStatus.Applied, WriteStatus.RequestExpired, WriteStatus.Applied, WriteStatus.RequestExpired],
+            new ulong[] { 1, 2, 3, 4 }.Select(session => state.FindAnswer(new TransactionCommand(Make.At(Idle), Make.InSession(session, 1), put))!.Status));
+        Assert.Equal(4, state.SessionResultCount);
+    }
+
+    [Fact]
+    public void ViewAndFork_KeepTheirSessions_WhileTheStateChanges()
+    {
+        _state.Put(0, "a", "1", Make.InSession(2, 2));
+        _state.Put(1, "a", "1", Make.InSession(1, 1));
+        var (view, fork) = (_state.TakeView(), _state.Fork());
+        var (viewBytes, forkBytes) = (Make.Encode(view), Make.Encode(fork.TakeView()));
+
+        _state.Put(2, "a", "1", Make.InSession(2, 1));
+        _state.Put(3, "a", "1", Make.InSession(1, 2, answeredUpTo: 1));
+        _state.Apply(new AdvanceTimeCommand(Make.At(Idle + 2)));
+
+        Assert.Equal((1, 1), (_state.SessionCount, _state.SessionResultCount));
+        Assert.Equal(viewBytes, Make.Encode(view));
+        Assert.Equal(forkBytes, Make.Encode(fork.TakeView()));
+    }
+
+    [Fact]
     public void FindAnswer_SaysOnlyWhatNoOtherCommandCanChange()
     {
         var put = Transaction.Of(Make.Put("a", "1"));

@@ -1,8 +1,5 @@
-using System.Buffers.Binary;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Identity;
-using OrleansStore.Buckets.Map;
-using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine.Deduplication;
 
@@ -20,27 +17,48 @@ namespace OrleansStore.Buckets.StateMachine.Deduplication;
 /// </remarks>
 internal sealed class SessionTable(BucketLimits limits)
 {
-    private ByteTree<SessionById> _byId = new();
+    // Invariant: the sequence number of every result is in (AnsweredUpTo, AnsweredUpTo + MaxUnansweredPerSession].
+    private readonly Dictionary<SessionId, Session> _sessions = [];
 
-    // Invariant: the same items as in _byId.
-    private ByteTree<SessionByLastUse> _byLastUse = new();
+    // Invariant: holds each session once, under a time that is not after its last use. A use does not update the queue; EndIdle does.
+    // The id breaks ties, so that sessions end in the same order on every replica, also after a snapshot.
+    private readonly PriorityQueue<Session, (WallTime LastUse, SessionId Id)> _byLastUse = new();
 
-    // Invariant: every result belongs to a session in _byId, and its sequence number is in (AnsweredUpTo, AnsweredUpTo + MaxUnansweredPerSession].
-    private ByteTree<SessionResultBySequence> _results = new();
+    public int Count => _sessions.Count;
 
-    public int Count => _byId.Count;
-
-    public int ResultCount => _results.Count;
+    public int ResultCount { get; private set; }
 
     /// <summary>Slots reserved for pending results.</summary>
     public int Reserved { get; set; }
 
-    public TreeView<SessionById> View() => _byId.View();
+    /// <summary>Returns an immutable view. It copies a reference to each result, so its cost grows with the table.</summary>
+    public SessionsView View()
+    {
+        var view = new SessionsView(new byte[Count][], new byte[ResultCount][]);
+        var (sessions, results) = (0, 0);
+        foreach (var session in _sessions.Values.OrderBy(static session => session.Id))
+        {
+            view.Sessions[sessions++] = SessionItem.Create(session.Id, session.LastUse, session.AnsweredUpTo).Bytes;
+            foreach (var result in session.Results)
+            {
+                view.Results[results++] = result.Bytes;
+            }
+        }
 
-    public TreeView<SessionResultBySequence> ViewResults() => _results.View();
+        return view;
+    }
 
-    /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
-    public SessionTable Fork() => new(limits) { _byId = _byId.Fork(), _byLastUse = _byLastUse.Fork(), _results = _results.Fork(), Reserved = Reserved };
+    /// <summary>Returns an independent copy, which shares the bytes of the results.</summary>
+    public SessionTable Fork()
+    {
+        var fork = new SessionTable(limits) { ResultCount = ResultCount, Reserved = Reserved };
+        foreach (var session in _sessions.Values)
+        {
+            fork.Add(session.Copy());
+        }
+
+        return fork;
+    }
 
     /// <summary>Looks up a request without changing the table.</summary>
     /// <param name="identity">The identity of a request that belongs to a session.</param>
@@ -51,14 +69,14 @@ internal sealed class SessionTable(BucketLimits limits)
     {
         var id = identity.Id;
         var answeredUpTo = identity.AnsweredUpTo;
-        if (Find(id.Session) is { } session)
+        if (_sessions.TryGetValue(id.Session, out var session))
         {
             if (id.Sequence <= session.AnsweredUpTo)
             {
                 return new DeduplicationLookup(Admission.Expired);
             }
 
-            if (FindResult(id.Session, id.Sequence) is { } result)
+            if (session.FindResult(id.Sequence) is { } result)
             {
                 return DeduplicationLookup.Of(result.Memory, content);
             }
@@ -69,88 +87,79 @@ internal sealed class SessionTable(BucketLimits limits)
         {
             return new DeduplicationLookup(Admission.Expired);
         }
-        else if (_byId.Count >= limits.MaxSessions)
+        else if (Count >= limits.MaxSessions)
         {
             return new DeduplicationLookup(Admission.Throttled);
         }
 
-        var fits = id.Sequence - answeredUpTo <= (ulong)limits.MaxUnansweredPerSession && _results.Count + Reserved < limits.MaxSessionResults;
+        var fits = id.Sequence - answeredUpTo <= (ulong)limits.MaxUnansweredPerSession && ResultCount + Reserved < limits.MaxSessionResults;
         return new DeduplicationLookup(fits ? Admission.New : Admission.Throttled);
     }
 
     /// <summary>Records a use of a session, and discards the results that its client has acknowledged. Does nothing for an unknown session.</summary>
     public void Touch(RequestIdentity identity, WallTime now)
     {
-        if (Find(identity.Id.Session) is not { } session)
+        if (_sessions.TryGetValue(identity.Id.Session, out var session))
         {
-            return;
+            session.LastUse = now;
+            ResultCount -= session.Acknowledge(identity.AnsweredUpTo);
         }
-
-        var answeredUpTo = Math.Max(session.AnsweredUpTo, identity.AnsweredUpTo);
-        if (session.LastUse == now && session.AnsweredUpTo == answeredUpTo)
-        {
-            return;
-        }
-
-        ForgetAnswers(session.Id, answeredUpTo);
-        _byLastUse.Remove(SessionByLastUse.Of(session.Bytes));
-        AddSession(SessionItem.Create(session.Id, now, answeredUpTo));
     }
 
     /// <summary>Stores the result of a request that <see cref="Recall"/> reported as new, and opens its session if it is unknown.</summary>
     public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer, WallTime now)
     {
-        Open(identity, now);
-        var replaced = _results.Put(SessionResultItem.Create(identity.Id.Session, identity.Id.Sequence, content, answer));
-        Invariant.Check(replaced is null, "a request is decided once");
+        var session = Open(identity, now);
+        session.AddResult(SessionResultItem.Create(session.Id, identity.Id.Sequence, content, answer));
+        ResultCount++;
     }
 
     /// <summary>
     /// Opens the session of a request that <see cref="Recall"/> reported as new, if the session is unknown. A later command that decides the request can then
     /// detect whether the session has ended.
     /// </summary>
-    public void Open(RequestIdentity identity, WallTime now)
-    {
-        if (Find(identity.Id.Session) is null)
-        {
-            AddSession(SessionItem.Create(identity.Id.Session, now, identity.AnsweredUpTo));
-        }
-    }
+    public Session Open(RequestIdentity identity, WallTime now) =>
+        _sessions.TryGetValue(identity.Id.Session, out var session) ? session : Add(new Session(identity.Id.Session, now, identity.AnsweredUpTo));
 
     /// <summary>Whether the client may still ask for the result of a request.</summary>
-    public bool Awaits(RequestId id) => Find(id.Session) is { } session && id.Sequence > session.AnsweredUpTo;
+    public bool Awaits(RequestId id) => _sessions.TryGetValue(id.Session, out var session) && id.Sequence > session.AnsweredUpTo;
 
     /// <summary>Ends sessions that have exceeded the idle timeout, longest idle first, up to the limit for one command.</summary>
     public void EndIdle(WallTime now)
     {
-        for (var i = 0; i < limits.MaxSessionEndsPerCommand; i++)
+        var ended = 0;
+        while (ended < limits.MaxSessionEndsPerCommand && _byLastUse.TryPeek(out var session, out var queued)
+            && now - queued.LastUse >= limits.SessionIdleTimeout)
         {
-            if (_byLastUse.Current.First() is not { } item || now - new SessionItem(item).LastUse < limits.SessionIdleTimeout)
+            if (session.LastUse > queued.LastUse)
             {
-                return;
+                _byLastUse.DequeueEnqueue(session, (session.LastUse, session.Id));
+                continue;
             }
 
-            _byLastUse.Remove(SessionByLastUse.Of(item));
-            _byId.Remove(SessionById.Of(item));
-            ForgetAnswers(new SessionItem(item).Id, ulong.MaxValue);
+            _byLastUse.Dequeue();
+            _sessions.Remove(session.Id);
+            ResultCount -= session.Results.Length;
+            ended++;
         }
     }
 
     /// <summary>Adds a session from a snapshot.</summary>
-    public void Restore(SessionItem session) => AddSession(session);
+    public void Restore(SessionItem session) => Add(new Session(session.Id, session.LastUse, session.AnsweredUpTo));
 
     /// <summary>Adds a result from a snapshot. Its session must have been added first.</summary>
     /// <returns>False if the session is unknown or the sequence number is outside its window.</returns>
     public bool TryRestore(SessionResultItem result)
     {
-        if (Find(result.Session) is not { } session ||
+        if (!_sessions.TryGetValue(result.Session, out var session) ||
             result.Sequence <= session.AnsweredUpTo ||
             result.Sequence - session.AnsweredUpTo > (ulong)limits.MaxUnansweredPerSession)
         {
             return false;
         }
 
-        _results.Put(result.Bytes);
+        session.AddResult(result);
+        ResultCount++;
         return true;
     }
 
@@ -160,46 +169,10 @@ internal sealed class SessionTable(BucketLimits limits)
         return age >= -limits.AllowedClockLead && age < limits.SessionIdleTimeout - limits.AllowedClockLead;
     }
 
-    private SessionItem? Find(SessionId session)
+    private Session Add(Session session)
     {
-        Span<byte> key = stackalloc byte[SessionItem.IdBytes];
-        BinaryPrimitives.WriteUInt128BigEndian(key, session.Value);
-        return _byId.Find(key) is { } item ? new SessionItem(item) : null;
-    }
-
-    private SessionResultItem? FindResult(SessionId session, ulong sequence)
-    {
-        Span<byte> key = stackalloc byte[SessionResultItem.KeyBytes];
-        SessionResultItem.WriteKey(key, session, sequence);
-        return _results.Find(key) is { } item ? new SessionResultItem(item) : null;
-    }
-
-    private void AddSession(SessionItem session)
-    {
-        _byId.Put(session.Bytes);
-        _byLastUse.Put(session.Bytes);
-    }
-
-    private void ForgetAnswers(SessionId session, ulong answeredUpTo)
-    {
-        Span<byte> first = stackalloc byte[SessionResultItem.KeyBytes];
-        SessionResultItem.WriteKey(first, session, 0);
-        while (true)
-        {
-            // A removal invalidates the cursor, so each iteration seeks again.
-            var cursor = _results.Current.Seek(first);
-            if (!cursor.MoveNext())
-            {
-                return;
-            }
-
-            var result = new SessionResultItem(cursor.Current);
-            if (result.Session != session || result.Sequence > answeredUpTo)
-            {
-                return;
-            }
-
-            _results.Remove(SessionResultBySequence.Of(result.Bytes));
-        }
+        _sessions.Add(session.Id, session);
+        _byLastUse.Enqueue(session, (session.LastUse, session.Id));
+        return session;
     }
 }
