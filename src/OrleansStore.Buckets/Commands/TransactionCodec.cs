@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using System.Text;
 using OrleansStore.Buckets.Binary;
 using OrleansStore.Buckets.Restores;
@@ -29,6 +30,7 @@ namespace OrleansStore.Buckets.Commands;
 public static class TransactionCodec
 {
     private const string Subject = "A transaction";
+    private const string DefaultContentType = "application/octet-stream";
     private const int KeyOverheadBytes = 6;
 
     // No transaction has so many guards.
@@ -145,16 +147,11 @@ public static class TransactionCodec
             reader.Require(guardCount <= StoreLimits.MaxGuards, "guard count", guardCount);
             reader.Require(operationCount <= StoreLimits.MaxOperations, "operation count", operationCount);
             reader.Require(otherwiseCount <= 1 + StoreLimits.MaxOperations, "size of the second branch", otherwiseCount);
-            var guards = ImmutableArray.CreateBuilder<Guard>(guardCount);
-            for (var i = 0; i < guardCount; i++)
-            {
-                guards.Add(ReadGuard(ref reader, bytes));
-            }
-
+            var guards = ReadGuards(ref reader, bytes, guardCount);
             var operations = ReadOperations(ref reader, bytes, operationCount);
             var otherwise = otherwiseCount == 0 ? default : ReadOperations(ref reader, bytes, otherwiseCount - 1);
             reader.RequireEnd();
-            var transaction = new Transaction(guards.MoveToImmutable(), operations, otherwise, StoreLimits.MaxValueBytes);
+            var transaction = new Transaction(guards, operations, otherwise, StoreLimits.MaxValueBytes);
             reader.Require(transaction.IsExtended == isExtended, "form for its content", isExtended ? 1 : 0);
             return transaction;
         }
@@ -255,15 +252,26 @@ public static class TransactionCodec
         }
     }
 
-    private static ImmutableArray<Operation> ReadOperations(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count)
+    private static ImmutableArray<Guard> ReadGuards(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count)
     {
-        var operations = ImmutableArray.CreateBuilder<Operation>(count);
+        var guards = count == 0 ? [] : new Guard[count];
         for (var i = 0; i < count; i++)
         {
-            operations.Add(ReadOperation(ref reader, bytes));
+            guards[i] = ReadGuard(ref reader, bytes);
         }
 
-        return operations.MoveToImmutable();
+        return ImmutableCollectionsMarshal.AsImmutableArray(guards);
+    }
+
+    private static ImmutableArray<Operation> ReadOperations(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count)
+    {
+        var operations = new Operation[count];
+        for (var i = 0; i < count; i++)
+        {
+            operations[i] = ReadOperation(ref reader, bytes);
+        }
+
+        return ImmutableCollectionsMarshal.AsImmutableArray(operations);
     }
 
     private static StoreKey ReadKey(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
@@ -349,7 +357,7 @@ public static class TransactionCodec
         var flags = reader.ReadUInt32("flags");
         var expiry = ReadExpiry(ref reader);
         var owner = ReadOwner(ref reader);
-        var contentType = Encoding.Latin1.GetString(reader.Take(reader.ReadByte("content type length"), "content type"));
+        var contentType = ReadContentType(ref reader);
         var value = ReadValue(ref reader, bytes);
         if (kind == OperationKind.Put)
         {
@@ -358,6 +366,13 @@ public static class TransactionCodec
 
         reader.Require(owner is null && contentType.Length == 0, "lock", contentType.Length);
         return Operation.Lock(key, value, expiry, flags);
+    }
+
+    private static string ReadContentType(ref SpanReader reader)
+    {
+        // Most puts have the default content type, which needs no new string.
+        var text = reader.Take(reader.ReadByte("content type length"), "content type");
+        return Ascii.Equals(text, DefaultContentType) ? DefaultContentType : Encoding.Latin1.GetString(text);
     }
 
     private static Expiry ReadExpiry(ref SpanReader reader)

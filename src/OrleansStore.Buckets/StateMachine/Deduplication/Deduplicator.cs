@@ -18,12 +18,21 @@ internal sealed class Deduplicator(BucketLimits limits, ChangeJournal journal, R
     }
 
     /// <summary>Looks up a transaction without changing anything. One without a request id is always new.</summary>
-    public DeduplicationLookup Recall(TransactionCommand command) =>
-        command.Identity.Id.Form == RequestIdForm.None ? new DeduplicationLookup(Admission.New) : Recall(command.Identity, command.Content);
+    public DeduplicationLookup Recall(TransactionCommand command)
+    {
+        if (command.Identity.Id.Form == RequestIdForm.None)
+        {
+            return new DeduplicationLookup(Admission.New);
+        }
+
+        // Only a retry needs its fingerprint compared. A leader would have to encode and hash the transaction to get it.
+        var lookup = Recall(command.Identity, content: null);
+        return lookup.Admission == Admission.Answered ? Recall(command.Identity, command.Content) : lookup;
+    }
 
     /// <summary>Looks up a request without changing anything.</summary>
     /// <param name="identity">The identity of the request.</param>
-    /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
+    /// <param name="content">The fingerprint of the request; null to accept any content.</param>
     public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content) => identity.Id.Form == RequestIdForm.Session
         ? sessions.Recall(identity, content, journal.Time, records.Own.Restore.Began)
         : keys.Recall(identity.Id.Key!, content);

@@ -51,7 +51,7 @@ internal sealed class RequestDecider(
 
         // Rejections are remembered too, because a later attempt could find its guards true. An unknown lease is the exception, because the router registers it
         // and retries.
-        if (answer.Status != WriteStatus.LeaseEnded)
+        if (command.Identity.Id.Form != RequestIdForm.None && answer.Status != WriteStatus.LeaseEnded)
         {
             requests.Remember(command.Identity, command.Content, answer);
         }
