@@ -2,9 +2,10 @@
 # Measures OrleansStore and etcd in turn on this machine, and prints the medians of the rounds and their ratios.
 #
 #   infra/bench/compare.sh [--against etcd|etcd-grpc|orleans|orleans-postgres] [--primary DC|ring] [--connections N] [--seconds S] [--rounds R]
-#                          [--value-bytes B] [--keys K] [--buckets N]
+#                          [--value-bytes B] [--keys K] [--buckets N] [--warm-up S] [--silo FOLDER]
 #
-# Each side runs three processes on loopback. Every write is synced on a majority, and every read is linearizable. Any error ends the run with exit code 1.
+# Each side runs three processes on loopback, and stays up for all rounds. --silo names a published server; by default it is published now.
+# Every write is synced on a majority, and every read is linearizable. Any error ends the run with exit code 1.
 #
 # etcd (default)    The Orleans engine with default settings, the same with --primary dc1, and etcd. wrk calls dc1 over HTTP with random keys.
 #                   h2load calls etcd's leader over gRPC with one key. --primary measures only that placement.
@@ -15,13 +16,13 @@
 # Needs the .NET SDK, wrk and curl; for etcd also the Debian packages etcd-server, etcd-client and nghttp2-client; for PostgreSQL initdb, postgres and psql.
 set -euo pipefail
 
-against=etcd connections=64 seconds=15 rounds=3 primary='' bytes=256 keys=100000 buckets=64
+against=etcd connections=64 seconds=4 rounds=5 primary='' bytes=256 keys=100000 buckets=64 warm_up=12 silo=''
 while [ $# -gt 0 ]; do
   case $1 in
     --against) against=$2 ;;
     --connections) connections=$2 ;; --seconds) seconds=$2 ;; --rounds) rounds=$2 ;; --primary) primary=$2 ;;
-    --value-bytes) bytes=$2 ;; --keys) keys=$2 ;; --buckets) buckets=$2 ;;
-    --help | -h) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    --value-bytes) bytes=$2 ;; --keys) keys=$2 ;; --buckets) buckets=$2 ;; --warm-up) warm_up=$2 ;; --silo) silo=$2 ;;
+    --help | -h) sed -n '2,16s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) echo "compare.sh: unknown option $1; see --help" >&2; exit 2 ;;
   esac
   shift 2
@@ -41,18 +42,18 @@ done
 root=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d)
 pids=() servers=()
+declare -A pids_of
 stop() {
   for pid in "${pids[@]}"; do kill "$pid" 2>/dev/null || true; done
   for pid in "${pids[@]}"; do wait "$pid" 2>/dev/null || true; done
   for pid in "${servers[@]}"; do kill -QUIT "$pid" 2>/dev/null || true; done
   for pid in "${servers[@]}"; do wait "$pid" 2>/dev/null || true; done
-  pids=() servers=()
 }
 trap 'stop; rm -rf "$work"' EXIT
 publish() { # project, folder: compiled ahead of time, as it is installed
   dotnet publish "$root/$1" -c Release --use-current-runtime --self-contained false -v quiet -o "$work/$2" >"$work/build.log" 2>&1 || { cat "$work/build.log" >&2; exit 2; }
 }
-publish silo silo
+[ -n "$silo" ] || { publish silo silo; silo=$work/silo; }
 [ "$against" != orleans-postgres ] || publish client/OrleansStore.Cli tool
 
 # wrk's arguments after --: value bytes, keys, first key of a preload.
@@ -83,16 +84,16 @@ frame() { local size shift; size=$(wc -c <"$1"); byte 0; for shift in 24 16 8 0;
 { cat "$work/get.message"; byte 18; varint "$bytes"; head -c "$bytes" /dev/zero | tr '\0' v; } >"$work/put.message"
 for operation in put get; do frame "$work/$operation.message" >"$work/$operation.grpc"; done
 
+# The following functions use the ports ${n}101 to ${n}503 and the folder $work/$n, where n is the number of the side.
 start_embedded() {
-  local peers=dc1=127.0.0.1:15201,dc2=127.0.0.1:15202,dc3=127.0.0.1:15203 i
+  local peers=dc1=127.0.0.1:${n}201,dc2=127.0.0.1:${n}202,dc3=127.0.0.1:${n}203 i
   local where=(); [ "$primary" = ring ] || where=(--primary "$primary")
   for i in 1 2 3; do
-    "$work/silo/OrleansStore.Silo" --datacenter dc$i --http 127.0.0.1:1510$i --peer 127.0.0.1:1520$i --peers $peers --data "$work/data" \
-      --buckets "$buckets" "${where[@]}" >"$work/dc$i.log" 2>&1 &
+    "$silo/OrleansStore.Silo" --engine embedded --datacenter dc$i --http 127.0.0.1:${n}10$i --peer 127.0.0.1:${n}20$i --peers $peers \
+      --data "$work/$n" --buckets "$buckets" "${where[@]}" >"$work/$n-dc$i.log" 2>&1 &
     pids+=($!)
   done
-  for i in 1 2 3; do await "http://127.0.0.1:1510$i/health/ready"; done
-  target=http://127.0.0.1:15101
+  for i in 1 2 3; do await "http://127.0.0.1:${n}10$i/health/ready"; done
 }
 
 start_orleans() { # further arguments, with {i} for the number of the datacenter
@@ -100,19 +101,18 @@ start_orleans() { # further arguments, with {i} for the number of the datacenter
   [ "$primary" = ring ] || where=(--primary "$primary")
   for i in 1 2 3; do
     remotes=''
-    for j in 1 2 3; do [ $i = $j ] || remotes+=",dc$j=127.0.0.1:1540$j"; done
-    "$work/silo/OrleansStore.Silo" --engine orleans --datacenter dc$i --http 127.0.0.1:1510$i --silo-port 1530$i --gateway-port 1540$i --remotes "${remotes#,}" \
-      --data "$work/data" --buckets "$buckets" "${where[@]}" "${@//\{i\}/$i}" >"$work/dc$i.log" 2>&1 &
+    for j in 1 2 3; do [ $i = $j ] || remotes+=",dc$j=127.0.0.1:${n}40$j"; done
+    "$silo/OrleansStore.Silo" --engine orleans --datacenter dc$i --http 127.0.0.1:${n}10$i --silo-port ${n}30$i --gateway-port ${n}40$i --remotes "${remotes#,}" \
+      --data "$work/$n" --buckets "$buckets" "${where[@]}" "${@//\{i\}/$i}" >"$work/$n-dc$i.log" 2>&1 &
     pids+=($!)
   done
-  for i in 1 2 3; do await "http://127.0.0.1:1510$i/health/ready"; done
-  target=http://127.0.0.1:15101
+  for i in 1 2 3; do await "http://127.0.0.1:${n}10$i/health/ready"; done
 }
 
 start_etcd-front() {
-  start_orleans --etcd '127.0.0.1:1537{i}'
+  start_orleans --etcd "127.0.0.1:${n}37{i}"
   # The first call creates the keyspace.
-  ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:15371 --command-timeout 30s get key >/dev/null
+  ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:${n}371 --command-timeout 30s get key >/dev/null
 }
 
 start_orleans-postgres() {
@@ -121,34 +121,33 @@ start_orleans-postgres() {
   [ "$(id -u)" != 0 ] || as=(setpriv "--reuid=$(getent passwd postgres >/dev/null && echo postgres || echo nobody)" --clear-groups)
   chmod 755 "$work"
   for i in 1 2 3; do
-    rm -rf "$work/pg$i"
     mkdir "$work/pg$i"
     [ ${#as[@]} = 0 ] || chown "${as[1]#--reuid=}" "$work/pg$i"
     "${as[@]}" initdb -D "$work/pg$i/data" -U postgres -A trust -E UTF8 --locale=C >"$work/initdb$i.log" 2>&1 || { cat "$work/initdb$i.log" >&2; exit 2; }
-    "${as[@]}" postgres -D "$work/pg$i/data" -p 1550$i -c listen_addresses=127.0.0.1 -c "unix_socket_directories=$work/pg$i" >"$work/postgres$i.log" 2>&1 &
+    "${as[@]}" postgres -D "$work/pg$i/data" -p ${n}50$i -c listen_addresses=127.0.0.1 -c "unix_socket_directories=$work/pg$i" >"$work/postgres$i.log" 2>&1 &
     servers+=($!)
   done
   for i in 1 2 3; do
-    for _ in $(seq 100); do psql -h 127.0.0.1 -p 1550$i -U postgres -qc 'SELECT 1' >/dev/null 2>&1 && break; sleep 0.1; done
-    "$work/tool/ostore" schema apply --postgres "Host=127.0.0.1;Port=1550$i;Database=postgres;Username=postgres" >"$work/schema$i.log" 2>&1 || { cat "$work/schema$i.log" >&2; exit 2; }
+    for _ in $(seq 100); do psql -h 127.0.0.1 -p ${n}50$i -U postgres -qc 'SELECT 1' >/dev/null 2>&1 && break; sleep 0.1; done
+    "$work/tool/ostore" schema apply --postgres "Host=127.0.0.1;Port=${n}50$i;Database=postgres;Username=postgres" >"$work/schema$i.log" 2>&1 || { cat "$work/schema$i.log" >&2; exit 2; }
   done
-  start_orleans --storage postgres --postgres 'Host=127.0.0.1;Port=1550{i};Database=postgres;Username=postgres'
+  start_orleans --storage postgres --postgres "Host=127.0.0.1;Port=${n}50{i};Database=postgres;Username=postgres"
 }
 
 start_etcd() {
-  local cluster=m1=http://127.0.0.1:15381,m2=http://127.0.0.1:15382,m3=http://127.0.0.1:15383 i
+  local cluster=m1=http://127.0.0.1:${n}381,m2=http://127.0.0.1:${n}382,m3=http://127.0.0.1:${n}383 i
   for i in 1 2 3; do
     etcd --name m$i --data-dir "$work/m$i" --log-level error --quota-backend-bytes 8589934592 \
-      --listen-client-urls http://127.0.0.1:1537$i --advertise-client-urls http://127.0.0.1:1537$i \
-      --listen-peer-urls http://127.0.0.1:1538$i --initial-advertise-peer-urls http://127.0.0.1:1538$i \
+      --listen-client-urls http://127.0.0.1:${n}37$i --advertise-client-urls http://127.0.0.1:${n}37$i \
+      --listen-peer-urls http://127.0.0.1:${n}38$i --initial-advertise-peer-urls http://127.0.0.1:${n}38$i \
       --initial-cluster $cluster --initial-cluster-state new >"$work/m$i.log" 2>&1 &
     pids+=($!)
   done
-  for i in 1 2 3; do await "http://127.0.0.1:1537$i/health"; done
+  for i in 1 2 3; do await "http://127.0.0.1:${n}37$i/health"; done
 }
 
 find_leader() { # of etcd or the etcd front
-  ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:15371,http://127.0.0.1:15372,http://127.0.0.1:15373 endpoint status |
+  ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:${n}371,http://127.0.0.1:${n}372,http://127.0.0.1:${n}373 endpoint status |
     awk -F', ' '$5 == "true" {print $1}'
 }
 
@@ -162,7 +161,7 @@ fail() { echo "compare.sh: $1" >&2; cat "$work/report" >&2; exit 1; }
 
 # The next two functions take an operation, a number of callers and seconds. They print: requests, requests/s, p50 ms, p99 ms.
 load_store() { # and the first key of a preload
-  wrk -t$(($2 < 2 ? 1 : 2)) -c"$2" -d"$3s" --latency -s "$work/$1.lua" "$target" -- "$bytes" "$keys" "${4:-0}" >"$work/report"
+  wrk -t$(($2 < 2 ? 1 : 2)) -c"$2" -d"$3s" --latency -s "$work/$1.lua" "http://127.0.0.1:${n}101" -- "$bytes" "$keys" "${4:-0}" >"$work/report"
   ! grep -qE 'Non-2xx|Socket errors' "$work/report" || fail "the $1 load of $side had errors:"
   awk 'function ms(text) { return text ~ /us$/ ? text / 1000 : text ~ /ms$/ ? text + 0 : text * 1000 }
     $1 == "50%" {p50 = ms($2)} $1 == "99%" {p99 = ms($2)} $1 == "Requests/sec:" {rate = $2} /requests in/ {count = $1}
@@ -208,14 +207,27 @@ preload() {
   done
 }
 
-ticks() { cat $(printf '/proc/%s/stat ' "${pids[@]}") | awk '{sum += $14 + $15} END {print sum}'; }
+ticks() { cat $(printf '/proc/%s/stat ' ${pids_of[$side]}) | awk '{sum += $14 + $15} END {print sum}'; }
+
+choose() { # index of a side
+  side=${sides[$1]} n=$((15 + $1)) load=load_store
+  program=${side%:*} primary=${side#*:}
+  [[ $program != etcd* ]] || load=load_etcd
+}
+
+# The store compiles its hot code in the background, which takes about half a minute while the load keeps two cores busy.
+warm() {
+  [ $load = load_etcd ] || preload
+  local time=$warm_up
+  [ "$program" != etcd ] || time=8
+  $load get 64 $((time / 4 + 1)) >/dev/null
+  $load put 64 "$time" >/dev/null
+}
 
 measure() { # appends lines "operation requests/s p50 p99 us"; the last is the processor time of all three processes per request
-  local load=load_store operation before result
-  case $program in
-    etcd*) load=load_etcd; load_etcd put 64 10 >/dev/null; load_etcd get 64 3 >/dev/null ;;
-    *) preload ;;
-  esac
+  local operation before result
+  # Buckets may have fallen asleep while the other sides were measured.
+  $load put 64 1 >/dev/null
   for operation in put get; do
     before=$(ticks)
     result=$($load $operation "$connections" "$seconds")
@@ -240,14 +252,18 @@ title() { # side
   esac
 }
 
+for index in "${!sides[@]}"; do
+  choose "$index"
+  "start_$program"
+  pids_of[$side]=${pids[*]: -3}
+  warm
+done
+
 for round in $(seq "$rounds"); do
   echo "round $round of $rounds: operation, requests/s, p50 ms, p99 ms, us of processor time"
-  for side in "${sides[@]}"; do
-    program=${side%:*} primary=${side#*:}
-    rm -rf "$work/data" "$work"/m[123]
-    "start_$program"
+  for index in "${!sides[@]}"; do
+    choose "$index"
     measure
-    stop
   done
 done
 

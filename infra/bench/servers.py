@@ -54,7 +54,7 @@ class Servers:
 class Store(Servers):
     """A store on the Orleans engine with one process for each datacenter. It uses the ports from port + 1 to port + 23. In a flag, {} is the datacenter's number."""
 
-    def __init__(self, name, server, port, flags, scheme="http", datacenters=3, first=1):
+    def __init__(self, name, server, port, flags, scheme="http", datacenters=3, first=1, environment=None):
         numbers = range(1, datacenters + 1)
         started = numbers[first - 1:]  # The caller runs the datacenters before the first one.
         self.addresses = [f"{scheme}://127.0.0.1:{port + i}" for i in started]
@@ -64,4 +64,4 @@ class Store(Servers):
             ports = ["--http", f"127.0.0.1:{port + i}", "--silo-port", f"{port + 10 + i}", "--gateway-port", f"{port + 20 + i}"]
             own = [*ports, *(["--remotes", remotes] if remotes else []), *(flag.format(i) for flag in flags)]
             commands.append([server, "--engine", "orleans", "--datacenter", f"dc{i}", "--data", f"data-{name}", *own])
-        super().__init__(name, commands, [f"{address}/health/ready" for address in self.addresses])
+        super().__init__(name, commands, [f"{address}/health/ready" for address in self.addresses], environment)
