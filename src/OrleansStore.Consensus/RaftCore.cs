@@ -1,3 +1,4 @@
+using OrleansStore.Consensus.Driving;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Consensus.Reads;
@@ -212,6 +213,22 @@ public sealed class RaftCore
     /// </summary>
     /// <param name="count">The number of skipped ticks; not negative.</param>
     public void PassTicks(int count) => _parts.Ticks.Skip(count);
+
+    /// <summary>
+    /// Lets a proxy handle the heartbeats, if this is an awake follower that knows its leader, or an awake leader that has nothing to replicate to a majority.
+    /// Call it only if <see cref="HasReady"/> is false. If it succeeds, <see cref="Unpark"/> must precede the next input and any use of the promise.
+    /// </summary>
+    /// <param name="proxy">A proxy that is not active.</param>
+    public bool TryPark(HeartbeatProxy proxy) => _parts.Parking.TryPark(proxy);
+
+    /// <summary>Takes over from a proxy. Afterwards, call <see cref="PassTicks"/> with the ticks since the proxy last sent or answered a heartbeat.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="proxy">The proxy that was passed to <see cref="TryPark"/>.</param>
+    public void Unpark(MonotonicTime now, HeartbeatProxy proxy) => _parts.Parking.Unpark(now, proxy);
+
+    /// <summary>Counts the responses that a proxy has recorded toward <see cref="LeaseEndAt"/>, without unparking. Intended for external checkers.</summary>
+    /// <param name="proxy">The proxy of this replica. The call has no effect if it is not active.</param>
+    public void CountResponses(HeartbeatProxy proxy) => proxy.ApplyResponses(_parts.Tracker);
 
     /// <summary>Proposes one command.</summary>
     /// <param name="now">The current time.</param>

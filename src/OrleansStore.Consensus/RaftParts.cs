@@ -55,6 +55,7 @@ internal sealed class RaftParts
         Messages = new MessageDispatcher(
             options, Self, Leases, Reads, Proposer, Transfer, Transitions, voter, Candidate, Follower, Leader, Hibernator, Outbox);
         Ticks = new TickDispatcher(Self, ElectionTimer, Heartbeats, Candidate, Leader);
+        Parking = new ParkingHandler(options, Clock, Self, Log, Tracker, ElectionTimer, Promise, Heartbeats, preferredLeader, Hibernator, Ticks, Outbox);
         Acknowledgements = new AcknowledgementHandler(Self, Log, Proposer, Messages, Outbox);
 
         // The initial role is not a change that the first Ready must report.
@@ -105,6 +106,8 @@ internal sealed class RaftParts
     public MessageDispatcher Messages { get; }
 
     public TickDispatcher Ticks { get; }
+
+    public ParkingHandler Parking { get; }
 
     public AcknowledgementHandler Acknowledgements { get; }
 

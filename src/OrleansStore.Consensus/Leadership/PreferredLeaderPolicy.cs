@@ -1,3 +1,4 @@
+using OrleansStore.Consensus.Replication;
 using OrleansStore.Consensus.State;
 
 namespace OrleansStore.Consensus.Leadership;
@@ -12,6 +13,12 @@ internal sealed class PreferredLeaderPolicy(
     private int _backoff = 1;
     private int _ticksUntilNextAttempt;
 
+    private bool PrefersOther =>
+        preferences.Preferred != options.Id && preferences.Preferred != ReplicaId.None && !preferences.LowPriority.Contains(preferences.Preferred);
+
+    /// <summary>Whether later heartbeats may start a transfer without any other input, because the preferred replica is receiving the log.</summary>
+    public bool IsTransferAhead(ProgressTracker tracker) => PrefersOther && tracker.Find(preferences.Preferred) is { State: ProgressState.Replicate };
+
     /// <summary>Delays the first attempt of a new leader by an election timeout.</summary>
     /// <remarks>
     /// A replica that has just transferred leadership, because it is stopping or must not lead, still responds for a short time. An attempt to transfer
@@ -25,7 +32,7 @@ internal sealed class PreferredLeaderPolicy(
     {
         _ticksUntilNextAttempt -= elapsedTicks;
         var preferred = preferences.Preferred;
-        if (preferred == options.Id || preferred == ReplicaId.None || preferences.LowPriority.Contains(preferred))
+        if (!PrefersOther)
         {
             _backoff = 1;
             return;

@@ -38,7 +38,7 @@ internal sealed class Hibernator(
     private MonotonicTime _handshakeStart;
     private int _handshakeTicks;
 
-    private bool IsIdleLeader =>
+    public bool IsIdleLeader =>
         self.IsLeader && self.IsAwake && !tracker.Config.IsJoint && !transfer.IsInProgress && !reads.HasPendingRequests && reads.HasCommittedInTerm
         && log.Commit == log.LastIndex && log.Applied == log.LastIndex && log.Durable == log.LastIndex;
 

@@ -15,6 +15,8 @@ internal sealed class Outbox(ReplicaState self)
 
     public bool IsEmpty => _messages.Count == 0 && _messagesAfterAppend.Count == 0 && _readStates.Count == 0;
 
+    public bool IsTermDurable => _durableTerm == self.Term;
+
     /// <summary>The member most recently found to have lost entries that it had acknowledged; <see cref="ReplicaId.None"/> if there is none.</summary>
     public ReplicaId ForgetfulMember { get; set; }
 
@@ -43,7 +45,7 @@ internal sealed class Outbox(ReplicaState self)
         RaftMessageType.VoteResponse or RaftMessageType.PreVoteResponse => true,
         RaftMessageType.AppendResponse => true,
         RaftMessageType.HibernateResponse => true,
-        RaftMessageType.HeartbeatResponse => _durableTerm != self.Term,
+        RaftMessageType.HeartbeatResponse => !IsTermDurable,
         _ => false,
     };
 }
