@@ -267,6 +267,12 @@ internal sealed partial class SimChecks
             return;
         }
 
+        if (silo.Now - silo.ParkedSince(bucket) > silo.Options.Raft.LeaseDuration)
+        {
+            // The lease or the promise now comes from the proxy alone.
+            _cluster.Reached(status.Role == RaftRole.Leader ? "leader parked beyond a lease" : "follower parked beyond a lease");
+        }
+
         var key = (datacenter.Replica, bucket);
         var last = _glances.GetValueOrDefault(key);
         var glance = new Glance(

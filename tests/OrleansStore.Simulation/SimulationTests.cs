@@ -21,7 +21,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         "delete NotFound", "transaction Applied", "transaction PreconditionFailed", "outcome Applied", "outcome NeverApplied", "expiring put Applied",
         "branching transaction Applied", "no answer at all", "leader change", "learner", "joint configuration",
         "activated again", "activation refused", "damage found", "poisoned log", "flipped bit", "awake again in a partition", "awake again in memory",
-        "quorum without the others", "disks full everywhere",
+        "quorum without the others", "disks full everywhere", "leader parked beyond a lease", "follower parked beyond a lease",
         "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found",
         "past compared", "deletion by prefix Applied",
         "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described", "local lease kept", "record released",

@@ -5,6 +5,7 @@ using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
+using OrleansStore.Consensus.Driving;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Diagnostics;
@@ -216,6 +217,12 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <summary>The index of a snapshot that storage cannot read. A member that needs a snapshot gets a new one.</summary>
     internal LogIndex DamagedSnapshot { get => _parts.Snapshots.Damaged; set => _parts.Snapshots.Damaged = value; }
+
+    /// <summary>The time from which <see cref="BucketReplicaOptions.HibernateAfter"/> counts.</summary>
+    internal MonotonicTime LastUsed => _parts.Sleep.LastUsed;
+
+    /// <summary>The time of the latest input.</summary>
+    internal MonotonicTime LastInputAt => _parts.Clock.Now;
 
     private bool HasUnflushedInput => _parts.Proposals.UnproposedCount > 0 || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
 
@@ -503,6 +510,21 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <inheritdoc cref="RaftCore.LeaseEndAt"/>
     public MonotonicTime? LeaseEndAt(MonotonicTime now) => _core.LeaseEndAt(now);
+
+    /// <summary>Hands the heartbeats to a proxy, if the last flush has left nothing else to do. <see cref="Unpark"/> must precede the next input.</summary>
+    /// <param name="proxy">A proxy that is not active.</param>
+    /// <param name="duration">The time after <see cref="LastInputAt"/> from which the proxy must no longer act.</param>
+    internal bool TryPark(HeartbeatProxy proxy, out TimeSpan duration)
+    {
+        duration = _parts.Parking.FindDuration();
+        return duration > TimeSpan.Zero && !HasWork && _core.TryPark(proxy);
+    }
+
+    /// <inheritdoc cref="RaftCore.Unpark"/>
+    internal void Unpark(MonotonicTime now, HeartbeatProxy proxy) => _core.Unpark(now, proxy);
+
+    /// <inheritdoc cref="RaftCore.CountResponses"/>
+    internal void CountResponses(HeartbeatProxy proxy) => _core.CountResponses(proxy);
 
     /// <summary>Applies all entries that are known to be committed, including the deferred ones.</summary>
     internal void ApplyCommitted()

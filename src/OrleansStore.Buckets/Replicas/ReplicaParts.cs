@@ -52,6 +52,7 @@ internal sealed class ReplicaParts
         Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
         DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
+        Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
         var applier = new EntryApplier(core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members);
         Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, effects);
     }
@@ -101,6 +102,8 @@ internal sealed class ReplicaParts
     public SleepPolicy Sleep { get; }
 
     public DueTimeKeeper DueTime { get; }
+
+    public ParkingPolicy Parking { get; }
 
     public ReadyProcessor Readys { get; }
 }

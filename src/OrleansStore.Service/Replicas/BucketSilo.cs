@@ -460,6 +460,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal BucketView? ViewOf(BucketId bucket) => _parts.Hosts.Find(bucket)?.TakeView();
 
+    internal MonotonicTime? ParkedSince(BucketId bucket) => _parts.Hosts.Find(bucket)?.ParkedSince;
+
     internal MonotonicTime? LeaseEndOf(BucketId bucket) => _parts.Hosts.Find(bucket)?.LeaseEnd();
 
     private void Tick()
@@ -478,7 +480,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.CatchUp.Tick(ReadinessDecider.IsCutOff(_parts.Quorums.Reach));
         _parts.Rebalancer.Tick();
         _parts.Learners.Tick();
-        _parts.Loaded.Tick();
+        _parts.Loaded.Tick(ClusterView);
         _parts.Waker.Tick();
         _parts.Calls.Tick();
         _parts.HistoryTimer.Tick();

@@ -15,6 +15,9 @@ internal sealed class ScriptedStorage(IReplicaStorage inner) : IReplicaStorage
     /// <summary>How many appends were answered so.</summary>
     public int Answered { get; private set; }
 
+    /// <summary>Whether the claims on all replicas have run out.</summary>
+    public bool HasLostClaims { get; set; }
+
     public StoreIdentity Identity => inner.Identity;
 
     public ISnapshotStore Snapshots { get; init; } = inner.Snapshots;
@@ -37,10 +40,19 @@ internal sealed class ScriptedStorage(IReplicaStorage inner) : IReplicaStorage
     {
         var opened = await inner.OpenAsync(bucket, cancellationToken);
         Opened?.Invoke(opened.Log);
-        return opened with { Log = new ScriptedLog(this, opened.Log) };
+        return opened with { Log = new ScriptedLog(this, opened.Log), Claim = new ScriptedClaim(this, opened.Claim) };
     }
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private sealed class ScriptedClaim(ScriptedStorage storage, IReplicaClaim inner) : IReplicaClaim
+    {
+        public MonotonicTime HeldSince => inner.HeldSince;
+
+        public bool IsHeldAt(MonotonicTime now) => !storage.HasLostClaims && inner.IsHeldAt(now);
+
+        public ValueTask WaitAsync(CancellationToken cancellationToken) => inner.WaitAsync(cancellationToken);
+    }
 
     private sealed class ScriptedLog(ScriptedStorage storage, IReplicaLog inner) : IReplicaLog
     {

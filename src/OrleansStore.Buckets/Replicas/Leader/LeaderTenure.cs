@@ -18,6 +18,9 @@ internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaC
     /// <summary>The result of the last <see cref="Check"/>.</summary>
     public bool WasActive => _term != Term.None;
 
+    /// <summary>Whether <see cref="Began"/> was raised in the current term.</summary>
+    public bool HasBegun => WasActive && _term == core.Term;
+
     /// <summary>When the last tenure began.</summary>
     public MonotonicTime Since { get; private set; }
 

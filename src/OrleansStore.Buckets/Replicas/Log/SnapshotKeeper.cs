@@ -50,6 +50,9 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether a snapshot is wanted and has not been ordered.</summary>
     public bool IsOrderDue => _isWanted && !IsTaking;
 
+    /// <summary>Whether a snapshot has failed recently, so that a later flush must order it again.</summary>
+    public bool AwaitsRetry => clock.Now < _retryAt;
+
     private LogIndex LatestIndex => Latest?.Metadata.Index ?? LogIndex.None;
 
     // A log-only snapshot taken at any other point could replace the full one that a leader sends.
@@ -160,7 +163,7 @@ internal sealed class SnapshotKeeper(
         // retains them until the next snapshot.
         var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
         var allowed = isDueEarly ? state.RecordBytes / SleepingLogDivisor : state.RecordBytes;
-        if ((!_isWanted && gain < Math.Max(minGain, allowed)) || clock.Now < _retryAt)
+        if ((!_isWanted && gain < Math.Max(minGain, allowed)) || AwaitsRetry)
         {
             return;
         }

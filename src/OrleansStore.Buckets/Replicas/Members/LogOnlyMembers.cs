@@ -40,8 +40,13 @@ internal sealed class LogOnlyMembers(
         core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake } && !applied.State.IsHollow && applied.Term == core.Term && !core.HasNewerConfig
         && !core.Config.IsJoint && (_lastChange.Term != core.Term || _lastChange.Index <= applied.Index);
 
+    /// <summary>Whether a leader's ticks have a member to fill, or entries to release on the witness.</summary>
+    public bool HasWork => _refills.Count > 0 || (Listed.Witness != ReplicaId.None && (_releaseAt is not null || IsReleaseDue));
+
     /// <summary>The log-only members as of the applied index.</summary>
     private StatelessMembers Listed => applied.State.Stateless;
+
+    private bool IsReleaseDue => _releaseTerm != core.Term || _bytesSinceRelease >= releaseIntervalBytes;
 
     /// <inheritdoc cref="BucketReplica.IsCaughtUp"/>
     public bool IsCaughtUp(ReplicaId member) =>
@@ -194,7 +199,7 @@ internal sealed class LogOnlyMembers(
 
     private void ReleaseWitnessLog()
     {
-        if (_releaseTerm != core.Term || _bytesSinceRelease >= releaseIntervalBytes)
+        if (IsReleaseDue)
         {
             (_releaseAt, _releaseTerm, _bytesSinceRelease) = (_releaseAt ?? applied.Index, core.Term, 0);
         }

@@ -19,6 +19,9 @@ internal sealed class DueTimeKeeper(RaftCore core, AppliedState applied, Replica
     /// <inheritdoc cref="BucketReplica.WakeAt"/>
     public WallTime? WakeAt => !core.Config.IsVoter(core.Id) ? null : replay.IsActive ? _stored : IsAlwaysDue ? Always : applied.State.NextDueTime;
 
+    /// <summary>Whether the bucket is stored as always due although it no longer needs a leader, so that a later flush must store another time.</summary>
+    public bool IsLingering => _stored == Always && !applied.State.NeedsLeader;
+
     // The lingering ends when the replica sleeps. Otherwise it would be woken at once, replay the old locks in its log, and never stay asleep.
     private bool IsAlwaysDue =>
         applied.State.NeedsLeader || (core.Hibernation != HibernationPhase.Asleep && _neededLeaderAt is { } at && clock.Now - at < Linger);

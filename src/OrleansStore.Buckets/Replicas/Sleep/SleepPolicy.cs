@@ -20,6 +20,9 @@ internal sealed class SleepPolicy(
     // Set if the reachable members changed while this replica slept. The group may have accepted writes and gone back to sleep without it.
     private bool _mayHaveMissedWrites;
 
+    /// <inheritdoc cref="BucketReplica.LastUsed"/>
+    public MonotonicTime LastUsed => _lastUsed;
+
     // Buckets are woken by the wall clock, which this bucket may be ahead of. An expiry is on time only if it is due after the wall clock has caught up.
     private bool WouldWakeLate =>
         applied.State.NextDueTime is { } due && clock.ReadBucketTime() - clock.Wall is var lead && lead > MaxLeadAsleep

@@ -3,7 +3,7 @@ using OrleansStore.Service.Replicas.Resources;
 namespace OrleansStore.Service.Replicas.Activation;
 
 /// <summary>Tracks when one bucket must be woken, and how long it has been asleep in memory. Used only in the bucket's turns.</summary>
-/// <remarks>A hibernating replica stays in memory for a while, because reloading it would delay the next request. It costs one check per tick.</remarks>
+/// <remarks>A hibernating replica stays in memory for a while, because reloading it would delay the next request.</remarks>
 internal sealed class SleepTimer(BucketId bucket, DueTimes dueTimes, SiloClock clock)
 {
     // The due time at the end of the last turn; null for never.

@@ -17,22 +17,23 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     /// <summary>The view that was last applied to the replica; null before its first activation.</summary>
     public ClusterView? View { get; private set; }
 
-    /// <summary>Whether the latest view was applied. The tick loop may read this outside of a turn.</summary>
-    public bool IsCurrent => ReferenceEquals(View, cluster.View);
-
     /// <summary>Forgets what was applied, because a new replica was loaded.</summary>
     public void Reset() => (View, _placement) = (null, null);
+
+    /// <summary>Whether the settings follow from the latest view and from the present members of the group.</summary>
+    public bool IsCurrent(BucketReplica replica) =>
+        ReferenceEquals(cluster.View, View) && ReferenceEquals(replica.Config, _config) && ReferenceEquals(replica.State.Stateless, _logOnlyMembers);
 
     /// <summary>Updates what the replica knows of the other datacenters and of this process.</summary>
     /// <returns>False if neither the view nor the members of the group have changed.</returns>
     public bool TryApplyView(BucketReplica replica)
     {
-        var (view, config, logOnly) = (cluster.View, replica.Config, replica.State.Stateless);
-        if (ReferenceEquals(view, View) && ReferenceEquals(config, _config) && ReferenceEquals(logOnly, _logOnlyMembers))
+        if (IsCurrent(replica))
         {
             return false;
         }
 
+        var (view, config, logOnly) = (cluster.View, replica.Config, replica.State.Stateless);
         (View, _config, _logOnlyMembers) = (view, config, logOnly);
         replica.RefusesWritesWith = view.RefusesWritesWith ?? (view.HasMajorityMemory(config) ? null : WriteStatus.MemoryFull);
         replica.RefusesDeletes = view.Space == DiskSpaceState.Critical;

@@ -20,9 +20,12 @@ internal sealed class LogWriter(BucketId bucket, Mailbox mailbox, SiloStorage st
     public WriterEpoch Writer { get; private set; }
 
     /// <summary>Whether no other activation of this replica can be acting now (invariant "one writer per replica").</summary>
-    public bool HoldsClaim => _claim is { } claim && claim.IsHeldAt(clock.Now);
+    public bool HoldsClaim => HoldsClaimAt(clock.Now);
 
     public bool HasBlockedWrites => _blocked.Count > 0;
+
+    /// <summary>As <see cref="HoldsClaim"/>, for a caller that has just read the clock.</summary>
+    public bool HoldsClaimAt(MonotonicTime now) => _claim is { } claim && claim.IsHeldAt(now);
 
     public void Open(OpenedReplica opened) => (_log, _claim, Writer) = (opened.Log, opened.Claim, opened.Log.Writer);
 

@@ -30,9 +30,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
     private readonly HostServices _services;
     private readonly SiloClock _clock;
-    private readonly TickCounter _ticks = new();
     private readonly ReplicaSettings _settings;
     private readonly LogWriter _log;
+    private readonly ReplicaParking _parking;
     private readonly PendingReplies _replies;
     private readonly StatusPublisher _status;
     private readonly HistoryPolls _history;
@@ -48,6 +48,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         Mailbox = new Mailbox(this, services.Scheduler);
         _settings = new ReplicaSettings(bucket, services.Topology, services.Cluster);
         _log = new LogWriter(bucket, Mailbox, services.Storage, services.Gate, _clock);
+        Ticks = new TickCounter(services.Loaded.Schedule);
+        _parking = new ReplicaParking(bucket, Ticks, _log, _clock, services.Options.Raft);
         _replies = new PendingReplies(services.Topology.Local, services.Memory, _clock);
         _status = new StatusPublisher(services.Metrics, _clock);
         _history = new HistoryPolls(bucket, Mailbox, services.HistoryTimer, _clock);
@@ -62,6 +64,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     {
         Inputs,
         Tick,
+        NewView,
         Heartbeat,
     }
 
@@ -70,6 +73,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     public ReplicaId Id { get; }
 
     public Mailbox Mailbox { get; }
+
+    public TickCounter Ticks { get; }
 
     public BucketSnapshots Snapshots { get; }
 
@@ -87,13 +92,16 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     /// <summary>The prepared transaction that has held its locks longest, as of the last turn; null if there is none.</summary>
     public OldestPrepared? OldestPrepared => State == HostState.Active ? _status.OldestPrepared : null;
 
+    /// <summary>Since when a proxy has handled the replica's heartbeats; null if none does. Read it only between the turns of a simulation.</summary>
+    public MonotonicTime? ParkedSince => _parking.ParkedSince;
+
     private BucketReplica? Replica => _lifecycle.Replica;
 
     /// <summary>A view of the state; null if the replica is not loaded or has no records. Call it only between the turns of a simulation.</summary>
     public BucketView? TakeView() => Replica is { State.IsHollow: false } replica ? replica.State.TakeView() : null;
 
     /// <summary>The end of the replica's leader lease; null if it holds no lease or no claim. Call it only between the turns of a simulation.</summary>
-    public MonotonicTime? LeaseEnd() => _log.HoldsClaim ? Replica?.LeaseEndAt(_clock.Now) : null;
+    public MonotonicTime? LeaseEnd() => _log.HoldsClaim && Replica is { } replica ? _parking.LeaseEndOf(replica) : null;
 
     public void Post(HostInput input) => Mailbox.Post(input);
 
@@ -110,18 +118,15 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
     /// <summary>Processes a tick inline unless a turn is running. One loop over thousands of idle buckets is cheaper than scheduling a turn for each.</summary>
     /// <param name="heartbeats">Collects the heartbeats that are due.</param>
-    public void Tick(HeartbeatBatch heartbeats)
+    /// <param name="hasNewView">Whether the cluster view has changed, so that even a parked replica must get the tick.</param>
+    public void Tick(HeartbeatBatch heartbeats, bool hasNewView)
     {
-        if (_ticks.TrySkip(isForced: !_settings.IsCurrent))
-        {
-            return;
-        }
-
+        Ticks.OnDelivering();
         if (Mailbox.TryReserveTurn())
         {
-            RunTurn(TurnCause.Tick, heartbeats);
+            RunTurn(hasNewView ? TurnCause.NewView : TurnCause.Tick, heartbeats);
         }
-        else if (_ticks.TryMarkQueued())
+        else if (Ticks.TryMarkQueued())
         {
             Post(HostInput.Tick.Instance);
         }
@@ -160,29 +165,16 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     {
         try
         {
-            if (_ticks.TakeSkipped() is > 0 and var skipped)
+            var isDone = cause switch
             {
-                Replica?.PassTicks(skipped);
-            }
-
-            _cuts.FollowMarks(Replica);
-            switch (cause)
+                TurnCause.Tick => _parking.TryTick(heartbeats!),
+                TurnCause.Heartbeat => _parking.TryReceive(heartbeat, heartbeats!),
+                _ => false,
+            };
+            if (!isDone)
             {
-                case TurnCause.Inputs:
-                    ProcessInputs();
-                    break;
-                case TurnCause.Tick when Replica is { } replica:
-                    ProcessTick(replica);
-                    break;
-                case TurnCause.Heartbeat when Replica is { } replica && _log.HoldsClaim:
-                    _cuts.OnHeartbeat();
-                    replica.Receive(_clock.Read(), heartbeat);
-                    break;
-                default:
-                    break;
+                RunReplica(cause, heartbeats, heartbeat);
             }
-
-            EndTurn(heartbeats);
         }
         catch (Exception reason)
         {
@@ -195,6 +187,29 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         {
             Mailbox.Schedule();
         }
+    }
+
+    private void RunReplica(TurnCause cause, HeartbeatBatch? heartbeats, in RaftMessage heartbeat)
+    {
+        _parking.Unpark(Replica);
+        _cuts.FollowMarks(Replica);
+        switch (cause)
+        {
+            case TurnCause.Inputs:
+                ProcessInputs();
+                break;
+            case TurnCause.Tick or TurnCause.NewView when Replica is { } replica:
+                ProcessTick(replica);
+                break;
+            case TurnCause.Heartbeat when Replica is { } replica && _log.HoldsClaim:
+                _cuts.OnHeartbeat();
+                replica.Receive(_clock.Read(), heartbeat);
+                break;
+            default:
+                break;
+        }
+
+        EndTurn(heartbeats);
     }
 
     private void ProcessInputs()
@@ -253,7 +268,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 return;
             case HostInput.Tick:
                 // Clear the flag even if the replica is unloaded, or a later activation would get no ticks while it is busy.
-                _ticks.ClearQueued();
+                Ticks.ClearQueued();
                 break;
             default:
                 break;
@@ -438,7 +453,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _history.BeforeFlush(replica);
         if (heartbeats is not null && !replica.HasWork && !replica.CanDeactivate)
         {
-            // Fast path for a tick or heartbeat that changed nothing, which is the common case with thousands of idle buckets.
+            // A tick or heartbeat that changed nothing needs no flush. Only a flush can show that the replica may be parked.
             ScheduleNextTick(replica);
             return;
         }
@@ -464,6 +479,11 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _services.Failures.ReportLostEntries(Bucket, replica);
         _history.AnswerApplied(replica);
         _status.Publish(replica);
+        if (_status.OldestPrepared is not null || replica.State.NeedsKeeper)
+        {
+            _services.Loaded.Monitor(this);
+        }
+
         _sleep.SetDueTime(replica.WakeAt);
         if (Snapshots.NeedsReload(replica))
         {
@@ -477,7 +497,10 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         else
         {
             _sleep.Cancel();
-            ScheduleNextTick(replica);
+            if (!TryPark(replica))
+            {
+                ScheduleNextTick(replica);
+            }
         }
     }
 
@@ -512,7 +535,11 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         effects.Clear();
     }
 
-    private void ScheduleNextTick(BucketReplica replica) => _ticks.SetDueIn(_log.HasBlockedWrites ? 1 : replica.TicksUntilDue);
+    // A leader is parked only after a tick has applied the latest view to it and has checked its members.
+    private bool TryPark(BucketReplica replica) =>
+        (!replica.IsAwakeLeader || (_settings.IsCurrent(replica) && _membership.IsSettled(replica))) && _parking.TryPark(replica);
+
+    private void ScheduleNextTick(BucketReplica replica) => Ticks.SetDueIn(_log.HasBlockedWrites ? 1 : replica.TicksUntilDue);
 
     private void SleepOrUnload()
     {
@@ -524,7 +551,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
         else
         {
-            _ticks.SetDueIn((int)Math.Min(int.MaxValue, Math.Ceiling(left / _services.Options.Raft.TickInterval)));
+            Ticks.SetDueIn((int)Math.Min(int.MaxValue, Math.Ceiling(left / _services.Options.Raft.TickInterval)));
         }
     }
 
@@ -532,10 +559,11 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     {
         if (_lifecycle.TryStart(Id) is { } replica)
         {
+            // Join the tick loop first, so that it delivers any view after the one that is applied here.
+            _services.Loaded.Add(this);
             _settings.Reset();
             ApplyClusterView(replica);
             _services.Metrics.CountActivation();
-            _services.Loaded.Add(this);
         }
         else if (State == HostState.Inactive)
         {

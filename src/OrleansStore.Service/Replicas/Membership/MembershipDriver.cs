@@ -22,14 +22,16 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
     /// <summary>Makes the next step check the members again, because the view has changed.</summary>
     public void Invalidate() => _settledConfig = null;
 
+    /// <summary>Whether a step has found that the group has its intended members, so that further steps would do nothing.</summary>
+    public bool IsSettled(BucketReplica replica) => ReferenceEquals(replica.Config, _settledConfig);
+
     /// <summary>Lets a waiting group stay awake for the full time again.</summary>
     public void RestartWait() => _waitingSince = null;
 
     /// <summary>Proposes the next change, if the replica leads and one is due.</summary>
     public void Step(BucketReplica replica, ReplicaTime time, ClusterView view)
     {
-        var config = replica.Config;
-        if (ReferenceEquals(config, _settledConfig))
+        if (IsSettled(replica))
         {
             return;
         }
@@ -41,7 +43,7 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
             return;
         }
 
-        var placement = topology.Placement;
+        var (config, placement) = (replica.Config, topology.Placement);
         var wanted = placement.DatacentersOf(bucket);
         var learners = placement.LearnersOf(bucket);
         var (witness, hasItsMembers) = (view.Current(placement.LayoutOf(bucket).Witness), MembershipStep.IsSettled(config, wanted, view, learners));

@@ -10,27 +10,17 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
 {
     private readonly Lock _gate = new();
     private Queue<HostInput>? _inputs;
+    private volatile int _count;
 
     // 1 while a turn runs or is scheduled. The thread that sets it owns the state of the bucket.
     private int _isTurnReserved;
     private int _queuedRequests;
 
-    /// <summary>
-    /// Whether the mailbox is empty. The lock makes earlier additions visible to this thread, and this thread's earlier writes visible to later producers.
-    /// </summary>
+    /// <summary>Whether the mailbox is empty. This takes no lock, because every turn ends with it, even that of a heartbeat.</summary>
     public bool IsEmpty => Count == 0;
 
     /// <summary>The number of waiting inputs.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _inputs?.Count ?? 0;
-            }
-        }
-    }
+    public int Count => _count;
 
     /// <summary>The number of requests that were posted and have not been processed, including those that a backup has deferred.</summary>
     public int QueuedRequests => Volatile.Read(ref _queuedRequests);
@@ -102,6 +92,7 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         lock (_gate)
         {
             _inputs!.Dequeue();
+            _count = _inputs.Count;
         }
     }
 
@@ -119,6 +110,7 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         lock (_gate)
         {
             (_inputs ??= new Queue<HostInput>()).Enqueue(input);
+            _count = _inputs.Count;
         }
     }
 }
