@@ -28,7 +28,7 @@ internal sealed class LockedKeyMonitor(LoadedHosts loaded, QuorumMonitor quorums
 
         _nextCheck = clock.Now + CheckInterval;
         var stuck = new SortedList<BucketId, OldestPrepared>();
-        foreach (var (bucket, host) in loaded.All)
+        foreach (var (bucket, host) in loaded.Monitored)
         {
             if (host.OldestPrepared is { } oldest && clock.Now - oldest.Since >= Threshold)
             {

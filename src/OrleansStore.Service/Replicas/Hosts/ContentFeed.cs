@@ -23,7 +23,7 @@ internal sealed class ContentFeed(LoadedHosts loaded, CutTable cuts)
     public List<(BucketId Bucket, Term Term)> ListLed()
     {
         List<(BucketId Bucket, Term Term)> led = [];
-        foreach (var (bucket, host) in loaded.All)
+        foreach (var (bucket, host) in loaded.Monitored)
         {
             if (host.LastStatus is { Role: RaftRole.Leader, NeedsKeeper: true } status)
             {
