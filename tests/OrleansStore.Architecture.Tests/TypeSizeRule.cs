@@ -12,7 +12,6 @@ internal static partial class TypeSizeRule
     public static readonly string[] Oversized =
     [
         "OrleansStore.Datacenters.Identity.StoreFormation",
-        "OrleansStore.Storage.Log.WriteAheadLog",
     ];
 
     /// <summary>Reports the types that are too long, and the exceptions that are no longer needed.</summary>

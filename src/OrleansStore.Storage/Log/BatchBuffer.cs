@@ -10,7 +10,7 @@ namespace OrleansStore.Storage.Log;
 /// its array is returned to a pool.
 /// </summary>
 /// <remarks>
-/// Not safe for concurrent use. Callers hold the log's lock while they fill the buffer, and the group-commit loop owns it while it is written.
+/// Not safe for concurrent use. Callers fill the buffer under the lock of the <see cref="AppendQueue"/>, and the loop owns it while it is written.
 /// </remarks>
 /// <param name="isEncrypted">Whether entries get the space for an envelope. <see cref="LogEncryption"/> must then encrypt the batch.</param>
 internal sealed class BatchBuffer(bool isEncrypted)
@@ -115,21 +115,21 @@ internal sealed class BatchBuffer(bool isEncrypted)
     {
         var record = Reserve(RecordFormat.HardStateBytes);
         RecordFormat.WriteHardState(record[RecordFormat.HeaderBytes..], state);
-        RecordFormat.Complete(record, RecordKind.HardState, bucket);
+        RecordFormat.WriteHeader(record, RecordKind.HardState, bucket);
     }
 
     public void AddEntryId(RecordKind kind, BucketId bucket, EntryId id)
     {
         var record = Reserve(RecordFormat.EntryIdBytes);
         RecordFormat.WriteEntryId(record[RecordFormat.HeaderBytes..], id);
-        RecordFormat.Complete(record, kind, bucket);
+        RecordFormat.WriteHeader(record, kind, bucket);
     }
 
     public void AddDueTime(BucketId bucket, DueTime time)
     {
         var record = Reserve(RecordFormat.DueTimeBytes);
         RecordFormat.WriteDueTime(record[RecordFormat.HeaderBytes..], time);
-        RecordFormat.Complete(record, RecordKind.DueTime, bucket);
+        RecordFormat.WriteHeader(record, RecordKind.DueTime, bucket);
     }
 
     public void AddEntries(RecordKind kind, BucketId bucket, ReadOnlySpan<Entry> entries)
@@ -142,15 +142,16 @@ internal sealed class BatchBuffer(bool isEncrypted)
 
         var record = Reserve(payloadBytes);
         RecordFormat.WriteEntries(record[RecordFormat.HeaderBytes..], entries, isEncrypted);
-        RecordFormat.Complete(record, kind, bucket);
+        RecordFormat.WriteHeader(record, kind, bucket);
         EntryCount += entries.Length;
         EntryRecordBytes += record.Length;
     }
 
-    /// <summary>Adds header and trailer.</summary>
+    /// <summary>Computes the checksums of the records, and adds the header and the trailer of the batch.</summary>
     /// <returns>The whole batch; valid until the buffer is cleared.</returns>
     public ReadOnlyMemory<byte> Seal(SegmentHeader segment, ulong sequence, long position, ulong firstSegment, BatchKind kind)
     {
+        RecordFormat.WriteChecksums(Payload.Span);
         EnsureCapacity(BatchHeader.TrailerBytes);
         BatchHeader.Trailer.CopyTo(_bytes.AsSpan(_length));
         var body = _bytes.AsSpan(BatchHeader.SizeBytes, PayloadBytes + BatchHeader.TrailerBytes);
@@ -160,7 +161,7 @@ internal sealed class BatchBuffer(bool isEncrypted)
         return _bytes.AsMemory(0, checked((int)header.TotalBytes));
     }
 
-    private void AddBucketRemoved(BucketId bucket) => RecordFormat.Complete(Reserve(0), RecordKind.BucketRemoved, bucket);
+    private void AddBucketRemoved(BucketId bucket) => RecordFormat.WriteHeader(Reserve(0), RecordKind.BucketRemoved, bucket);
 
     private Span<byte> Reserve(int payloadBytes)
     {

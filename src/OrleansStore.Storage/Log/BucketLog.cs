@@ -6,7 +6,7 @@ namespace OrleansStore.Storage.Log;
 /// <summary>
 /// The log's index for one bucket: its metadata and the locations of its entries. The same code updates the index during writes and during replay.
 /// </summary>
-/// <remarks>Guarded by the log's lock.</remarks>
+/// <remarks>Guarded by the lock of the <see cref="SegmentIndex"/>.</remarks>
 internal sealed class BucketLog(BucketId bucket)
 {
     // Invariant: each of these fields counts as one live record in the segment that it refers to. A field is null if its value is the default.

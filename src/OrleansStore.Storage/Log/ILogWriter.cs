@@ -1,6 +1,6 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>The state of a replica's writer that the log reads under its lock.</summary>
+/// <summary>The state of a replica's writer that the <see cref="AppendQueue"/> reads under its lock.</summary>
 internal interface ILogWriter
 {
     BucketId Bucket { get; }

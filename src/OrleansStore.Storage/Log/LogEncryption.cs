@@ -51,7 +51,6 @@ internal sealed class LogEncryption(Keyring keyring) : IDisposable
             if (record.Kind is RecordKind.Entries or RecordKind.EntriesCopied)
             {
                 EncryptEntries(record.Bucket, rest[RecordFormat.HeaderBytes..record.TotalBytes]);
-                RecordFormat.Complete(rest[..record.TotalBytes], record.Kind, record.Bucket);
             }
 
             rest = rest[record.TotalBytes..];

@@ -19,4 +19,7 @@ internal sealed record LogEnvironment(
     TaskScheduler Scheduler,
     TimeProvider Time,
     ILogCompletions Completions,
-    LogEncryption? Encryption);
+    LogEncryption? Encryption)
+{
+    public bool IsEncrypted => Encryption is not null;
+}

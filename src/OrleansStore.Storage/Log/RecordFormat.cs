@@ -38,13 +38,23 @@ internal static class RecordFormat
     /// <summary>Entries are split into records of about this size, so that reading a few entries does not read much other data.</summary>
     public const int MaxEntriesPayloadBytes = 256 << 10;
 
-    /// <summary>Writes the header of a record whose payload is already in place.</summary>
-    public static void Complete(Span<byte> record, RecordKind kind, BucketId bucket)
+    /// <summary>Writes the header of a record, except for the checksum.</summary>
+    public static void WriteHeader(Span<byte> record, RecordKind kind, BucketId bucket)
     {
         BinaryPrimitives.WriteInt32LittleEndian(record[4..], record.Length - HeaderBytes);
         BinaryPrimitives.WriteUInt32LittleEndian(record[8..], (byte)kind);
         BinaryPrimitives.WriteUInt64LittleEndian(record[12..], bucket.Packed);
-        BinaryPrimitives.WriteUInt32LittleEndian(record, Crc32C.Compute(record[4..]));
+    }
+
+    /// <summary>Writes the checksums of consecutive records whose other bytes are final.</summary>
+    public static void WriteChecksums(Span<byte> records)
+    {
+        while (!records.IsEmpty)
+        {
+            var end = HeaderBytes + BinaryPrimitives.ReadInt32LittleEndian(records[4..]);
+            BinaryPrimitives.WriteUInt32LittleEndian(records, Crc32C.Compute(records[4..end]));
+            records = records[end..];
+        }
     }
 
     public static void WriteHardState(Span<byte> payload, in HardState state)

@@ -5,7 +5,7 @@ using OrleansStore.Storage.Files;
 namespace OrleansStore.Storage.Log;
 
 /// <summary>One segment of the log, and how much of it is still needed.</summary>
-/// <remarks>All members but <see cref="Header"/> and <see cref="File"/> are guarded by the log's lock.</remarks>
+/// <remarks>All members but <see cref="Header"/> and <see cref="File"/> are guarded by the lock of the <see cref="SegmentIndex"/>.</remarks>
 internal sealed class SegmentFile(SegmentHeader header, IFile file)
 {
     private const string Extension = ".wal";
