@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Consensus.Registers;
+using OrleansStore.Datacenters.Identity.Formation;
 using OrleansStore.Placement;
+using OrleansStore.Service.Status;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Folders;
 
@@ -11,36 +14,38 @@ namespace OrleansStore.Datacenters.Identity;
 /// </summary>
 /// <remarks>
 /// <para>The order of durability is as follows. The incarnation is durable before any hello carries it, and so is each step. The record of a held store is
-/// durable before <c>store.json</c> and the log are set up. The completion of that set-up is durable before anything is served.</para>
-/// <para><see cref="IHelloExchange"/> is called on the links' scheduler, which also writes the files. Properties are safe to read from any thread.</para>
+/// durable before <c>store.json</c> and the log are set up. The completion of that setup is durable before anything is served.</para>
+/// <para>Call the methods on the links' scheduler, which also writes the files. Properties are safe to read from any thread.</para>
 /// </remarks>
-public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
+public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterExchange
 {
-    private readonly IFormationStorage _home;
-    private readonly IRandomSource _random;
-    private readonly ILogger _logger;
-    private Dictionary<DatacenterId, string> _peers;
-    private readonly Dictionary<DatacenterId, PeerIdentity> _peerIdentities = [];
-    private readonly TaskCompletionSource<PeerIdentity> _formed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile FormationRecord _record;
-    private volatile PeerIdentity _own;
-    private volatile KnownIncarnations _incarnations;
-    private volatile string _waitsFor = "the links have not started";
-    private volatile Exception? _failure;
-    private TaskCompletionSource? _joinCompleted;
-    private bool _isStepping;
-    private bool _mustStepAgain;
+    // Each input is recorded in one of these parts. The step runner then acts on it.
+    private readonly FormationState _state;
+    private readonly PeerReports _peers;
+    private readonly PeerAdmission _admission;
+    private readonly DataDirectorySetup _setup;
+    private readonly RestoreDetector _restores;
+    private readonly FeatureLevelUpgrader _upgrader;
+    private readonly TopologyRegister _register;
+    private readonly StepRunner _steps;
 
-    private StoreFormation(IFormationStorage home, FormationRecord record, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
+    private StoreFormation(IFormationStorage storage, FormationRecord record, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
     {
-        (_time, _program, _supported) = (time, program, program.Supported);
-        _home = home;
-        _record = record;
-        _random = random;
-        _logger = logger;
-        _own = Identify(record);
-        _incarnations = KnownIncarnations.Of(record);
-        _peers = PeersOf(record);
+        var history = new LocalHistory();
+        _state = new FormationState(storage, record, program, history, logger);
+        _peers = new PeerReports(history);
+        _admission = new PeerAdmission(_state, history, _peers, program);
+        _setup = new DataDirectorySetup(storage, _state, history, random, logger);
+        var outdated = new OutdatedDataHandler(storage, _state, history, _peers, random, logger);
+        _restores = new RestoreDetector(storage, _state, history, _peers, outdated, random, logger);
+        _upgrader = new FeatureLevelUpgrader(_state, history, _peers, program, time, logger);
+        _register = new TopologyRegister(_state, history, new AcceptorSelector(_state, _peers), random);
+        var bootstrapper = new Bootstrapper(_state, _peers, _register, _setup, program, random, time, logger);
+        _steps = new StepRunner(_state, _peers, bootstrapper, _restores, outdated, _upgrader, _register, logger);
+
+        _state.OwnChanged += () => OwnChanged?.Invoke(this, EventArgs.Empty);
+        _state.MembersChanged += () => MembersChanged?.Invoke(this, EventArgs.Empty);
+        _state.TopologyChanged += () => TopologyChanged?.Invoke(this, EventArgs.Empty);
     }
 
     /// <inheritdoc/>
@@ -49,33 +54,59 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     /// <inheritdoc/>
     public event EventHandler? MembersChanged;
 
+    /// <summary>Raised, on the links' scheduler, after <see cref="Topology"/> has changed; the change is durable.</summary>
+    public event EventHandler? TopologyChanged;
+
     /// <summary>Raised when <see cref="HasFailed"/> becomes true.</summary>
-    internal event Action<Exception>? Failed;
+    internal event Action<Exception>? Failed
+    {
+        add => _steps.Failed += value;
+        remove => _steps.Failed -= value;
+    }
 
     /// <inheritdoc/>
-    public PeerIdentity Own => _own;
+    public PeerIdentity Own => _state.Own;
 
     /// <summary>The topology of the store; before it is formed, the one that the settings propose.</summary>
-    public Topology Topology => _record.Topology;
+    public Topology Topology => _state.Topology;
 
     /// <summary>
     /// Completes when the folder holds a store and is set up for it. Faults if its files cannot be written, in which case the process must not continue.
     /// </summary>
-    public Task<PeerIdentity> Formed => _formed.Task;
+    public Task<PeerIdentity> Formed => _state.Formed;
 
     /// <summary>A description of what the bootstrap is waiting for. Empty once there is a store.</summary>
-    public string WaitsFor => _waitsFor;
+    public string WaitsFor => _state.WaitsFor;
 
     /// <summary>Whether a step could not be made durable. No further steps run after that.</summary>
-    public bool HasFailed => _failure is not null;
+    public bool HasFailed => _steps.Failure is not null;
 
     /// <inheritdoc/>
-    public ImmutableArray<MemberIncarnation> Members => _incarnations.Members;
+    public ImmutableArray<MemberIncarnation> Members => _state.Incarnations.Members;
 
     /// <inheritdoc/>
-    public ImmutableArray<Founder> Founders => _own.HoldsStore ? _own.Founders : [];
+    public ImmutableArray<Founder> Founders => Own.HoldsStore ? Own.Founders : [];
 
-    /// <summary>Reads the folder's state, assigns an incarnation to an empty folder, and completes a set-up that a crash interrupted.</summary>
+    /// <inheritdoc/>
+    public ushort FeatureFloor => _state.Record.MinimumLevels.Store;
+
+    /// <inheritdoc/>
+    public PeerRelease? Release => _upgrader.Release;
+
+    /// <inheritdoc/>
+    public RegisterState? Register => _register.StateForPeers;
+
+    Roster IRosterExchange.Roster => Roster.Of(Own.HoldsStore ? Own.StoreId : StoreId.None, Topology, Own.Datacenter);
+
+    bool IRosterExchange.IsRemoved => IsRemoved;
+
+    /// <summary>Whether this datacenter knows that it was removed from the store.</summary>
+    internal bool IsRemoved => _register.IsRemoved;
+
+    /// <summary>As <see cref="Uplinks.IDatacenterUplink.PendingUpgrade"/>.</summary>
+    internal string? PendingUpgrade => _upgrader.DescribePending();
+
+    /// <summary>Reads the folder's state, assigns an incarnation to an empty folder, and completes a setup that a crash interrupted.</summary>
     /// <param name="files">The file system that <paramref name="folder"/> was opened with.</param>
     /// <param name="folder">The locked data folder; owned by the caller.</param>
     /// <param name="configured">The topology from the settings. It takes effect only when the store is created.</param>
@@ -103,9 +134,15 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         IFileSystem files, DataFolder folder, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger) =>
         OpenAsync(files, folder, configured, datacenter, random, logger, TimeProvider.System);
 
-    /// <summary>Opens any home, which is a locked folder or a claimed database.</summary>
+    /// <summary>Opens any data directory, which is a locked folder or a claimed database.</summary>
     internal static async ValueTask<StoreFormation> OpenAsync(
-        IFormationStorage home, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
+        IFormationStorage storage,
+        Topology configured,
+        DatacenterId datacenter,
+        IRandomSource random,
+        ILogger logger,
+        TimeProvider time,
+        ProgramRelease program)
     {
         ArgumentNullException.ThrowIfNull(configured);
         ArgumentNullException.ThrowIfNull(random);
@@ -115,27 +152,27 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
             throw new ArgumentException($"The topology has no datacenter {datacenter}.", nameof(datacenter));
         }
 
-        var stored = await home.ReadAsync();
-        DataDirectoryChecks.RequireConsistent(home, stored, home.Identity, configured, datacenter, program);
+        var stored = await storage.ReadAsync();
+        DataDirectoryChecks.RequireConsistent(storage, stored, storage.Identity, configured, datacenter, program);
         var isFixed = stored is not null && stored.Phase != FormationPhase.Empty;
         var record = isFixed ? stored! : new FormationRecord
         {
             Datacenter = datacenter,
-            Incarnation = stored?.Incarnation ?? DrawIncarnation(random),
+            Incarnation = stored?.Incarnation ?? RandomIds.DrawIncarnation(random),
             Phase = FormationPhase.Empty,
             Topology = configured,
 
-            // A home that is about to rejoin its store keeps that store's topology, unless the settings specify a different one.
+            // A data directory that is about to rejoin its store keeps its known incarnations, unless the settings specify a different topology.
             Known = stored?.Topology.Hash == configured.Hash ? stored.Known : [],
         };
         if (!isFixed)
         {
-            await home.WriteAsync(record);
+            await storage.WriteAsync(record);
         }
 
-        var formation = new StoreFormation(home, record, random, logger, time, program);
-        await formation.SetUpAsync();
-        formation.CompleteIfFormed();
+        var formation = new StoreFormation(storage, record, random, logger, time, program);
+        await formation._setup.RunAsync();
+        formation._state.CompleteIfFormed();
         return formation;
     }
 
@@ -143,97 +180,145 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     public string? Judge(PeerIdentity peer)
     {
         ArgumentNullException.ThrowIfNull(peer);
-        if (_incarnations.FindRetired(peer) is { } current)
-        {
-            return $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, which was replaced by {current}; " +
-                $"empty its folder or database, and it will rejoin";
-        }
-
-        if (peer.FeatureLevel < PeerIdentity.HistoryLevel && _history?.MarkerOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
-        {
-            // Later releases receive this in the history report and handle it themselves.
-            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it will rejoin";
-        }
-
-        if (JudgeRelease(peer) is { } tooOld)
-        {
-            return tooOld;
-        }
-
-        // A second process that was started by mistake with another folder must not retire a live member. A dead member's link soon times out.
-        return _peerIdentities.TryGetValue(peer.Datacenter, out var present) && present.HoldsStore && present.Incarnation != peer.Incarnation
-            ? $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, but {present.Incarnation} is already connected"
-            : IdentityComparison.FirstDifference(_own, peer) is { } difference ? difference + FindSettings(peer) : null;
-    }
-
-    /// <summary>
-    /// Describes the settings with which an empty folder could join a peer's store. Returns an empty string if that is unnecessary or no settings would work.
-    /// </summary>
-    private string FindSettings(PeerIdentity peer)
-    {
-        if (_own.Phase != FormationPhase.Empty || !peer.HoldsStore || !BucketCount.TryCreate(peer.BucketCount, out _))
-        {
-            return string.Empty;
-        }
-
-        foreach (var primary in Topology.Datacenters.Select(datacenter => datacenter.Id).Prepend(DatacenterId.None))
-        {
-            var created = Topology.Create(
-                new TopologyDraft { Datacenters = Topology.Datacenters, BucketCount = peer.BucketCount, PrimaryDatacenter = primary });
-            if (created.Hash == peer.TopologyHash)
-            {
-                var name = Topology.Find(primary)?.Name;
-                return $"; the store was created with --buckets {peer.BucketCount}{(name is null ? ", and without --primary" : $" --primary {name}")}: " +
-                    $"start {_own.Name} with the same settings";
-            }
-        }
-
-        return string.Empty;
+        return _admission.FindRefusal(peer);
     }
 
     /// <inheritdoc/>
-    public void OnStarted() => Step();
+    public string? FindObstacle(PeerIdentity peer, bool hasSpoken)
+    {
+        ArgumentNullException.ThrowIfNull(peer);
+        return _steps.Failure?.Message ?? _admission.FindObstacle(peer, hasSpoken);
+    }
+
+    /// <inheritdoc/>
+    public PeerHistory? HistoryFor(PeerIdentity peer)
+    {
+        ArgumentNullException.ThrowIfNull(peer);
+        return _restores.ReportFor(peer);
+    }
+
+    /// <inheritdoc/>
+    public void OnStarted() => _steps.Run();
+
+    /// <inheritdoc/>
+    public void OnTick(MonotonicTime now) => _steps.Tick(now);
 
     /// <inheritdoc/>
     public void OnHello(PeerIdentity peer)
     {
         ArgumentNullException.ThrowIfNull(peer);
-        _peerIdentities[peer.Datacenter] = peer;
-        Step();
+        _peers.Set(peer);
+        _steps.Run();
+    }
+
+    /// <inheritdoc/>
+    public void OnHistory(PeerIdentity peer, PeerHistory history)
+    {
+        ArgumentNullException.ThrowIfNull(peer);
+        _peers.Set(peer.Datacenter, history);
+        _steps.Run();
+    }
+
+    /// <inheritdoc/>
+    public void OnRelease(PeerIdentity peer, PeerRelease release)
+    {
+        ArgumentNullException.ThrowIfNull(peer);
+        _peers.Set(peer.Datacenter, release);
+        _steps.Run();
+    }
+
+    /// <inheritdoc/>
+    public void OnRegister(PeerIdentity peer, RegisterState register)
+    {
+        ArgumentNullException.ThrowIfNull(peer);
+        if (peer.HoldsStore)
+        {
+            _register.Receive(peer, register);
+            _steps.Run();
+        }
     }
 
     /// <inheritdoc/>
     public void OnLost(DatacenterId peer)
     {
-        _peerIdentities.Remove(peer);
-        _peerHistories.Remove(peer);
-        _releases.Remove(peer);
-        _confirmed.Remove(peer);
-        _silentPeers.Remove(peer);
-        Step();
+        _peers.Remove(peer);
+        _steps.Run();
     }
 
-    private static ulong DrawIncarnation(IRandomSource random)
-    {
-        ulong incarnation;
-        do
-        {
-            incarnation = random.NextUInt64() & ReplicaId.MaxIncarnation;
-        }
-        while (incarnation == 0);
+    /// <summary>Makes a joining folder a member. Called once its replicas have caught up and have been added to all their Raft groups.</summary>
+    /// <remarks>Called on the links' scheduler. Durable on completion.</remarks>
+    /// <exception cref="InvalidOperationException">The folder is not joining.</exception>
+    /// <exception cref="IOException">The operating system failed, now or at an earlier step.</exception>
+    public Task CompleteJoinAsync() => _steps.CompleteJoinAsync();
 
-        return incarnation;
+    void IRosterExchange.OnRemoved()
+    {
+        _register.MarkRemoved();
+        _steps.Run();
     }
 
-    private StoreId DrawStoreId()
+    /// <summary>Changes the topology.</summary>
+    /// <param name="change">The requested change, whose completion the caller observes.</param>
+    internal void Change(TopologyChange change)
     {
-        StoreId id;
-        do
+        if (_register.TryBegin(change))
         {
-            id = new StoreId(new UInt128(_random.NextUInt64(), _random.NextUInt64()));
+            _steps.Run();
         }
-        while (id == StoreId.None);
+    }
 
-        return id;
+    /// <inheritdoc cref="TopologyRegister.Abandon"/>
+    internal void GiveUp(TopologyChange change) => _register.Abandon(change);
+
+    /// <summary>Returns the datacenters that can be reached, this one included, and the epoch of the topology that each has stored.</summary>
+    internal IReadOnlyDictionary<DatacenterId, Epoch> ListEpochs() =>
+        _peers.Identities.Where(static peer => peer.Value.HoldsStore).Select(static peer => (peer.Key, peer.Value.Epoch))
+            .Append((Own.Datacenter, Own.Epoch)).ToDictionary();
+
+    /// <summary>Schedules a new restore marker, because there were writes since the last one.</summary>
+    internal void RequestRestoreMarker()
+    {
+        _restores.RequestMarker();
+        _steps.Run();
+    }
+
+    /// <summary>Reports that the folder or database has lost durable writes.</summary>
+    /// <param name="reason">A description of the loss.</param>
+    internal void ReportForgotten(string reason)
+    {
+        _restores.ReportLocalLoss(reason);
+        _steps.Run();
+    }
+
+    /// <summary>Reports that a replica in another datacenter has lost entries that it acknowledged to a leader here.</summary>
+    internal void ReportForgetful(DatacenterId peer, ulong incarnation)
+    {
+        _restores.ReportPeerLoss(peer, incarnation);
+        _steps.Run();
+    }
+
+    /// <summary>Describes the releases that run the store and the feature levels of its data.</summary>
+    internal StoreVersion DescribeVersion() => _upgrader.DescribeVersion();
+
+    /// <summary>Sets the feature level that all programs of this datacenter support.</summary>
+    /// <param name="level">The highest common level, or 0 if a silo has not reported.</param>
+    internal void ReportSupport(ushort level)
+    {
+        if (_upgrader.SupportedLevel != level)
+        {
+            _upgrader.SupportedLevel = level;
+            _state.NotifyPeers();
+            _steps.Run();
+        }
+    }
+
+    /// <summary>Checks whether the minimum feature level is due to be raised. Called periodically.</summary>
+    internal void CheckUpgrade() => _steps.Run();
+
+    /// <summary>Raises the minimum feature level now if all datacenters are connected and support the new level. Otherwise does nothing.</summary>
+    internal void FinalizeUpgrade()
+    {
+        _upgrader.RequestUpgrade();
+        _steps.Run();
     }
 }

@@ -26,7 +26,7 @@ internal static class UpgradeDecider
         MinimumFeatureLevels levels, ScheduledUpgrade upgrade, ProgramRelease program, ushort supported, ImmutableArray<PeerRelease?> peers, DateTimeOffset now,
         bool isAskedFor)
     {
-        // A peer's store floor needs no further proof. A program that does not support that level never gets a link (StoreFormation.FindObstacle).
+        // A peer's store floor needs no further proof. A program that does not support that level never gets a link (PeerAdmission.FindObstacle).
         var known = peers.Select(static peer => peer?.StoreFloor ?? 0).Where(level => level <= program.Supported).DefaultIfEmpty().Max();
         levels = levels.Raise((ushort)known, (ushort)known, program);
         if (FindCommon(supported, peers) is not { } common)

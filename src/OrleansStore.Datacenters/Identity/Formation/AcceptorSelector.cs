@@ -1,0 +1,73 @@
+using OrleansStore.Consensus.Registers;
+using OrleansStore.Placement;
+
+namespace OrleansStore.Datacenters.Identity.Formation;
+
+/// <summary>Chooses the acceptors of the topology register, and the one among them that proposes changes of the acceptors.</summary>
+internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
+{
+    /// <summary>
+    /// Returns the acceptors that will choose the topology after <paramref name="next"/>. For each of its datacenters, this is the folder that is currently an
+    /// acceptor, or a new folder once that is a member and holds the current topology.
+    /// </summary>
+    /// <remarks>
+    /// A datacenter that never connects, for example because its address was wrong, is never an acceptor. Otherwise it could prevent the majority needed to
+    /// remove it. A draining datacenter may be lost, so it is an acceptor only if fewer failures could be tolerated without it.
+    /// </remarks>
+    public ReplicaId[] AcceptorsFor(Topology next, RegisterValue current)
+    {
+        var found = state.Incarnations.Members
+            .Where(member => next.Find(member.Datacenter) is not null && (current.IsAcceptor(member.Replica) || HoldsTopology(member)))
+            .Select(static member => member.Replica)
+            .ToList();
+        var staying = found.FindAll(acceptor => next.Find(new DatacenterId(acceptor.Datacenter)) is { IsDraining: false });
+        return [.. (ToleratedFailures(staying.Count) >= ToleratedFailures(found.Count) ? staying : found).Order()];
+    }
+
+    /// <summary>Returns new acceptors for the current topology, if they should change and this datacenter should propose that; otherwise null.</summary>
+    /// <remarks>
+    /// New and replaced datacenters become acceptors once they hold this topology. Otherwise the last founders could never be replaced. A lost acceptor stays
+    /// in the set until then, if removing it would reduce the number of failures that can be tolerated.
+    /// </remarks>
+    public ReplicaId[]? FindReplacement(EpochRegister register)
+    {
+        if (!IsFirstAcceptor(register))
+        {
+            return null;
+        }
+
+        var current = register.State.Value;
+        var acceptors = AcceptorsFor(state.Topology, current);
+        var isAsTolerant = ToleratedFailures(acceptors.Length) >= ToleratedFailures(current.Acceptors.Length);
+        return isAsTolerant && !acceptors.SequenceEqual(current.Acceptors) ? acceptors : null;
+    }
+
+    /// <summary>
+    /// Returns the folders of all datacenters if each is a member and holds the current topology, and an empty array otherwise. A joining folder may not have
+    /// the latest topology yet.
+    /// </summary>
+    public ReplicaId[] ListAllMembers()
+    {
+        var topology = state.Topology;
+        var members = state.Incarnations.Members
+            .Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member))
+            .Select(static member => member.Replica)
+            .ToArray();
+        return members.Length == topology.Datacenters.Length ? members : [];
+    }
+
+    private static int ToleratedFailures(int acceptors) => (acceptors - 1) / 2;
+
+    private bool HoldsTopology(MemberIncarnation member) => member.Datacenter == state.Own.Datacenter
+        ? state.Own.Phase == FormationPhase.Member
+        : peers.Identities.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current
+            && peer.Phase == FormationPhase.Member && peer.Epoch == state.Topology.Epoch;
+
+    // Only one acceptor proposes, so that proposals do not compete. A wrong view of which one is first causes only brief contention.
+    private bool IsFirstAcceptor(EpochRegister register) => register.IsOrphaned
+        ? ListAllMembers()[0] == register.Id
+        : register.State.Value.Acceptors.FirstOrDefault(acceptor => acceptor == register.Id || IsConnected(acceptor)) == register.Id;
+
+    private bool IsConnected(ReplicaId acceptor) =>
+        peers.Identities.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation;
+}

@@ -1,0 +1,93 @@
+using Microsoft.Extensions.Logging;
+
+namespace OrleansStore.Datacenters.Identity.Formation;
+
+/// <summary>Handles a data directory that has lost durable writes: silences it, and empties it once the other datacenters can readmit it.</summary>
+internal sealed class OutdatedDataHandler(
+    IFormationStorage storage, FormationState state, LocalHistory history, PeerReports peers, IRandomSource random, ILogger logger)
+{
+    // Whether the outdated flag still has to be written, because the disk was full.
+    private bool _isFlagUnwritten;
+
+    /// <summary>Whether the data could not be removed because other silos still use it. The caller resets this when it retries.</summary>
+    public bool NeedsRetry { get; set; }
+
+    /// <summary>Durably records that the data directory has lost data, and stops everything that may have acted on it.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.DataOutdated"/> if the datacenter must restart.</exception>
+    public async ValueTask MarkOutdatedAsync(string reason)
+    {
+        var name = state.Own.Name;
+        if (HistoryComparison.IsHarmless(state.Topology))
+        {
+            // The remaining datacenters have no majority to readmit this one, and that is unnecessary: a restart simply opens the existing data.
+            logger.LogAccepted(name, reason);
+            throw new StoreException(ErrorCode.DataOutdated, $"{name} was restored from an older copy and must restart: {reason}.");
+        }
+
+        logger.LogOutdated(name, reason);
+
+        // Go silent first, because the write can take a long time. No link is up from here on.
+        var outdated = history.Current!.ToOutdated();
+        (history.Current, history.Suspicion, state.WaitsFor) = (outdated, null, LocalHistory.OutdatedText);
+        state.NotifyPeers();
+        try
+        {
+            await storage.WriteHistoryAsync(outdated);
+        }
+        catch (Exception exception) when (StorageErrors.IsDiskFull(exception))
+        {
+            // A restart without the flag is safe, because the peer that revealed the loss reports it again.
+            _isFlagUnwritten = true;
+        }
+
+        if (state.Formed.IsCompleted)
+        {
+            throw new StoreException(ErrorCode.DataOutdated, $"{name} has lost data and must rejoin the store: {reason}.");
+        }
+    }
+
+    /// <summary>Empties an outdated data directory, if the other datacenters can readmit it.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.DataOutdated"/> once it is empty. The datacenter must then restart.</exception>
+    public async ValueTask RejoinIfPossibleAsync(RestoreHistory outdated)
+    {
+        if (_isFlagUnwritten)
+        {
+            await storage.WriteHistoryAsync(outdated);
+            _isFlagUnwritten = false;
+        }
+
+        if (!HistoryComparison.CanJoinAnew(state.Own.Datacenter, state.Topology, peers.Identities, peers.Histories))
+        {
+            if (peers.ConfirmMarkers())
+            {
+                state.NotifyPeers();
+            }
+
+            return;
+        }
+
+        string outcome;
+        try
+        {
+            // The store keeps its topology, whether or not the settings repeat it.
+            outcome = await storage.StartAnewAsync(new FormationRecord
+            {
+                Datacenter = state.Record.Datacenter,
+                Incarnation = RandomIds.DrawIncarnation(random),
+                Phase = FormationPhase.Empty,
+                Topology = state.Topology,
+                Known = state.Record.Known,
+            });
+        }
+        catch (StoreException reason) when (reason.Code == ErrorCode.DataFolderInUse)
+        {
+            // The other silos will see that the database is outdated, and stop.
+            (state.WaitsFor, NeedsRetry) = ($"its outdated data must be removed first: {reason.Message}", true);
+            return;
+        }
+
+        logger.LogJoinsAnew(state.Own.Name, state.Own.Incarnation, outcome);
+        throw new StoreException(
+            ErrorCode.DataOutdated, $"{state.Own.Name} must restart: its outdated data has been cleared, and it will join the store as a new incarnation.");
+    }
+}

@@ -1,0 +1,113 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
+
+namespace OrleansStore.Datacenters.Identity.Formation;
+
+/// <summary>Decides whether a peer may connect, and whether its link may carry payloads. Each refusal is a message for the operator.</summary>
+internal sealed class PeerAdmission(FormationState state, LocalHistory history, PeerReports peers, ProgramRelease program)
+{
+    /// <summary>Returns the reason why a peer must not connect; null if it may.</summary>
+    public string? FindRefusal(PeerIdentity peer)
+    {
+        if (state.Incarnations.FindRetired(peer) is { } current)
+        {
+            return $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, which was replaced by {current}; " +
+                $"empty its folder or database, and it will rejoin";
+        }
+
+        if (peer.FeatureLevel < PeerIdentity.HistoryLevel && history.Current?.MarkerOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
+        {
+            // Later releases receive this in the history report and handle it themselves.
+            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it will rejoin";
+        }
+
+        if (FindReleaseRefusal(peer) is { } tooOld)
+        {
+            return tooOld;
+        }
+
+        // A second process that was started by mistake with another folder must not retire a live member. A dead member's link soon times out.
+        if (peers.Identities.TryGetValue(peer.Datacenter, out var connected) && connected.HoldsStore && connected.Incarnation != peer.Incarnation)
+        {
+            return $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, but {connected.Incarnation} is already connected";
+        }
+
+        return IdentityComparison.FirstDifference(state.Own, peer) is { } difference ? difference + SuggestSettings(peer) : null;
+    }
+
+    /// <inheritdoc cref="IHelloExchange.FindObstacle"/>
+    public string? FindObstacle(PeerIdentity peer, bool hasSpoken) =>
+        history.IsSilent ? $"{state.Own.Name} is silent: {state.WaitsFor}"
+        : hasSpoken ? null
+        : FindFeatureLevelObstacle(peer) ?? FindHistoryObstacle(peer);
+
+    /// <summary>Refuses an early release, which does not know feature levels, once the data needs a later one.</summary>
+    private string? FindReleaseRefusal(PeerIdentity peer)
+    {
+        // A new datacenter has no minimum level yet that would keep an old program away from the store's data, whereas a member has reported its own.
+        var levels = state.Record.MinimumLevels;
+        var needed = peer.Phase == FormationPhase.Member ? levels.Store : levels.Own;
+        return peer.FeatureLevel < PeerIdentity.ReleaseLevel && needed > FeatureLevels.Initial
+            ? $"the release of {peer.Name} is too old: the data of the store needs feature level {needed}; " +
+                $"start {peer.Name} with release {levels.NeededRelease} or a later one"
+            : null;
+    }
+
+    /// <summary>
+    /// Describes the settings with which an empty folder could join a peer's store. Returns an empty string if that is unnecessary or no settings would work.
+    /// </summary>
+    private string SuggestSettings(PeerIdentity peer)
+    {
+        if (state.Own.Phase != FormationPhase.Empty || !peer.HoldsStore || !BucketCount.TryCreate(peer.BucketCount, out _))
+        {
+            return string.Empty;
+        }
+
+        var datacenters = state.Topology.Datacenters;
+        foreach (var primary in datacenters.Select(datacenter => datacenter.Id).Prepend(DatacenterId.None))
+        {
+            var created = Topology.Create(new TopologyDraft { Datacenters = datacenters, BucketCount = peer.BucketCount, PrimaryDatacenter = primary });
+            if (created.Hash == peer.TopologyHash)
+            {
+                var name = state.Topology.Find(primary)?.Name;
+                return $"; the store was created with --buckets {peer.BucketCount}{(name is null ? ", and without --primary" : $" --primary {name}")}: " +
+                    $"start {state.Own.Name} with the same settings";
+            }
+        }
+
+        return string.Empty;
+    }
+
+    /// <summary>Holds back payloads while one side may not support the other's data.</summary>
+    private string? FindFeatureLevelObstacle(PeerIdentity peer)
+    {
+        if (program.LinkLevel < PeerIdentity.ReleaseLevel || peer.FeatureLevel < PeerIdentity.ReleaseLevel)
+        {
+            return null;
+        }
+
+        var levels = state.Record.MinimumLevels;
+        return !peers.Releases.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not reported its release yet"
+            : reported.StoreFloor > program.Supported
+                ? $"this release, {program.Name}, is too old: the data of the store needs feature level {reported.StoreFloor}; " +
+                    $"start {state.Own.Name} with release {reported.Name} or a later one"
+            : reported.StoreFloor > levels.Own ? $"the feature level of the store, {reported.StoreFloor}, is not recorded yet"
+            : reported.Floor < levels.Store ? $"{peer.Name} has not recorded the feature level of the store, {levels.Store}, yet"
+            : null;
+    }
+
+    /// <summary>Holds back payloads until each side has recorded the other's latest start, so that a later restore of either can be detected.</summary>
+    private string? FindHistoryObstacle(PeerIdentity peer)
+    {
+        if (peer.FeatureLevel < PeerIdentity.HistoryLevel || history.Current is not { } current)
+        {
+            return null;
+        }
+
+        return !peers.Histories.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not reported its restore markers yet"
+            : reported.IsSilent ? $"{peer.Name} was or may have been restored from an older copy; it is waiting to find out, or to rejoin"
+            : !reported.Remembered.IsOfSameStart(current.Last) ? $"{peer.Name} has not recorded this datacenter's start yet"
+            : !current.MarkerOf(peer.Datacenter, peer.Incarnation).IsOfSameStart(reported.Own) ? $"the latest start of {peer.Name} is not recorded yet"
+            : null;
+    }
+}
