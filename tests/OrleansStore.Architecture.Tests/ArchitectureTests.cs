@@ -66,7 +66,7 @@ public sealed class ArchitectureTests
     public void Sources_AreShort() => AssertNone(SourceRules.CheckLength(Files));
 
     [Fact]
-    public void Types_AreShort_UnlessListed() => AssertNone(TypeSizeRule.Check(Files, TypeSizeRule.Oversized));
+    public void Types_AreShort() => AssertNone(TypeSizeRule.Check(Files));
 
     [Fact]
     public void Sources_StandInTheFolderOfTheirNamespace() => AssertNone(SourceRules.CheckNamespaces(Files, Products));

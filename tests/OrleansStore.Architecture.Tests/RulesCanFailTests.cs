@@ -259,16 +259,14 @@ public sealed class RulesCanFailTests
     }
 
     [Theory]
-    [InlineData("A", 500, false, null)]
-    [InlineData("A", 501, false, "A.C has 1001 lines, more than 1000")]
-    [InlineData("A", 501, true, null)]
-    [InlineData("A", 500, true, "A.C may have more than 1000 lines and does not")]
-    [InlineData("B", 501, false, null)]
-    public void TypeSizeRule_SumsPartialFiles(string secondNamespace, int secondLines, bool isListed, string? error)
+    [InlineData("A", 500, null)]
+    [InlineData("A", 501, "A.C has 1001 lines, more than 1000")]
+    [InlineData("B", 501, null)]
+    public void TypeSizeRule_SumsPartialFiles(string secondNamespace, int secondLines, string? error)
     {
         RepositoryFile[] files = [File("src/A/C.cs", Part("A", 500)), File("src/A/C.More.cs", Part(secondNamespace, secondLines))];
 
-        Assert.Equal(error, TypeSizeRule.Check(files, isListed ? ["A.C"] : []).SingleOrDefault());
+        Assert.Equal(error, TypeSizeRule.Check(files).SingleOrDefault());
 
         static string Part(string space, int lines) =>
             $"namespace {space};\npublic sealed partial class C\n" + string.Concat(Enumerable.Repeat("// line\n", lines - 2));

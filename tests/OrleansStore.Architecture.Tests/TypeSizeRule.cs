@@ -8,24 +8,13 @@ internal static partial class TypeSizeRule
 {
     public const int MaxLines = 1000;
 
-    /// <summary>The types that still have to be split. Remove a type when it fits, and do not add any.</summary>
-    public static readonly string[] Oversized =
-    [
-        "OrleansStore.Datacenters.Identity.StoreFormation",
-    ];
-
-    /// <summary>Reports the types that are too long, and the exceptions that are no longer needed.</summary>
-    public static IEnumerable<string> Check(IEnumerable<RepositoryFile> files, IReadOnlyCollection<string> exceptions)
-    {
-        var tooLong = files
-            .Where(file => file.IsIn("src", "client", "silo") && file.Name.EndsWith(".cs", StringComparison.Ordinal))
-            .SelectMany(TypesOf)
-            .GroupBy(part => part.Type, part => part.Lines, StringComparer.Ordinal)
-            .Where(type => type.Sum() > MaxLines)
-            .ToDictionary(type => type.Key, type => type.Sum(), StringComparer.Ordinal);
-        return tooLong.Keys.Except(exceptions).Select(type => $"{type} has {tooLong[type]} lines, more than {MaxLines}")
-            .Concat(exceptions.Except(tooLong.Keys).Select(type => $"{type} may have more than {MaxLines} lines and does not"));
-    }
+    /// <summary>Reports the types that are too long.</summary>
+    public static IEnumerable<string> Check(IEnumerable<RepositoryFile> files) => files
+        .Where(file => file.IsIn("src", "client", "silo") && file.Name.EndsWith(".cs", StringComparison.Ordinal))
+        .SelectMany(TypesOf)
+        .GroupBy(part => part.Type, part => part.Lines, StringComparer.Ordinal)
+        .Where(type => type.Sum() > MaxLines)
+        .Select(type => $"{type.Key} has {type.Sum()} lines, more than {MaxLines}");
 
     private static IEnumerable<(string Type, int Lines)> TypesOf(RepositoryFile file)
     {
