@@ -495,6 +495,9 @@ public sealed class RaftCore
     /// <param name="countSilent">Whether to include members that have not responded recently. They may need the missing entries when they return.</param>
     public LogIndex HeldByAll(bool countSilent) => _parts.Status.HeldByAll(countSilent);
 
+    /// <summary>Whether <see cref="AwaitsCommits"/> is set on this replica or, as far as a leader knows, on a follower.</summary>
+    internal bool DoesAnyMemberAwaitCommits() => AwaitsCommits || _parts.Status.DoesFollowerAwaitCommits();
+
     /// <summary>Proposes entries that have no term and index yet. Empty entries are allowed.</summary>
     internal ProposeResult ProposeEntries(MonotonicTime now, ReadOnlyMemory<Entry> entries)
     {

@@ -224,7 +224,7 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>The time of the latest input.</summary>
     internal MonotonicTime LastInputAt => _parts.Clock.Now;
 
-    private bool HasUnflushedInput => _parts.Proposals.UnproposedCount > 0 || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
+    private bool HasUnflushedInput => _parts.Proposals.IsAppendDue || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
 
     /// <summary>Submits a request. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
     /// <param name="time">The time; read after the request arrived.</param>
@@ -329,6 +329,11 @@ public sealed class BucketReplica : ISnapshotSource
         _parts.ReadQueue.Expire();
         _parts.Votes.Tick();
         _parts.Blocked.Expire();
+        if (!IsHeld)
+        {
+            _parts.Proposals.ReleaseDeferred();
+        }
+
         if (!IsHeld && _parts.Duties.ProposeExpiries(acceptsWrites: RefusesWritesWith is null))
         {
             // Locks have expired. Delay hibernation until no replica has a due time for them any more.

@@ -30,7 +30,7 @@ internal sealed class ReplicaParts
         Election = new ElectionWaiters(Clock, Responder);
         Proposals = new ProposalQueue(core, Applied, Clock, Responder);
         ReadQueue = new ReadQueue(core, Clock, Responder);
-        Blocked = new BlockedRequests(core, Applied, Clock, Responder);
+        Blocked = new BlockedRequests(core, Applied, Clock, Proposals, Responder);
         Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
         Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, options);
         Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, options.MaxPendingRequests);
@@ -47,7 +47,8 @@ internal sealed class ReplicaParts
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership);
         var reader = new StateReader(core, Applied, Uncommitted, Clock, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, Responder);
-        Votes = new VoteHandler(core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder);
+        Votes = new VoteHandler(
+            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
         var writes = new WriteHandler(core, Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
         Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);

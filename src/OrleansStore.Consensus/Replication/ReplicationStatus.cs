@@ -23,6 +23,20 @@ internal sealed class ReplicationStatus(ReplicaState self, RaftLog log, Progress
         return copies;
     }
 
+    /// <summary>Whether a follower has reported that a caller waits for its commits.</summary>
+    public bool DoesFollowerAwaitCommits()
+    {
+        foreach (var member in KnownMembers)
+        {
+            if (member.AwaitsCommits)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <inheritdoc cref="RaftCore.ServedIndex"/>
     public LogIndex ServedIndex()
     {

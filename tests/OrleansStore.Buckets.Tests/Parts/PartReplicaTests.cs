@@ -215,6 +215,76 @@ public sealed class PartReplicaTests
         Assert.Equal((VoteStatus.No, WriteStatus.LockLost), Answer(Ask(2, new Transaction([Guard.HoldsLock(token)], []))));
     }
 
+    [Fact]
+    public void Commit_SharesTheNextAppend_WhenTheBucketIsBusy()
+    {
+        var commit = SubmitCommitToBusyBucket();
+        Assert.False(_group[1].HasReply(commit));
+        var writes = _group[2].Writes.Count;
+
+        // The next transaction needs the same key, and neither waits nor is refused.
+        Prepare(3, "x", "2");
+
+        Assert.Equal(VoteStatus.Committed, _group[1].TakeReply(commit).Vote!.Status);
+        Assert.Equal(2, Assert.Single(_group[2].Writes.Skip(writes), static write => !write.Entries.IsEmpty).Entries.Length);
+    }
+
+    [Fact]
+    public void DeferredCommit_IsProposedAtTheNextTick()
+    {
+        var commit = SubmitCommitToBusyBucket();
+        _group.Tick(1);
+        Assert.Equal(VoteStatus.Committed, _group[1].TakeReply(commit).Vote!.Status);
+    }
+
+    [Fact]
+    public void DeferredCommit_IsProposedAtOnce_WhenAReadNeedsItsKey()
+    {
+        SubmitCommitToBusyBucket();
+        Assert.Equal("1", Text(_group.Read(1, "x")));
+    }
+
+    [Fact]
+    public void DeferredCommit_IsRedirected_WhenTheLeaderChanges()
+    {
+        var commit = SubmitCommitToBusyBucket();
+        _group[1].Replica.TransferLeadership(_group.Time, new ReplicaId(2));
+        _group.Settle();
+        Assert.Equal((VoteStatus.None, WriteStatus.NotLeader), Answer(_group[1].TakeReply(commit).Vote!));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Commit_IsNotDeferred_WhenAReplicaIsWatched(int watched)
+    {
+        _group[watched].Replica.IsFollowed = true;
+        Assert.True(_group[1].HasReply(SubmitCommitToBusyBucket()));
+    }
+
+    [Fact]
+    public void Commit_IsNotDeferred_WhenTransactionsAreRare()
+    {
+        Prepare(2, "y", "1");
+        _group.Tick(1);
+        Prepare(1, "x", "1");
+        Assert.True(_group[1].HasReply(SubmitCommit(1)));
+    }
+
+    [Fact]
+    public void WaitingPrepare_SharesTheAppendOfTheCommitThatFreesItsKey()
+    {
+        Prepare(1, "x", "1");
+        var waiting = _group.Submit(1, RequestOf(2, "x", "2", waits: true));
+        _group.Settle();
+        var writes = _group[2].Writes.Count;
+
+        SubmitCommit(1);
+
+        Assert.Equal(VoteStatus.Yes, _group[1].TakeReply(waiting).Vote!.Status);
+        Assert.Equal(2, Assert.Single(_group[2].Writes.Skip(writes), static write => !write.Entries.IsEmpty).Entries.Length);
+    }
+
     private static string Text(ReadResult read) => Text(read.Record!);
 
     private static string Text(WriteResult query, string otherwise = "") => query.Steps[0].Records.IsEmpty ? otherwise : Text(query.Steps[0].Records[0]);
@@ -235,6 +305,21 @@ public sealed class PartReplicaTests
             Id(attempt), Others, TimeSpan.FromSeconds(1), new RequestIdentity(RequestId.ForKey($"r{attempt}")), transaction)), waits, _group.Later);
 
     private void Prepare(int attempt, string key, string value) => Assert.Equal(VoteStatus.Yes, _group.Ask(1, RequestOf(attempt, key, value)).Vote!.Status);
+
+    /// <summary>Prepares two parts within one tick, and commits the one that sets x to 1.</summary>
+    private ulong SubmitCommitToBusyBucket()
+    {
+        Prepare(2, "y", "1");
+        Prepare(1, "x", "1");
+        return SubmitCommit(1);
+    }
+
+    private ulong SubmitCommit(int attempt)
+    {
+        var token = _group.Submit(1, new PartRequest(new ResolveCommand(WallTime.Zero, Id(attempt), PartVerdict.Commit), Waits: true, _group.Later));
+        _group.Settle();
+        return token;
+    }
 
     private Vote Ask(int attempt, Transaction transaction) => _group.Ask(1, RequestOf(attempt, transaction)).Vote!;
 

@@ -46,7 +46,7 @@ internal sealed class LeaderDuties
     public void ProposeAll()
     {
         Settings.InsertMissing();
-        if (_proposals.UnproposedCount == 0)
+        if (!_proposals.IsAppendDue)
         {
             return;
         }

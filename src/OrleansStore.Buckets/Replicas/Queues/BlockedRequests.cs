@@ -10,7 +10,7 @@ namespace OrleansStore.Buckets.Replicas.Queues;
 /// A waiting request holds no locks in this bucket. Only writes, outcome queries, reads, and the votes of transactions that visit buckets in ascending order
 /// wait, so there is no deadlock. A later request queues behind earlier ones for the same keys, so there is no starvation.
 /// </remarks>
-internal sealed class BlockedRequests(RaftCore core, AppliedState applied, ReplicaClock clock, Responder responder)
+internal sealed class BlockedRequests(RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals, Responder responder)
 {
     // In arrival order.
     private readonly List<(ulong Token, BucketRequest Request)> _requests = [];
@@ -32,6 +32,10 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
     public bool IsAnyKeyTaken(Transaction transaction) =>
         applied.State.IsBlocked(transaction) || _preparingKeys.Blocks(transaction) || _wantedKeys.Blocks(transaction);
 
+    /// <summary>Whether the keys of a transaction are free, or will be once the commits and aborts that are already proposed have been applied.</summary>
+    public bool AreKeysFreeAfterProposals(Transaction transaction) => !_preparingKeys.Blocks(transaction) && !_wantedKeys.Blocks(transaction)
+        && (!applied.State.IsBlocked(transaction) || (applied.State.FindChanges(transaction) is [_, ..] holders && holders.All(proposals.HasDecisionOn)));
+
     /// <summary>Whether the prepare request of a transaction is waiting here.</summary>
     public bool HasPrepareOf(PartId id) => _requests.Exists(each => each.Request is PartRequest { Command: PrepareCommand prepare } && prepare.Part.Id == id);
 
@@ -44,6 +48,8 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
             return;
         }
 
+        // A deferred commit may hold the keys.
+        proposals.ReleaseDeferred();
         _requests.Add((token, request));
         if (request is WriteRequest write)
         {

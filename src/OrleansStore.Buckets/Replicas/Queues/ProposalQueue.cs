@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Consensus;
 
@@ -14,8 +15,14 @@ internal sealed class ProposalQueue(RaftCore core, AppliedState applied, Replica
     private readonly List<(PendingProposal Proposal, ReadOnlyMemory<byte> Command)> _unproposed = [];
     private readonly Dictionary<LogIndex, PendingProposal> _proposed = [];
 
-    /// <summary>The number of commands that the next flush proposes.</summary>
+    // How many of the unproposed commands wait for a later append.
+    private int _deferredCount;
+
+    /// <summary>The number of commands that the next append will have.</summary>
     public int UnproposedCount => _unproposed.Count;
+
+    /// <summary>Whether the next flush must propose the commands, or refuse them because this replica no longer leads.</summary>
+    public bool IsAppendDue => _unproposed.Count > (core.Role == RaftRole.Leader ? _deferredCount : 0);
 
     /// <summary>The number of commands that are not applied yet, proposed or not.</summary>
     public int Count => _unproposed.Count + _proposed.Count;
@@ -25,6 +32,25 @@ internal sealed class ProposalQueue(RaftCore core, AppliedState applied, Replica
 
     public void Add(ulong token, BucketRequest request, BucketCommand command) =>
         _unproposed.Add((new PendingProposal(token, request, Term.None), CommandCodec.Encode(command)));
+
+    /// <summary>Adds a command that causes no append of its own. It keeps its place, and waits for another command or <see cref="ReleaseDeferred"/>.</summary>
+    public void AddDeferred(ulong token, BucketRequest request, BucketCommand command)
+    {
+        Add(token, request, command);
+        _deferredCount++;
+    }
+
+    /// <summary>Has the next flush propose the deferred commands.</summary>
+    public void ReleaseDeferred() => _deferredCount = 0;
+
+    /// <summary>Whether a command that is not applied yet commits or aborts a prepared part.</summary>
+    public bool HasDecisionOn(PartId id)
+    {
+        return _unproposed.Exists(each => Decides(each.Proposal)) || _proposed.Values.Any(Decides);
+
+        bool Decides(PendingProposal proposal) =>
+            proposal.Request is PartRequest { Command: ResolveCommand { Verdict: PartVerdict.Commit or PartVerdict.Abort } decision } && decision.Id == id;
+    }
 
     public void AddOwn(BucketCommand command) => _unproposed.Add((Own, CommandCodec.Encode(command)));
 
@@ -68,6 +94,7 @@ internal sealed class ProposalQueue(RaftCore core, AppliedState applied, Replica
         }
 
         _unproposed.Clear();
+        _deferredCount = 0;
         return new ProposedBatch(result, droppedOwn);
     }
 

@@ -11,7 +11,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles the requests that prepare, commit, abort or query this bucket's part of a cross-bucket transaction, on the leader.</summary>
 internal sealed class VoteHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
-    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder)
+    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, TimeSpan tickInterval)
 {
     // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
     // and would fail again once they slept.
@@ -20,14 +20,21 @@ internal sealed class VoteHandler(
     // Whether a request is blocked until that time is over.
     private bool _isWaitingForGrace;
 
+    // Whether the last two prepare requests arrived within one tick, so that another append is likely to follow soon.
+    private bool _isBusy;
+    private MonotonicTime? _lastPrepare;
+
     public void Accept(ulong token, PartRequest request)
     {
         if (request.Command is PrepareCommand { Part: var part })
         {
             Prepare(token, request, part);
         }
-        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } query && applied.State.FindVote(query.Id) is { } known
-            && (known.Status != VoteStatus.Yes || query.Verdict is PartVerdict.Settle or PartVerdict.Ask))
+        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Commit or PartVerdict.Abort } decision && applied.State.IsPrepared(decision.Id))
+        {
+            Decide(token, request, decision);
+        }
+        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } query && applied.State.FindVote(query.Id) is { } known)
         {
             // A vote in the log is permanent, so any replica may report it.
             Reply(token, request, known);
@@ -48,7 +55,6 @@ internal sealed class VoteHandler(
         }
         else
         {
-            // Never rejected for lack of space, because the yes vote reserved it.
             proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), resolve.Id, resolve.Verdict, resolve.Finished));
         }
     }
@@ -82,8 +88,27 @@ internal sealed class VoteHandler(
 
     private bool MayPrepareStillArrive() => !tenure.Check() || clock.Now - tenure.Since < PrepareGrace;
 
+    /// <summary>Commits or aborts a prepared part. This is never rejected for lack of space, because the yes vote reserved it.</summary>
+    private void Decide(ulong token, PartRequest request, ResolveCommand decision)
+    {
+        var command = new ResolveCommand(clock.ReadBucketTime(), decision.Id, decision.Verdict, decision.Finished);
+
+        // The votes have already fixed the outcome, so a delay is visible only to watches and to requests for the locked keys.
+        if (request.Waits && _isBusy && blocked.Count == 0 && !core.DoesAnyMemberAwaitCommits())
+        {
+            proposals.AddDeferred(token, request, command);
+            return;
+        }
+
+        proposals.Add(token, request, command);
+
+        // A prepare request that waits for these keys can follow in the same append.
+        blocked.RequestRetry();
+    }
+
     private void Prepare(ulong token, PartRequest request, TransactionPart part)
     {
+        (_isBusy, _lastPrepare) = (clock.Now - _lastPrepare < tickInterval, clock.Now);
         if (applied.State.FindVote(part.Id, part) is { } known)
         {
             Reply(token, request, known);
@@ -92,8 +117,9 @@ internal sealed class VoteHandler(
         {
             Reply(token, request, new Vote(VoteStatus.None, responder.RetryLater(obstacle)));
         }
-        else if (!blocked.IsAnyKeyTaken(part.Transaction))
+        else if (blocked.AreKeysFreeAfterProposals(part.Transaction))
         {
+            // The state checks the locks again when it applies the command, and votes no if a decision was lost.
             blocked.ReserveKeys(token, part.Transaction);
             proposals.Add(token, request, new PrepareCommand(clock.ReadBucketTime(), part));
         }

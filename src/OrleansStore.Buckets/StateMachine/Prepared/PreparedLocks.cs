@@ -32,7 +32,7 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
                     && range.Contains(TrashRule.KeyOf(ended, operation))))))
             .Select(static prepared => prepared.Part.Id)];
 
-    /// <summary>Returns the prepared parts that change a key that a transaction reads.</summary>
+    /// <summary>Returns the prepared parts whose locks block a transaction.</summary>
     public ImmutableArray<PartId> FindChanges(Transaction transaction) => [.. parts.Prepared.Where(prepared =>
     {
         var locks = new KeyLocks();

@@ -48,7 +48,7 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
         var (query, verdict) = (isLate ? PartVerdict.Settle : PartVerdict.Ask, (PartVerdict?)PartVerdict.Commit);
         foreach (var (bucket, id) in all.Skip(1))
         {
-            var vote = await participants.ResolveAsync(bucket, new ResolveCommand(WallTime.Zero, id, query), Context, clock);
+            var vote = await participants.ResolveAsync(bucket, new ResolveCommand(WallTime.Zero, id, query), waits: false, Context, clock);
             if (vote.Status == VoteStatus.No)
             {
                 return PartVerdict.Abort;
@@ -65,8 +65,7 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
 
     private async Task SendAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestClock clock)
     {
-        var answers = await Task.WhenAll(
-            all.Select(part => participants.ResolveAsync(part.Bucket, new ResolveCommand(WallTime.Zero, part.Id, verdict), Context, clock).AsTask()));
+        var answers = await Task.WhenAll(StartAll(all, verdict, clock));
 
         // A participant forgets an attempt only after it has learned that all participants committed.
         if (verdict == PartVerdict.Commit
@@ -82,6 +81,20 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
                 }
             }
         }
+    }
+
+    private Task<Vote>[] StartAll(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestClock clock)
+    {
+        // No caller waits for these commits, so each may share an append with the next command of its bucket.
+        var mayWait = verdict == PartVerdict.Commit;
+        var answers = new Task<Vote>[all.Length];
+        using var scope = WakeupScope.Begin();
+        for (var i = 0; i < answers.Length; i++)
+        {
+            answers[i] = participants.ResolveAsync(all[i].Bucket, new ResolveCommand(WallTime.Zero, all[i].Id, verdict), mayWait, Context, clock).AsTask();
+        }
+
+        return answers;
     }
 
     private async Task FinishAsync(BucketId bucket, FinishedParts finished)

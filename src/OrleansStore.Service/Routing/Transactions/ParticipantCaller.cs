@@ -34,11 +34,11 @@ internal sealed class ParticipantCaller(RouterEnvironment environment, KeyspaceR
     /// <remarks>
     /// A keyspace is closed only after every transaction that it voted yes on has finished everywhere. Any vote that is still awaited is therefore a no.
     /// </remarks>
-    public ValueTask<Vote> ResolveAsync(BucketId bucket, ResolveCommand command, RequestContext context, RequestClock clock) =>
+    public ValueTask<Vote> ResolveAsync(BucketId bucket, ResolveCommand command, bool waits, RequestContext context, RequestClock clock) =>
         bucket.Keyspace != routes.Map.Keyspace && keyspaces.Map is var map && bucket.Keyspace.Value <= map.Topology.LastKeyspace.Value
         && !map.Contains(bucket)
             ? new(new Vote(VoteStatus.No, new WriteResult(WriteStatus.RequestExpired, Revision.None)))
-            : AskAsync(bucket, command, waits: false, context, clock);
+            : AskAsync(bucket, command, waits, context, clock);
 
     /// <summary>Reads the share of a read-only transaction, or checks whether its records have changed since a revision.</summary>
     public ValueTask<WriteResult> QueryAsync(TransactionShare share, Revision? since, RequestContext context, RequestClock clock) =>

@@ -92,9 +92,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             }
         }
 
-        for (var i = 0; i < votes.Length; i++)
+        using (WakeupScope.Begin())
         {
-            votes[i] ??= port.AskAsync(split.Shares[i].Bucket, Prepare(ids, i), waits: false).AsTask();
+            for (var i = 0; i < votes.Length; i++)
+            {
+                votes[i] ??= port.AskAsync(split.Shares[i].Bucket, Prepare(ids, i), waits: false).AsTask();
+            }
         }
 
         return await Task.WhenAll(votes);
