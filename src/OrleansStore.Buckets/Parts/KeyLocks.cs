@@ -61,7 +61,7 @@ internal sealed class KeyLocks
 
     public bool IsWritten(StoreKey key) => _keys.TryGetValue(key, out var locks) && locks.Writers > 0;
 
-    public bool IsLocked(StoreKey key) => _keys.ContainsKey(key) || _ranges.Exists(range => IsIn(range, key));
+    public bool IsLocked(StoreKey key) => _keys.ContainsKey(key) || (_ranges.Count > 0 && IsInLockedRange(key));
 
     /// <summary>Whether a key of a range is being changed.</summary>
     public bool AreWritten(KeyRange range)
@@ -76,6 +76,8 @@ internal sealed class KeyLocks
 
         return false;
     }
+
+    private bool IsInLockedRange(StoreKey key) => _ranges.Exists(range => IsIn(range, key));
 
     private bool AreWritten(StoreKey prefix) => AreWritten(KeyRange.Of(prefix.Namespace, prefix.Bytes));
 

@@ -505,9 +505,7 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>
     /// Returns the part that has held its locks longest. Returns null if there is none, or if this replica knows no leader or has not applied its log.
     /// </summary>
-    public TransactionPart? FindOldestPart() => State.PreparedParts.Count == 0 || _parts.Replay.IsActive || _core.Leader == ReplicaId.None
-        ? null
-        : State.PreparedParts.MinBy(static prepared => (prepared.SettleAt, prepared.Part.Id.Attempt))!.Part;
+    public TransactionPart? FindOldestPart() => _parts.Replay.IsActive || _core.Leader == ReplicaId.None ? null : State.OldestPrepared?.Part;
 
     /// <summary>Whether a message has entries that would make the state larger.</summary>
     /// <param name="message">A message of this group.</param>

@@ -116,6 +116,9 @@ public sealed class BucketState
 
     internal IReadOnlyCollection<PreparedPart> PreparedParts => _state.Parts.Prepared;
 
+    /// <inheritdoc cref="PartTable.Oldest"/>
+    internal PreparedPart? OldestPrepared => _state.Parts.Oldest;
+
     /// <summary>Whether the bucket has locks, leases, outbox messages, prepared parts or blocks of files, which only an awake leader can look after.</summary>
     internal bool NeedsLeader => _state.Records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } || PreparedCount > 0 || NeedsKeeper;
 

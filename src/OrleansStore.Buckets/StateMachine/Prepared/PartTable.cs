@@ -29,9 +29,15 @@ internal sealed class PartTable(BucketLimits limits)
     // Invariant: exactly the items that are prepared.
     private readonly Dictionary<PartId, PreparedPart> _prepared = [];
 
+    // Null if no part is prepared, or if it has to be searched again.
+    private PreparedPart? _oldest;
+
     public int Count => _items.Count;
 
     public IReadOnlyCollection<PreparedPart> Prepared => _prepared.Values;
+
+    /// <summary>The part that has been prepared longest; null if there is none. Every turn reads it, so it is cached until that part is resolved.</summary>
+    public PreparedPart? Oldest => _oldest ??= FindOldest();
 
     /// <summary>The locks held by prepared parts.</summary>
     public KeyLocks Locks { get; } = new();
@@ -197,6 +203,20 @@ internal sealed class PartTable(BucketLimits limits)
         }
     }
 
+    private static bool IsOlder(PreparedPart part, PreparedPart other) =>
+        part.SettleAt == other.SettleAt ? part.Part.Id.Attempt < other.Part.Id.Attempt : part.SettleAt < other.SettleAt;
+
+    private PreparedPart? FindOldest()
+    {
+        PreparedPart? oldest = null;
+        foreach (var prepared in _prepared.Values)
+        {
+            oldest = oldest is null || IsOlder(prepared, oldest) ? prepared : oldest;
+        }
+
+        return oldest;
+    }
+
     private PartItem? FindItem(PartId id)
     {
         Span<byte> key = stackalloc byte[PartItem.KeyBytes];
@@ -207,12 +227,14 @@ internal sealed class PartTable(BucketLimits limits)
     private void Lock(PreparedPart prepared)
     {
         _prepared.Add(prepared.Part.Id, prepared);
+        _oldest = _oldest is not null && IsOlder(prepared, _oldest) ? prepared : _oldest;
         Locks.Add(prepared.Part.Transaction);
     }
 
     private void Unlock(PreparedPart prepared)
     {
         _prepared.Remove(prepared.Part.Id);
+        _oldest = ReferenceEquals(_oldest, prepared) ? null : _oldest;
         Locks.Remove(prepared.Part.Transaction);
     }
 }

@@ -12,9 +12,7 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
     /// <summary>
     /// Whether a transaction needs a key that a prepared part has locked. If so, it has no effect and must be retried after the lock is released.
     /// </summary>
-    public bool IsBlocked(Transaction transaction) =>
-        !parts.Locks.IsEmpty
-            && (parts.Locks.Blocks(transaction) || transaction.AllOperations.Any(operation => operation.IsDeletion && EndsLockedRecords(operation.Key)));
+    public bool IsBlocked(Transaction transaction) => !parts.Locks.IsEmpty && (parts.Locks.Blocks(transaction) || EndsLockedRecords(transaction));
 
     /// <summary>Whether a prepared part writes the key, so that the stored record may already be stale.</summary>
     public bool IsBeingChanged(StoreKey key) =>
@@ -42,9 +40,8 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
 
     /// <summary>Whether a transaction uses a record that is overdue, and that only existing locks keep from expiring.</summary>
     /// <remarks>Such a record takes no new locks, because a steady stream of them would keep it alive forever.</remarks>
-    public bool UsesOverdueRecord(Transaction transaction, WallTime now) => !parts.Locks.IsEmpty
-        && transaction.Guards.Select(static guard => guard.Key).Concat(transaction.Operations.Select(static operation => operation.Key))
-            .Any(key => parts.Locks.IsLocked(key) && records.Reader.TryGet(key, out var record) && record.ExpiresAt <= now);
+    public bool UsesOverdueRecord(Transaction transaction, WallTime now) =>
+        !parts.Locks.IsEmpty && records.NextExpiry <= now && UsesLockedRecordDueBy(transaction, now);
 
     /// <summary>The earliest expiry of a record that no prepared part depends on; null if there is none.</summary>
     public WallTime? FindNextExpiry() => parts.Locks.IsEmpty ? records.NextExpiry : records.FindNext(record => !IsKept(record))?.ExpiresAt;
@@ -59,6 +56,23 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
 
         due = records.FindNext(record => !IsKept(record)) ?? default;
         return due.IsValid && due.ExpiresAt <= now;
+    }
+
+    private bool UsesLockedRecordDueBy(Transaction transaction, WallTime time) =>
+        transaction.Guards.Select(static guard => guard.Key).Concat(transaction.Operations.Select(static operation => operation.Key))
+            .Any(key => parts.Locks.IsLocked(key) && records.Reader.TryGet(key, out var record) && record.ExpiresAt <= time);
+
+    private bool EndsLockedRecords(Transaction transaction)
+    {
+        foreach (var operation in transaction.AllOperations)
+        {
+            if (operation.IsDeletion && EndsLockedRecords(operation.Key))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Whether a record must not expire yet, because a prepared part depends on it.</summary>

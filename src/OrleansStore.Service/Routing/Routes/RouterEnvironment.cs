@@ -74,8 +74,10 @@ internal sealed class RouterEnvironment : IDisposable
     public RequestClock StartClock(in RequestContext context, CancellationToken cancellationToken) =>
         new(Client, context.Timeout, Options.AnswerMargin, Time, cancellationToken);
 
-    /// <summary>Creates a random idempotency key, for a write outside of any session.</summary>
-    public RequestId CreateRequestKey() => RequestId.ForKey($"{Random.NextUInt64():x16}{Random.NextUInt64():x16}");
+    /// <summary>Creates an idempotency key, for a write outside of any session.</summary>
+    /// <remarks>It has 48 bits of time and then 80 random bits, so a bucket inserts recent keys next to each other, in memory that is still cached.</remarks>
+    public RequestId CreateRequestKey() =>
+        RequestId.ForKey($"{((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64():x16}{Random.NextUInt64():x16}");
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
 
