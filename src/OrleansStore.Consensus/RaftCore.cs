@@ -219,16 +219,16 @@ public sealed class RaftCore
     /// Call it only if <see cref="HasReady"/> is false. If it succeeds, <see cref="Unpark"/> must precede the next input and any use of the promise.
     /// </summary>
     /// <param name="proxy">A proxy that is not active.</param>
-    public bool TryPark(HeartbeatProxy proxy) => _parts.Parking.TryPark(proxy);
+    internal bool TryPark(HeartbeatProxy proxy) => _parts.Parking.TryPark(proxy);
 
     /// <summary>Takes over from a proxy. Afterwards, call <see cref="PassTicks"/> with the ticks since the proxy last sent or answered a heartbeat.</summary>
     /// <param name="now">The current time.</param>
     /// <param name="proxy">The proxy that was passed to <see cref="TryPark"/>.</param>
-    public void Unpark(MonotonicTime now, HeartbeatProxy proxy) => _parts.Parking.Unpark(now, proxy);
+    internal void Unpark(MonotonicTime now, HeartbeatProxy proxy) => _parts.Parking.Unpark(now, proxy);
 
     /// <summary>Counts the responses that a proxy has recorded toward <see cref="LeaseEndAt"/>, without unparking. Intended for external checkers.</summary>
     /// <param name="proxy">The proxy of this replica. The call has no effect if it is not active.</param>
-    public void CountResponses(HeartbeatProxy proxy) => proxy.ApplyResponses(_parts.Tracker);
+    internal void CountResponses(HeartbeatProxy proxy) => proxy.ApplyResponses(_parts.Tracker);
 
     /// <summary>Proposes one command.</summary>
     /// <param name="now">The current time.</param>

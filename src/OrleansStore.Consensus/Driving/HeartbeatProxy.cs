@@ -10,7 +10,7 @@ namespace OrleansStore.Consensus.Driving;
 /// such time. <see cref="RaftCore.Unpark"/> hands these times to the core before it can vote or serve a read (invariant "lease safety").</para>
 /// <para>Other replicas receive the same messages as from the core, so they need not know of the proxy. Calls must be serialized with those of the core.</para>
 /// </remarks>
-public sealed class HeartbeatProxy
+internal sealed class HeartbeatProxy
 {
     private ReplicaId _id;
     private Term _term;
