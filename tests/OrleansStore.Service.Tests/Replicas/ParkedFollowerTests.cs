@@ -16,7 +16,7 @@ public sealed class ParkedFollowerTests
 
     private readonly VirtualTime _time = new();
     private LoneSilo _lone = null!;
-    private ScriptedStorage _storage = null!;
+    private bool _hasLostClaim;
 
     private RaftMessage Heartbeat => new() { Type = RaftMessageType.Heartbeat, From = Leader, Term = LoneSilo.Term, Commit = Last, SentAt = _time.Now };
 
@@ -109,7 +109,7 @@ public sealed class ParkedFollowerTests
     [Fact]
     public void Follower_IsSilent_WithoutItsClaim() => Run(() =>
     {
-        _storage.HasLostClaims = true;
+        _hasLostClaim = true;
         _lone.Deliver(Bucket, Heartbeat);
 
         Assert.Empty(_lone.TakeMessages());
@@ -134,7 +134,7 @@ public sealed class ParkedFollowerTests
 
     private void Run(Func<Task> test) => _time.Run(async () =>
     {
-        _lone = await LoneSilo.StartAsync(_time, storage => _storage = new ScriptedStorage(storage));
+        _lone = await LoneSilo.StartAsync(_time, storage => new ScriptedStorage(storage) { HasLostClaims = () => _hasLostClaim });
         await _lone.FollowAsync();
         await FollowAsync(rounds: 2);
         var since = _lone.Silo.ParkedSince(Bucket);

@@ -21,7 +21,7 @@ public sealed class ParkedLeaderTests
     private readonly HashSet<ReplicaId> _silent = [];
     private readonly List<(BucketId Bucket, RaftMessage Message)> _sent = [];
     private LoneSilo _lone = null!;
-    private ScriptedStorage _storage = null!;
+    private bool _hasLostClaim;
 
     private ReplicaStatus Status => _lone.Silo.StatusOf(Bucket)!.Value;
 
@@ -175,7 +175,7 @@ public sealed class ParkedLeaderTests
     [InlineData("unloaded")]
     public void Heartbeats_Stop_WhenTheReplicaCannotLead(string cause) => Run(async () =>
     {
-        _storage.HasLostClaims = cause == "claim lost";
+        _hasLostClaim = cause == "claim lost";
         if (cause == "failed")
         {
             _lone.Silo.HostOf(Bucket)!.Post(new HostInput.Visit(_ => throw new CorruptionException("One replica is damaged.")));
@@ -191,7 +191,7 @@ public sealed class ParkedLeaderTests
 
     private void Run(Func<Task> test) => _time.Run(async () =>
     {
-        _lone = await LoneSilo.StartAsync(_time, storage => _storage = new ScriptedStorage(storage));
+        _lone = await LoneSilo.StartAsync(_time, storage => new ScriptedStorage(storage) { HasLostClaims = () => _hasLostClaim });
         _lone.Silo.Wake(Bucket);
         await ServeAsync(2000);
         Assert.Equal(RaftRole.Leader, Status.Role);

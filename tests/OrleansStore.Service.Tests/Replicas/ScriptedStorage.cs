@@ -16,7 +16,7 @@ internal sealed class ScriptedStorage(IReplicaStorage inner) : IReplicaStorage
     public int Answered { get; private set; }
 
     /// <summary>Whether the claims on all replicas have run out.</summary>
-    public bool HasLostClaims { get; set; }
+    public Func<bool> HasLostClaims { get; init; } = static () => false;
 
     public StoreIdentity Identity => inner.Identity;
 
@@ -49,7 +49,7 @@ internal sealed class ScriptedStorage(IReplicaStorage inner) : IReplicaStorage
     {
         public MonotonicTime HeldSince => inner.HeldSince;
 
-        public bool IsHeldAt(MonotonicTime now) => !storage.HasLostClaims && inner.IsHeldAt(now);
+        public bool IsHeldAt(MonotonicTime now) => !storage.HasLostClaims() && inner.IsHeldAt(now);
 
         public ValueTask WaitAsync(CancellationToken cancellationToken) => inner.WaitAsync(cancellationToken);
     }
