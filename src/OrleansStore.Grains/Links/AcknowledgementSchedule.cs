@@ -1,7 +1,7 @@
 namespace OrleansStore.Grains.Links;
 
 /// <summary>
-/// Decides which batches of a stream need an acknowledgement. The others travel as one-way calls, which cost half as many messages. Not safe for concurrent use.
+/// Decides which batches of a stream need an acknowledgement. The others are one-way calls, which need half as many messages. Not safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Acknowledgements bound the bytes in flight, and reveal a stream that the other end has lost. A quiet stream has every batch acknowledged.
