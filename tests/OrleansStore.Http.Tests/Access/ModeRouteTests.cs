@@ -8,7 +8,7 @@ public sealed class ModeRouteTests : IAsyncLifetime
     private const string Mode = "/v1/access/mode";
     private const string Status = "/v1/access/status";
 
-    private readonly SecuredStore _store = new() { Mode = AccessMode.Off };
+    private readonly SecuredStore _store = new() { Mode = AccessMode.Off, Name = "audited" };
 
     public Task InitializeAsync() => _store.InitializeAsync();
 
@@ -24,7 +24,7 @@ public sealed class ModeRouteTests : IAsyncLifetime
         }
 
         Assert.StartsWith(
-            """{"datacenter":"secured","mode":"audit","storedMode":"audit","pending":[],"warnings":["The root token of""",
+            """{"datacenter":"audited","mode":"audit","storedMode":"audit","pending":[],"warnings":["The root token of""",
             (await _store.AdministerAsync("PUT", Mode, """{"mode":"audit"}""")).Json.ToJsonString(),
             StringComparison.Ordinal);
         Assert.Equal(404, (await _store.Host.GetAsync("/v1/kv/app/%0A1")).Status);

@@ -18,6 +18,9 @@ public sealed class SecuredStore : IAsyncLifetime
 
     internal AccessMode Mode { get; init; } = AccessMode.On;
 
+    /// <summary>The name of the datacenter. Stores of one name in one process share their metrics, so a test of metrics needs its own.</summary>
+    internal string Name { get; init; } = "secured";
+
     internal IStoreService Store => _datacenter.Store;
 
     /// <summary>A facade that never limits failures.</summary>
@@ -35,8 +38,8 @@ public sealed class SecuredStore : IAsyncLifetime
         await File.WriteAllTextAsync(rootFile, $"{TokenHash.Of(_rootToken)}\n");
         var options = new EmbeddedOptions
         {
-            Datacenter = "secured",
-            Peers = new Dictionary<string, PeerEndpoint> { ["secured"] = new("127.0.0.1", FindFreePort()) },
+            Datacenter = Name,
+            Peers = new Dictionary<string, PeerEndpoint> { [Name] = new("127.0.0.1", FindFreePort()) },
             DataDirectory = _folder.FullName,
             BucketCount = 2,
             Access = new() { Mode = Mode, RootTokenFile = rootFile, AuditLogFile = AuditFile },
