@@ -86,7 +86,7 @@ public sealed class MutationScriptTests
     [LinuxTheory]
     [InlineData("no number above 0", "--seeds", "0")]
     [InlineData("needs a value", "--table")]
-    [InlineData("no patch 99", "--only", "99")]
+    [InlineData("no patch 1000", "--only", "1000")]
     [InlineData("unknown option", "--all")]
     public async Task Script_EndsWith2AndSaysWhy_WhenArgumentsMakeNoSense(string part, params string[] arguments)
     {
