@@ -11,20 +11,21 @@ import argparse, collections, contextlib, http.client, re, statistics, subproces
 from builds import measure, start, write_loads
 from servers import run
 
-# A sample belongs to the first component that matches its innermost frame, or else the next frame outwards.
+# A sample belongs to the first component that matches its innermost frame, or else the next frame outwards. Its thread is the last resort.
 COMPONENTS = {
-    "compiler": r"libclrjit",
+    "compiler": r"libclrjit|NET Tiered",
+    "background garbage collection": r"NET BGC",
     "decoding and applying entries": r"OrleansStore\.Buckets\.(StateMachine|Commands|Identity|Map|History)",
     "Raft and the replica": r"OrleansStore\.(Consensus|Buckets)\.",
     "encoding and decoding payloads": r"OrleansStore\.Service\.(Wire|Replicas\.Messaging)",
     "mailboxes, rounds and calls": r"OrleansStore\.Service\.Replicas",
-    "log, including fsync": r"OrleansStore\.Storage",
+    "log, including fsync": r"OrleansStore\.Storage|^log of",
     "pipeline and router": r"OrleansStore\.Service",
     "links": r"OrleansStore\.(Datacenters|Grains)",
     "HTTP": r"OrleansStore\.Http|Microsoft\.AspNetCore",
-    "sockets, including the kernel's TCP": r"System\.Net\.Sockets",
+    "sockets, including the kernel's TCP": r"System\.Net\.Sockets|NET Sockets",
     "Orleans messaging": r"\[Orleans\.",
-    "thread pool, including context switches": r"ThreadPool",
+    "thread pool, including context switches": r"ThreadPool|NET TP",
 }
 
 
@@ -68,9 +69,10 @@ def profile(store, seconds):
     processes = ",".join(str(process.pid) for process in store.processes)
     with subprocess.Popen(["perf", "record", "-q", "-F", "1000", "-g", "-o", "perf.data", "-p", processes, "--", "sleep", str(seconds)]):
         cost = measure(store, "put", 64, seconds)[-1]
-    samples = [sample.splitlines() for sample in run("perf", "script", "-i", "perf.data", "-F", "ip,sym,dso").split("\n\n")]
+    stacks = run("perf", "script", "-i", "perf.data", "-F", "comm,ip,sym,dso").strip().split("\n\n")
+    samples = [[*frames, thread] for thread, *frames in map(str.splitlines, stacks)]
     known = {frame: component_of(frame) for frame in {frame for sample in samples for frame in sample}}
-    counts = collections.Counter(next(filter(None, map(known.get, sample)), "other, mostly background garbage collection") for sample in samples)
+    counts = collections.Counter(next(filter(None, map(known.get, sample)), "other") for sample in samples)
     return {component: count / len(samples) for component, count in counts.most_common()}, cost
 
 
