@@ -11,7 +11,8 @@ import argparse, collections, contextlib, http.client, re, statistics, subproces
 from builds import measure, start, write_loads
 from servers import run
 
-# A sample belongs to the first component that matches its innermost frame, or else the next frame outwards. Its thread is the last resort.
+# A sample belongs to the first component that matches its innermost frame, or else the next frame outwards.
+# If no frame matches, the name of its thread decides.
 COMPONENTS = {
     "compiler": r"libclrjit|NET Tiered",
     "background garbage collection": r"NET BGC",
