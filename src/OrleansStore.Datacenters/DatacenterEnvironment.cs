@@ -25,6 +25,9 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// </summary>
     public TaskScheduler? Scheduler { get; init; }
 
+    /// <summary>The scheduler of the background work in a simulated run, if that is not <see cref="Scheduler"/>.</summary>
+    public TaskScheduler? BackgroundScheduler { get; init; }
+
     /// <summary>The release of this program and the feature levels that it supports. Tests substitute older releases.</summary>
     public ProgramRelease Program { get; init; } = ProgramRelease.Current;
 
@@ -52,5 +55,5 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// Creates the scheduler for long-running or blocking work, such as loading a bucket from its files. The caller disposes of it if it is disposable.
     /// </summary>
     public TaskScheduler CreateBackgroundScheduler() =>
-        Scheduler ?? new DedicatedThreadScheduler("background work", Environment.ProcessorCount + 2);
+        BackgroundScheduler ?? Scheduler ?? new DedicatedThreadScheduler("background work", Environment.ProcessorCount + 2);
 }

@@ -47,8 +47,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             proposed = granted.FindKeyspace(spec.Name);
             return granted;
         }, token);
-        await _agreement.UntilAsync(next.Epoch, holders => IsMajority(next, holders), token);
-        await _agreement.AwaitReachableAsync(next.Epoch, token);
+        await AwaitAdoptionAsync(next, token);
         return KeyspaceStatus.Of(next, next.FindKeyspace(spec.Name)) with { IsNew = isNew };
     }, cancellationToken);
 
@@ -65,7 +64,8 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             await Task.Delay(silo.Options.Raft.LeaseDuration, time, token);
         }
 
-        await _agreement.ChangeAsync(topology => KeyspacePlan.Remove(topology, keyspace), token);
+        var removed = await _agreement.ChangeAsync(topology => KeyspacePlan.Remove(topology, keyspace), token);
+        await AwaitAdoptionAsync(removed, token);
         return others;
     }, cancellationToken);
 
@@ -77,6 +77,13 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             ? epochs.Values.Max()
             : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters answered, so the list of keyspaces may be incomplete. Try again.",
                 isTransient: true);
+    }
+
+    /// <summary>Waits until the caller's next request will see a chosen topology. The buckets and the routers adopt it in the background.</summary>
+    private async Task AwaitAdoptionAsync(Topology chosen, CancellationToken cancellationToken)
+    {
+        await _agreement.UntilAsync(chosen.Epoch, holders => IsMajority(chosen, holders), cancellationToken);
+        await _agreement.AwaitReachableAsync(chosen.Epoch, cancellationToken);
     }
 
     private static bool IsSameChange(Keyspace proposed, Keyspace? chosen) => chosen is { State: KeyspaceState.Active }

@@ -85,6 +85,21 @@ public sealed class KeyspaceTests
         store.Stop();
     }
 
+    // The routers learn of a chosen topology through a background task, which the caller's next request must not overtake.
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 1)]
+    [InlineData(3, 2)]
+    public void Deleting_HasFreedTheName_WhenItReturns(int datacenters, int nextThrough)
+    {
+        using var store = new VirtualDatacenters(datacenters, seed: 6, buckets: 8, backgroundDelay: TimeSpan.FromMilliseconds(50));
+        Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1 });
+
+        Delete(store, 1, Orders);
+
+        Assert.Equal(ErrorCode.KeyspaceNotFound, Refuse(() => Read(store, nextThrough, Orders, "a")));
+    }
+
     // The leader does not hear of it, and its lease would let it answer.
     [Fact]
     public void Deleting_EndsReadsOfALeaderThatIsCutOff()

@@ -26,6 +26,7 @@ internal sealed class VirtualDatacenters : IDisposable
     private readonly BackupOptions _backup;
     private readonly int? _buckets;
     private readonly TimeSpan _diskTime;
+    private readonly TimeSpan? _backgroundDelay;
     private readonly string[] _names;
     private readonly MemoryDisk[] _disks;
     private readonly ProgramRelease[] _programs;
@@ -53,9 +54,11 @@ internal sealed class VirtualDatacenters : IDisposable
     /// <param name="settings">Those of all datacenters; the defaults by default.</param>
     /// <param name="encryption">The encryption of all datacenters at first; none by default.</param>
     /// <param name="backup">The backup targets of all datacenters; none by default.</param>
+    /// <param name="backgroundDelay">How long each task of the background scheduler waits before it runs; by default it does not wait.</param>
     public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null,
-        int spares = 0, SiloOptions? settings = null, EncryptionOptions? encryption = null, BackupOptions? backup = null)
+        int spares = 0, SiloOptions? settings = null, EncryptionOptions? encryption = null, BackupOptions? backup = null, TimeSpan? backgroundDelay = null)
     {
+        _backgroundDelay = backgroundDelay;
         _backup = backup ?? new BackupOptions();
         _settings = settings ?? new SiloOptions();
         (_seed, _buckets, _diskTime, _founders) = (seed, buckets, diskTime, count);
@@ -133,6 +136,7 @@ internal sealed class VirtualDatacenters : IDisposable
             Random = new SplitMix64((_seed * 1000) + ++_startCount),
             Files = _disks[number - 1],
             Scheduler = process.Scheduler,
+            BackgroundScheduler = _backgroundDelay is { } delay ? new DelayingScheduler(process.Scheduler, process.Time, delay) : null,
             Program = _programs[number - 1],
         };
         SetDiskTime(number, null);
