@@ -2,6 +2,9 @@ using System.Text;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -154,6 +157,31 @@ public sealed class KeyspaceTests
         Assert.Equal("dc2", Put(store, 2, change).Primary);
         Assert.Equal(ErrorCode.PreconditionFailed, Refuse(() => Put(store, 2, change)));
         store.Stop();
+    }
+
+    // Raft turns a second change into an empty entry while the first is uncommitted, so repeated proposals would fill the log during each round trip.
+    [Fact]
+    public void Moving_AppendsNoMoreEntries_OverSlowLinks()
+    {
+        Assert.Equal(CountEntriesOfAMove(TimeSpan.FromMilliseconds(1)), CountEntriesOfAMove(TimeSpan.FromMilliseconds(100)));
+
+        static ulong CountEntriesOfAMove(TimeSpan latency)
+        {
+            using var store = new VirtualDatacenters(4, seed: 7, latency, buckets: 4);
+            Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1, Primary = "dc1" });
+            Write(store, 1, Orders, "a", "kept");
+            store.World.RunFor(TimeSpan.FromSeconds(5));
+            var before = Status();
+
+            Change(store, 1, new DatacenterChange(DatacenterChangeKind.Drain, before.Voters.First(static voter => voter != "dc1")));
+            AwaitMoves(store, 1);
+
+            var after = Status();
+            Assert.NotEqual(before.Voters.AsEnumerable(), after.Voters.AsEnumerable());
+            return after.Commit - before.Commit;
+
+            BucketDetails Status() => In(store, 1, Orders, static (keyspace, context) => keyspace.ExecuteAsync(new BucketStatusRequest(0), context, default));
+        }
     }
 
     // Every bucket has to be known to do without the one that goes: also those of other keyspaces.
