@@ -75,17 +75,23 @@ public sealed class BackupTests(RealStore own) : IClassFixture<RealStore>
     {
         using var store = own.Connect();
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        await RunAsync("put", "watched", "1");
         await using var watch = store.WatchAsync(WatchRequest.ForKey(StoreKey.FromText("watched")), timeout.Token).GetAsyncEnumerator();
         await watch.MoveNextAsync();
+        await RunAsync("put", "watched", "1");
+        Assert.Equal("1"u8.ToArray(), await NextValueAsync());
 
         (await PipeAsync("""{"key":"watched","revision":1,"text":"2"}""", "import", "-")).Ends(ExitCode.Ok);
 
-        while (await watch.MoveNextAsync() && watch.Current.Kind == WatchEventKind.Progress)
-        {
-        }
+        Assert.Equal("2"u8.ToArray(), await NextValueAsync());
 
-        Assert.Equal("2"u8.ToArray(), Assert.Single(watch.Current.Changes!.Changes).Record!.Value.ToArray());
+        async Task<byte[]> NextValueAsync()
+        {
+            while (await watch.MoveNextAsync() && watch.Current.Kind == WatchEventKind.Progress)
+            {
+            }
+
+            return Assert.Single(watch.Current.Changes!.Changes).Record!.Value.ToArray();
+        }
     }
 
     [Fact]
