@@ -214,6 +214,7 @@ public sealed class OperationsTests
         var entered = new SemaphoreSlim(0);
         var store = new ScriptedStore
         {
+            Datacenter = "throttled",
             Read = async (_, _) =>
             {
                 entered.Release();
@@ -229,10 +230,10 @@ public sealed class OperationsTests
         (await host.GetAsync("/v1/kv")).AssertProblem(503, "throttled");
         Assert.Equal(200, (await host.GetAsync("/health/live")).Status);
         Assert.Equal(200, (await host.GetAsync("/v1/status")).Status);
-        await host.AwaitMetricAsync("orleansstore_http_throttled_total{datacenter=\"dc1\"} 2");
+        await host.AwaitMetricAsync("orleansstore_http_throttled_total{datacenter=\"throttled\"} 2");
         gate.SetResult();
         Assert.All(await Task.WhenAll(blocked), r => Assert.Equal(404, r.Status));
-        await host.AwaitMetricAsync("orleansstore_http_in_flight{datacenter=\"dc1\"} 1");
+        await host.AwaitMetricAsync("orleansstore_http_in_flight{datacenter=\"throttled\"} 1");
         Assert.Equal(201, (await host.PutAsync("a", "1")).Status);
     }
 
@@ -243,6 +244,7 @@ public sealed class OperationsTests
         var entered = new SemaphoreSlim(0);
         var store = new ScriptedStore
         {
+            Datacenter = "buffering",
             Write = async (_, _, _, _) =>
             {
                 entered.Release();
@@ -260,10 +262,10 @@ public sealed class OperationsTests
         using var raw = await host.ConnectAsync();
         (await raw.ExchangeAsync("PUT /v1/kv/d HTTP/1.1\nTransfer-Encoding: chunked", $"4e20\r\n{new string('x', 20_000)}\r\n0\r\n\r\n"))
             .AssertProblem(503, "throttled");
-        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 60000");
+        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"buffering\"} 60000");
         gate.SetResult();
         Assert.All(await Task.WhenAll(blocked), r => Assert.Equal(201, r.Status));
-        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 0");
+        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"buffering\"} 0");
         Assert.Equal(201, (await host.PutAsync("c", value)).Status);
     }
 

@@ -114,7 +114,7 @@ public sealed class TokenTests(SecuredStore store)
     [Fact]
     public async Task ModeOff_ServesForeignCredentials_ButProtectsTheAdministration()
     {
-        var open = new SecuredStore { Mode = AccessMode.Off };
+        var open = new SecuredStore { Mode = AccessMode.Off, Name = "open" };
         await open.InitializeAsync();
         try
         {

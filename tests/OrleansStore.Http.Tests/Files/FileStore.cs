@@ -15,7 +15,7 @@ public sealed class FileStore : IAsyncLifetime, IBlockStore
     private IBlockStore _blocks = null!;
     private int _openReads;
 
-    internal SecuredStore Secured { get; } = new() { Mode = AccessMode.Off };
+    internal SecuredStore Secured { get; } = new() { Mode = AccessMode.Off, Name = "files" };
 
     internal TestHost Host => Secured.Host;
 

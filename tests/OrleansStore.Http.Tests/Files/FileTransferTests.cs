@@ -30,7 +30,7 @@ public sealed class FileTransferTests(FileStore store)
         Assert.Equal(bytes, (await client.ExchangeAsync("GET /v1/files/chunked HTTP/1.1")).Body);
         var blocks = (await Host.GetAsync("/v1/files/chunked?blocks=true")).Json["blocks"]!.AsArray();
         Assert.Equal(bytes.Length, blocks.Sum(static block => (int)block!["size"]!));
-        Assert.All(blocks, static block => Assert.Equal("secured", (string?)Assert.Single(block!["copies"]!.AsArray())!["datacenter"]));
+        Assert.All(blocks, static block => Assert.Equal("files", (string?)Assert.Single(block!["copies"]!.AsArray())!["datacenter"]));
     }
 
     [Fact]
@@ -183,12 +183,12 @@ public sealed class FileTransferTests(FileStore store)
         using (var client = await host.ConnectAsync(new PausedOutput()))
         {
             await client.SendAsync("GET /v1/files/slow HTTP/1.1\r\nHost: x\r\n\r\n");
-            await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"secured\"} 262144");
+            await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"files\"} 262144");
 
             Assert.Equal(200, (await host.SendAsync("HEAD", "/v1/files/slow")).Status);
         }
 
-        await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"secured\"} 0");
+        await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"files\"} 0");
         await FileStore.UntilAsync(() => store.OpenReads == 0);
     }
 }

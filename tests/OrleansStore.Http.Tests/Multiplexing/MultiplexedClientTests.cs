@@ -16,7 +16,7 @@ public sealed class MultiplexedClientTests
     [Fact]
     public async Task ManyCallers_ShareOneConnection_AndEachGetsItsOwnResponse()
     {
-        await using var server = await MultiplexHost.StartAsync();
+        await using var server = await MultiplexHost.StartAsync(new MemoryStore { Datacenter = "shared" });
         using var store = await server.ConnectMultiplexedAsync(options => options.MaxConnectionsPerEndpoint = 50);
         var plain = server.PlainRequests;
 
@@ -33,7 +33,7 @@ public sealed class MultiplexedClientTests
         }));
 
         Assert.Equal((plain, 1), (server.PlainRequests, server.Upgrades));
-        await server.Host.AwaitMetricAsync("""orleansstore_http_requests_total{datacenter="dc1",method="PUT",route="/v1/kv/{key}",status="412"} 200""");
+        await server.Host.AwaitMetricAsync("""orleansstore_http_requests_total{datacenter="shared",method="PUT",route="/v1/kv/{key}",status="412"} 200""");
         Assert.Empty(server.Host.Complaints);
     }
 

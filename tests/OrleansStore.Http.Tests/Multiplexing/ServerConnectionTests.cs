@@ -125,7 +125,7 @@ public sealed class ServerConnectionTests
     {
         const uint longReads = 100;
         var time = new FakeTimeProvider();
-        await using var server = await MultiplexHost.StartAsync(time: time);
+        await using var server = await MultiplexHost.StartAsync(new MemoryStore { Datacenter = "overtaken" }, time: time);
         await server.Host.PutAsync("large", new string('x', 1024 * 1024));
         using var peer = new Peer(await server.UpgradeAsync());
         for (var id = 1u; id <= longReads; id++)
@@ -142,7 +142,7 @@ public sealed class ServerConnectionTests
 
         Assert.True(pieces < longReads * 32 / 2, $"{pieces} pieces came first.");
         await AdvanceUntilAsync(time, () => server.Host.Connections == 0);
-        await server.Host.AwaitMetricAsync("""orleansstore_http_answer_bytes{datacenter="dc1"} 0""");
+        await server.Host.AwaitMetricAsync("""orleansstore_http_answer_bytes{datacenter="overtaken"} 0""");
     }
 
     private static Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> check) => MultiplexHost.UntilAsync("the server has acted", () =>

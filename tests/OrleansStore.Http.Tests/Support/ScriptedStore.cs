@@ -10,7 +10,7 @@ internal sealed class ScriptedStore : IStoreService
 
     private readonly MemoryStore _rest = new();
 
-    public string Datacenter => _rest.Datacenter;
+    public string Datacenter { get; init; } = "dc1";
 
     public string? NotReadyReason { get; set; }
 

@@ -128,6 +128,7 @@ internal sealed class TestHost : IAsyncDisposable
     public Task<TestReply> GetAsync(string path, params (string Name, string Value)[] headers) => SendAsync("GET", path, null, headers);
 
     /// <summary>Waits until the metrics have a line: a request is counted a moment after its answer was sent.</summary>
+    /// <remarks>Hosts in this process that share a datacenter name also share their metrics. Use a unique name, or a collection that runs alone.</remarks>
     public async Task<TestReply> AwaitMetricAsync(string line)
     {
         for (var i = 0; ; i++)
