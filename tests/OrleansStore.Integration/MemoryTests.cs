@@ -24,7 +24,7 @@ public sealed class MemoryTests : IDisposable
         {
             using var client = new StoreClient((await first.ReadyAsync(Cluster.Size))[0]);
             Answer answer;
-            while ((answer = await client.SendAsync("PUT", $"/v1/kv/{count}", value)).Status == HttpStatusCode.Created)
+            while ((answer = await WriteAsync(client, "PUT", $"/v1/kv/{count}", value)).Status == HttpStatusCode.Created)
             {
                 count++;
                 Assert.True(count < 1_000, "Three copies of as much do not fit.");
@@ -32,7 +32,7 @@ public sealed class MemoryTests : IDisposable
 
             Assert.Equal((HttpStatusCode.ServiceUnavailable, "memory-full"), (answer.Status, answer["code"]));
             Assert.True(count > 100, $"It was full after {count} records.");
-            Assert.Equal(HttpStatusCode.OK, (await client.SendAsync("PUT", "/v1/kv/0", value)).Status);
+            Assert.Equal(HttpStatusCode.OK, (await WriteAsync(client, "PUT", "/v1/kv/0", value)).Status);
             await Until.TrueAsync("the log says so", () => first.Errors.Contains("Memory is used up", StringComparison.Ordinal));
             Assert.Equal(0, await first.TerminateAsync());
         }
@@ -46,7 +46,7 @@ public sealed class MemoryTests : IDisposable
 
         for (var i = 0; i < count; i++)
         {
-            Assert.Equal(HttpStatusCode.NoContent, (await again.SendAsync("DELETE", $"/v1/kv/{i}")).Status);
+            Assert.Equal(HttpStatusCode.NoContent, (await WriteAsync(again, "DELETE", $"/v1/kv/{i}")).Status);
         }
 
         await Until.TrueAsync(
@@ -70,6 +70,15 @@ public sealed class MemoryTests : IDisposable
         }));
 
         Assert.Equal(0, await run.TerminateAsync());
+    }
+
+    /// <summary>Repeats a write while it is throttled, as it is when the heap is nearly full and a garbage collection is pending.</summary>
+    private static async Task<Answer> WriteAsync(StoreClient client, string method, string path, string? value = null)
+    {
+        Answer answer = null!;
+        await Until.TrueAsync("the write is not throttled", async () =>
+            (answer = await client.SendAsync(method, path, value)).Status != HttpStatusCode.ServiceUnavailable || answer["code"] != "throttled");
+        return answer;
     }
 
     private SiloRun Run(int limit) =>
