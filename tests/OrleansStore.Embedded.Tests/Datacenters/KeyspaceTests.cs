@@ -103,6 +103,24 @@ public sealed class KeyspaceTests
         Assert.Equal(ErrorCode.KeyspaceNotFound, Refuse(() => Read(store, nextThrough, Orders, "a")));
     }
 
+    // The delay exceeds the 2 s that a change waits for stragglers. Abandoning skips the sealing of the bucket, which would time out.
+    [Fact]
+    public void Abandoning_WaitsForAMajority_ThatAdoptsTheEpochSlowly()
+    {
+        var delay = TimeSpan.FromSeconds(2.5);
+        using var store = new VirtualDatacenters(1, seed: 6, buckets: 8, backgroundDelay: delay);
+        Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1 });
+        store.World.RunFor(delay);
+
+        Call(store, 1, static async (datacenter, _) =>
+        {
+            await datacenter.AbandonKeyspaceAsync(Orders, CancellationToken.None);
+            return true;
+        });
+
+        Assert.Equal(ErrorCode.KeyspaceNotFound, Refuse(() => Read(store, 1, Orders, "a")));
+    }
+
     // The leader does not hear of it, and its lease would let it answer.
     [Fact]
     public void Deleting_EndsReadsOfALeaderThatIsCutOff()
