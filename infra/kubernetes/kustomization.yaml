@@ -6,4 +6,4 @@ resources: [services.yaml, disruption-budget.yaml, dc1, dc2, dc3]
 images:
   # Add newName with the place to which you pushed the image.
   - name: orleansstore
-    newTag: 0.3.0
+    newTag: 0.4.0

@@ -21,9 +21,10 @@ public sealed record PeerIdentity
     /// <item><term>3</term><description>Silos that share a datacenter send notices to the silo that holds the links
     /// (<see cref="Silos.SiloNotice"/>).</description></item>
     /// <item><term>4</term><description>Release 0.3, which knows feature level 3 of the data.</description></item>
+    /// <item><term>5</term><description>Release 0.4.</description></item>
     /// </list>
     /// </remarks>
-    public const uint CurrentFeatureLevel = 4;
+    public const uint CurrentFeatureLevel = 5;
 
     /// <summary>The link feature level of release 0.3. Programs below it know at most feature level 2 of the data.</summary>
     internal const uint RestoreLevel = 4;
