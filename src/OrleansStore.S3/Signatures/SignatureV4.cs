@@ -80,7 +80,7 @@ internal sealed class SignatureV4 : RequestSignature
 
         if (now - time >= TimeSpan.FromSeconds(seconds))
         {
-            throw Expired(time.AddSeconds(seconds), now);
+            throw Expired(time.AddSeconds(Math.Max(seconds, 0)), now);
         }
 
         RequireSigned(request.Headers, fields.SignedHeaders);
@@ -150,7 +150,8 @@ internal sealed class SignatureV4 : RequestSignature
             var (stamp, names) = (time.UtcDateTime.ToString(StampFormat, CultureInfo.InvariantCulture), signedHeaders?.Split(';'));
 
             // Repeated names would let a short request make the server hash one long header many times.
-            if (credential is null || signature is null || names is not { Length: <= MaxSignedHeaders } || names.Distinct().Count() < names.Length)
+            if (credential is null || signature is null || names is not { Length: <= MaxSignedHeaders }
+                || names.Distinct(StringComparer.OrdinalIgnoreCase).Count() < names.Length)
             {
                 throw malformed.With($"The signature needs a Credential, a Signature, and SignedHeaders with up to {MaxSignedHeaders} different names.");
             }
