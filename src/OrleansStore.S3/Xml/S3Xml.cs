@@ -11,14 +11,9 @@ internal static class S3Xml
     /// <summary>The limit of a request's document. It fits 10,000 parts with their checksums, or 1,000 long keys.</summary>
     public const int MaxDocumentBytes = 4 * 1024 * 1024;
 
-    private const int MaxDepth = 8;
-    private const int MaxNodes = 250_000;
-
     private static readonly XNamespace Namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 
     // Keys may have control characters. Like S3, we write and accept them as character references, which XML 1.0 does not allow.
-    private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit, CheckCharacters = false };
-
     private static readonly XmlWriterSettings Writing = new()
     {
         Encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
@@ -85,35 +80,14 @@ internal static class S3Xml
     {
         try
         {
-            CheckShape(bytes);
             bytes.Position = 0;
-            using var reader = XmlReader.Create(bytes, Reading);
-            var document = XElement.Load(reader, LoadOptions.PreserveWhitespace);
+            var document = RequestXml.Load(bytes);
             return document.Name.LocalName == root ? document : throw S3Error.MalformedXml.With($"The root element of the request must be {root}.");
         }
         catch (XmlException exception)
         {
             throw S3Error.MalformedXml.With(
                 $"The body is not well-formed XML without a DTD. The mistake is in line {exception.LineNumber} at position {exception.LinePosition}.");
-        }
-    }
-
-    // A tree takes far more memory than its text, and the framework walks it recursively.
-    private static void CheckShape(MemoryStream bytes)
-    {
-        bytes.Position = 0;
-        using var reader = XmlReader.Create(bytes, Reading);
-        for (var nodes = 0; reader.Read(); nodes += 1 + reader.AttributeCount)
-        {
-            if (reader.Depth > MaxDepth || reader.AttributeCount > MaxDepth || nodes > MaxNodes)
-            {
-                throw S3Error.MalformedXml.With($"The XML has more than {MaxNodes} nodes, or more than {MaxDepth} levels or attributes of an element.");
-            }
-
-            if (reader.Value.Any(char.IsSurrogate) && Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(reader.Value)) != reader.Value)
-            {
-                throw S3Error.MalformedXml.With("The XML has a character reference to half of a surrogate pair.");
-            }
         }
     }
 }
