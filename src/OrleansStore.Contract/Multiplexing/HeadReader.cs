@@ -9,6 +9,7 @@ internal ref struct HeadReader(ReadOnlySpan<byte> payload)
 {
     private readonly ReadOnlySpan<byte> _payload = payload;
     private int _position;
+    private int _headers;
 
     /// <summary>The body, after <see cref="TryReadHeader"/> has returned false.</summary>
     public readonly ReadOnlySpan<byte> Body => _payload[_position..];
@@ -25,6 +26,11 @@ internal ref struct HeadReader(ReadOnlySpan<byte> payload)
         {
             name = value = string.Empty;
             return false;
+        }
+
+        if (++_headers > MessageHead.MaxHeaders)
+        {
+            throw Invalid($"more than {MessageHead.MaxHeaders} headers");
         }
 
         name = number == MessageHead.OtherName ? ReadText() : Find(MessageHead.Names, number);

@@ -9,6 +9,7 @@ internal ref struct HeadWriter(Span<byte> buffer)
 {
     private readonly Span<byte> _buffer = buffer;
     private int _length;
+    private int _headers;
     private bool _hasFailed;
 
     public void WriteRequestLine(string method, scoped ReadOnlySpan<char> target)
@@ -24,6 +25,7 @@ internal ref struct HeadWriter(Span<byte> buffer)
     public void WriteHeader(string name, string value)
     {
         var index = Array.IndexOf(MessageHead.Names, name);
+        _hasFailed |= ++_headers > MessageHead.MaxHeaders;
         WriteByte(index < 0 ? MessageHead.OtherName : (byte)(index + 1));
         if (index < 0)
         {

@@ -18,6 +18,9 @@ internal static class MessageHead
     /// <summary>The longest head, in bytes. A request with a longer one is sent as plain HTTP.</summary>
     public const int MaxBytes = 8 * 1024;
 
+    /// <summary>The most headers of a head, as in Kestrel. Each repetition of a name copies all its earlier values.</summary>
+    public const int MaxHeaders = 100;
+
     public static readonly string[] Methods = ["GET", "PUT", "POST", "DELETE", "PATCH"];
 
     public static readonly string[] Names =
