@@ -6,6 +6,9 @@ namespace OrleansStore.Archive.Chunks;
 /// <summary>Decodes the format of <see cref="ChunkBuilder"/>.</summary>
 internal sealed class ChunkDecoder
 {
+    // The count in the manifest is unchecked until all records are read.
+    private const int MaxReservedRecords = 4096;
+
     private ReadOnlyMemory<byte> _rest;
     private ReadOnlyMemory<byte> _contentTypeBytes;
     private string _contentType = string.Empty;
@@ -17,7 +20,7 @@ internal sealed class ChunkDecoder
     public static List<BackupRecord> Decode(ReadOnlyMemory<byte> plain, ChunkReference chunk)
     {
         var decoder = new ChunkDecoder(plain);
-        var records = new List<BackupRecord>(Math.Min(chunk.Records, plain.Length));
+        var records = new List<BackupRecord>(Math.Min(chunk.Records, MaxReservedRecords));
         var blobs = default(BlobTotals);
         while (!decoder._rest.IsEmpty)
         {

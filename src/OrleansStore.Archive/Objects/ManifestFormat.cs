@@ -81,7 +81,9 @@ internal static class ManifestFormat
         var end = SummaryEnd(start);
         Require(start.Length >= end && IsSealed(start[..end]), "its summary is truncated or altered");
         Require(NumberAt(start, PrefixBytes) is > 0 and <= MaxBytes, "its header has an invalid length");
-        return (Parse(start[HeadBytes..(end - sizeof(uint))], ManifestJson.Default.BackupSummary), end + NumberAt(start, PrefixBytes) + sizeof(uint));
+        var summary = Parse(start[HeadBytes..(end - sizeof(uint))], ManifestJson.Default.BackupSummary);
+        Require(HasNoNull(summary.Keyspaces), "its summary lists a keyspace without a name");
+        return (summary, end + NumberAt(start, PrefixBytes) + sizeof(uint));
     }
 
     /// <summary>Decodes a whole manifest, and overwrites the stored bytes while doing so.</summary>
@@ -98,15 +100,20 @@ internal static class ManifestFormat
         Require(summary.AsSpan().SequenceEqual(repeated), "its summary differs from its content");
         Require(manifest.Keyspaces.All(IsValid), "it lists an invalid keyspace, bucket or chunk");
         Require(manifest.Keyspaces.Sum(keyspace => keyspace.Buckets.Sum(bucket => bucket.Records)) == manifest.Summary.Records, "its counts differ");
+        Require(HasNoNull(manifest.Notes), "one of its notes is null");
         return manifest;
     }
 
     private static bool IsValid(BackupKeyspace? keyspace) =>
         keyspace is { Policy: not null, Buckets: { } buckets } && buckets.Count == keyspace.BucketCount
+        && HasNoNull(keyspace.Policy.Synchronous) && HasNoNull(keyspace.Policy.Asynchronous)
         && buckets.Index().All(each => each.Item is { Chunks: { } chunks } && each.Item.Number == each.Index && chunks.All(IsValid));
 
     private static bool IsValid(ChunkReference? chunk) =>
-        chunk is { Records: > 0, FirstKey.Length: > 0 and <= StoreLimits.MaxKeyBytes } && chunk.Object.IsValid();
+        chunk is { Records: > 0, FirstKey.Length: > 0 and <= StoreLimits.MaxKeyBytes } && chunk.Object.IsValid() && chunk.Blobs.IsValid();
+
+    // The serializer does not check the items of a list for null.
+    private static bool HasNoNull(IEnumerable<string?>? texts) => texts is null || texts.All(text => text is not null);
 
     private static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
     {
