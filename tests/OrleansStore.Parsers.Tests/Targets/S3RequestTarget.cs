@@ -22,10 +22,10 @@ internal abstract class S3RequestTarget : FuzzTarget
         var request = new DefaultHttpContext().Request;
         request.Method = "PUT";
 
-        // Kestrel admits 100 headers.
+        // Kestrel admits 100 headers, and none without a name.
         foreach (var line in headerLines.Take(100))
         {
-            if (line.Split(':', 2) is [var name, var value])
+            if (line.Split(':', 2) is [{ Length: > 0 } name, var value])
             {
                 request.Headers.Append(name, value);
             }
