@@ -11,6 +11,7 @@ namespace OrleansStore.Silo.Tracing;
 internal sealed class TraceExport : IDisposable
 {
     private const string SourceName = "OrleansStore";
+    private const string RetryVariable = "OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY";
 
     // With the timeouts of a stop, this stays below the 10 s that service managers commonly grant.
     private const int FlushMilliseconds = 1000;
@@ -20,6 +21,12 @@ internal sealed class TraceExport : IDisposable
     /// <exception cref="ArgumentException">A variable of OpenTelemetry is invalid.</exception>
     public TraceExport(TracingSettings settings, ILoggerFactory loggers)
     {
+        // The SDK has no option for the retries that the OTLP specification requires, only this variable.
+        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(RetryVariable)))
+        {
+            Environment.SetEnvironmentVariable(RetryVariable, "in_memory");
+        }
+
         var options = new OtlpExporterOptions
         {
             Endpoint = settings.Endpoint,
