@@ -23,8 +23,8 @@ internal static class RoleHandler
         await Reply.JsonAsync(exchange, RoleAnswer.Of(await exchange.AdministerAsync(new GetRoleRequest(AccessInput.NameOf(exchange)))));
     }
 
-    public static async Task PutAsync(Exchange exchange) =>
-        await ChangeAsync(exchange, new PutRoleRequest(await ReadRoleAsync(exchange), AccessInput.MustBeNew(exchange)));
+    public static Task PutAsync(Exchange exchange) => AccessInput.PutAsync<RoleBody>(
+        exchange, (body, mustBeNew) => ChangeAsync(exchange, new PutRoleRequest(body.ToRole(AccessInput.NameOf(exchange)), mustBeNew)));
 
     public static async Task GrantAsync(Exchange exchange) => await ChangeAsync(exchange, new GrantRightsRequest(await ReadRightsAsync(exchange)));
 

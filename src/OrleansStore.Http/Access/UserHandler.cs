@@ -24,11 +24,8 @@ internal static class UserHandler
         await Reply.JsonAsync(exchange, UserAnswer.Of(await exchange.AdministerAsync(new GetUserRequest(AccessInput.NameOf(exchange)))));
     }
 
-    public static async Task PutAsync(Exchange exchange)
-    {
-        var body = await AccessInput.ReadBodyAsync<UserBody>(exchange);
-        await ChangeAsync(exchange, new PutUserRequest(AccessInput.NameOf(exchange), [.. body.Roles ?? []], AccessInput.MustBeNew(exchange)));
-    }
+    public static Task PutAsync(Exchange exchange) => AccessInput.PutAsync<UserBody>(
+        exchange, (body, mustBeNew) => ChangeAsync(exchange, new PutUserRequest(AccessInput.NameOf(exchange), [.. body.Roles ?? []], mustBeNew)));
 
     public static async Task GrantAsync(Exchange exchange) =>
         await ChangeAsync(exchange, new ChangeUserRolesRequest(AccessInput.NameOf(exchange), await ReadRolesAsync(exchange), []));

@@ -49,6 +49,20 @@ public sealed class AccessRouteTests(SecuredStore store)
     }
 
     [Theory]
+    [InlineData("users")]
+    [InlineData("roles")]
+    public async Task EmptyBody_RemovesNoRights(string collection)
+    {
+        var path = $"/v1/access/{collection}/{(await store.CreateUserAsync()).Name}";
+        var before = (await store.AdministerAsync("GET", path)).Text;
+
+        (await SendAsync("PUT", path, null)).AssertProblem(400, "bad-request");
+
+        Assert.Equal(before, (await store.AdministerAsync("GET", path)).Text);
+        Assert.NotEqual(before, (await store.AdministerAsync("PUT", path, "{}")).Text);
+    }
+
+    [Theory]
     [InlineData("POST", "/v1/access/users/anonymous/revoke", null, "at least one role")]
     [InlineData("POST", "/v1/access/roles/empty/revoke", "{}", "at least one right")]
     [InlineData("PUT", "/v1/access/users/a", """{"role":["admin"]}""", "'role' is unknown")]

@@ -46,7 +46,7 @@ public sealed class SecuredStore : IAsyncLifetime
         };
         _datacenter = await EmbeddedDatacenter.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System);
         Host = await TestHost.StartAsync(Store, new() { MaxAuthenticationFailures = 1_000_000, DefaultTimeout = TimeSpan.FromSeconds(30) });
-        for (var i = 0; (await Host.SendAsync("PUT", "/v1/access/roles/empty", null, Root)) is { Status: >= 300 } reply; i++)
+        for (var i = 0; (await Host.SendAsync("PUT", "/v1/access/roles/empty", "{}", Root)) is { Status: >= 300 } reply; i++)
         {
             Assert.True(i < 1200, reply.Text);
             await Task.Delay(50);

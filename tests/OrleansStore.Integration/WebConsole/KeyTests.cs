@@ -37,6 +37,20 @@ public sealed class KeyTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task InvalidJson_ReplacesJson_OnlyAfterAWarning()
+    {
+        await console.ChangeAsync("PUT", "/v1/kv/settings", "[1]");
+        await using var tab = await console.OpenAsync("keys?name=settings");
+        await tab.Field("Value").FillAsync("[1,]");
+        await tab.ClickAsync("Save");
+
+        await tab.SeeAsync("Save invalid JSON?");
+        Assert.Equal("[1]", (await console.SendAsync("GET", "/v1/kv/settings")).Body);
+        await tab.AnswerAsync("Save anyway");
+        await tab.SeeAsync("Saved at revision");
+    }
+
+    [BrowserFact]
     public async Task Conflict_KeepsTheEdits_AndAnOverwriteIsConditionalToo()
     {
         await console.ChangeAsync("PUT", "/v1/kv/shared", "first");

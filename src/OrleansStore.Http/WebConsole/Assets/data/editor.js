@@ -5,7 +5,7 @@ import { field, form, input } from '../ui/forms.js';
 import { notice, toast } from '../ui/notices.js';
 import { button } from '../ui/widgets.js';
 import { valueField } from './value-field.js';
-import { excerpt } from './values.js';
+import { excerpt, findJsonError } from './values.js';
 
 const EXCERPT_BYTES = 4096;
 
@@ -21,6 +21,13 @@ function drawConflict(former, current, overwrite, discard) {
     actions);
   element.role = 'alert';
   return element;
+}
+
+/** Asks before invalid JSON replaces an object or an array, or is saved with a JSON content type. A bare number is too often just text. */
+function confirmFormat(former, { bytes, contentType }) {
+  const wasJson = former?.bytes && !findJsonError(former.bytes) && /^\s*[[{]/.test(new TextDecoder().decode(former.bytes));
+  const error = (wasJson || /[/+]json\s*(;|$)/i.test(contentType)) && findJsonError(bytes);
+  return !error || confirm({ title: 'Save invalid JSON?', text: `Programs that read this value as JSON will fail: ${error}`, action: 'Save anyway' });
 }
 
 /**
@@ -40,6 +47,10 @@ export function editor(stored, target, guard) {
 
   async function save(former) {
     const edits = { bytes: value.read(), contentType: contentType.value.trim(), ttl: ttl.value.trim() };
+    if (!await confirmFormat(former, edits)) {
+      return;
+    }
+
     conflict.replaceChildren();
     try {
       toast(`Saved at revision ${(await target.write(former, edits)).revision}.`);

@@ -11,6 +11,16 @@ export function asText(bytes) {
   return !lines || lines.some(line => /[^\P{Cc}\t]/u.test(line)) ? null : { text: lines.join('\n'), newline };
 }
 
+/** Returns why the bytes are not JSON, or null if they are. */
+export function findJsonError(bytes) {
+  try {
+    JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+    return null;
+  } catch (error) {
+    return error.message;
+  }
+}
+
 export const fromText = (text, newline) => new TextEncoder().encode(text.replaceAll('\n', newline));
 
 export const asHex = bytes => Array.from(bytes, (byte, i) => `${i === 0 ? '' : i % HEX_COLUMNS ? ' ' : '\n'}${hexOf(byte)}`).join('');
