@@ -16,10 +16,15 @@ if (reading.Information is { } information)
     return (int)Print(information);
 }
 
+foreach (var warning in reading.Warnings)
+{
+    Console.Error.WriteLine($"Warning: {warning}");
+}
+
 if (reading.Settings is not { } settings)
 {
     Console.Error.WriteLine(reading.Complaint);
-    return (int)ExitCode.BadSettings;
+    return (int)(reading.LacksFile ? ExitCode.Failed : ExitCode.BadSettings);
 }
 
 BatchScheduling.Request();

@@ -6,7 +6,7 @@ internal enum ExitCode
     /// <summary>The process stopped on request. Every request in flight was finished or answered.</summary>
     Stopped = 0,
 
-    /// <summary>A port is in use, the disk failed, or the program has a bug. A later start may succeed.</summary>
+    /// <summary>A port is in use, a file or key cannot be read, the disk failed, or the program has a bug. A later start may succeed.</summary>
     Failed = 1,
 
     /// <summary>The settings are invalid or contradict those that the store was created with. Starting again with them will fail too.</summary>

@@ -13,6 +13,7 @@ internal readonly record struct Failure(ExitCode Code, string Message)
     public static Failure Of(Exception exception, bool isStarting) => exception switch
     {
         AggregateException { InnerExceptions.Count: 1 } aggregate => Of(aggregate.InnerException!, isStarting),
+        MasterKeyException or ArgumentException when IsSourceAway(exception) => new Failure(ExitCode.Failed, exception.Message),
         MasterKeyException => new Failure(ExitCode.BadSettings, exception.Message),
         CorruptionException { File: not null } => new Failure(
             ExitCode.DamagedData,
@@ -25,4 +26,8 @@ internal readonly record struct Failure(ExitCode Code, string Message)
         StoreException or IOException or UnauthorizedAccessException => new Failure(ExitCode.Failed, exception.Message),
         _ => new Failure(ExitCode.Failed, $"Internal error: {exception}"),
     };
+
+    // A volume or a secret manager may appear after this process. A key command that is a pipeline then succeeds, but prints no key.
+    private static bool IsSourceAway(Exception exception) => exception.InnerException is { } cause
+        && (cause is IOException or UnauthorizedAccessException || (exception is MasterKeyException && cause is FormatException) || IsSourceAway(cause));
 }

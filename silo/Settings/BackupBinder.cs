@@ -77,6 +77,11 @@ internal static partial class BackupBinder
         {
             return BackupKeyFile.Read(path);
         }
+        catch (FormatException missing) when (!File.Exists(path))
+        {
+            raw.AddMissingFile(missing.Message);
+            return null;
+        }
         catch (FormatException invalid)
         {
             raw.Errors.Add(invalid.Message);

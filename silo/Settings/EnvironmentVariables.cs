@@ -21,6 +21,11 @@ internal static class EnvironmentVariables
         {
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Variable.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } definition)
             {
+                if (settings.Find(definition) is { Source: var first } && first.Equals(name, StringComparison.OrdinalIgnoreCase))
+                {
+                    settings.Warnings.Add($"The environment variable {name} is ignored, because {first} is also set.");
+                }
+
                 settings.Add(definition, new SettingValue(text, name));
             }
             else if (SettingDefinitions.All.FirstOrDefault(candidate => Letters(candidate.Variable).Equals(Letters(name), StringComparison.OrdinalIgnoreCase))

@@ -8,6 +8,19 @@ internal sealed class RawSettings
     /// <summary>One sentence per mistake, in the order they were seen.</summary>
     public List<string> Errors { get; } = [];
 
+    /// <summary>One sentence for each part of the settings that has no effect.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Whether a file could not be read. Its volume may be mounted later, so the same settings may then work.</summary>
+    public bool LacksFile { get; private set; }
+
+    /// <summary>Adds the error for a file or folder that is missing or cannot be read.</summary>
+    public void AddMissingFile(string error)
+    {
+        Errors.Add(error);
+        LacksFile = true;
+    }
+
     /// <summary>Adds a value unless the setting already has one. Sources are read in descending order of precedence.</summary>
     public void Add(SettingDefinition definition, SettingValue value) => _values.TryAdd(definition.Name, value);
 

@@ -20,6 +20,12 @@ internal sealed record SettingDefinition(string Name, string Placeholder, string
     /// <summary>Whether the flag alone means true.</summary>
     public bool IsSwitch => Placeholder.Length == 0;
 
+    /// <summary>Whether the value has several entries, separated by commas.</summary>
+    public bool IsList => Placeholder.EndsWith(",…", StringComparison.Ordinal);
+
+    /// <summary>Whether each entry has the form <c>NAME=VALUE</c>.</summary>
+    public bool IsMap => IsList && Placeholder.Contains('=', StringComparison.Ordinal);
+
     private static string FlagOf(string name)
     {
         var flag = new StringBuilder("-");

@@ -4,13 +4,16 @@ using System.Text.Json;
 namespace OrleansStore.Silo.Settings;
 
 /// <summary>
-/// Reads the <c>OrleansStore</c> section of a JSON file. Values are strings, numbers or booleans; the peers may be an object that maps names to endpoints.
-/// Comments are allowed, and other sections are ignored.
+/// Reads the <c>OrleansStore</c> section of a JSON file, ignoring the case of names. Values are strings, numbers or booleans, and arrays or objects for
+/// settings with several entries. Comments and the sections of other programs are allowed.
 /// </summary>
 internal static class SettingsFile
 {
     private const string Section = "OrleansStore";
+    private const int MaxFileBytes = 1024 * 1024;
 
+    // These standard sections of .NET have members with the names of our settings.
+    private static readonly string[] ForeignSections = ["Logging", "ConnectionStrings", "Orleans"];
     private static readonly JsonDocumentOptions Lenient = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     /// <summary>Reads the file that a setting names. The file must exist.</summary>
@@ -18,14 +21,14 @@ internal static class SettingsFile
     {
         if (!File.Exists(named.Text))
         {
-            settings.Errors.Add($"{named} is not valid: the file does not exist.");
+            settings.AddMissingFile($"{named} is not valid: the file does not exist.");
         }
 
-        Read(named.Text, settings);
+        Read(named.Text, settings, needsSection: true);
     }
 
     /// <summary>Reads the file if it exists.</summary>
-    public static void Read(string path, RawSettings settings)
+    public static void Read(string path, RawSettings settings, bool needsSection = false)
     {
         if (!File.Exists(path))
         {
@@ -34,17 +37,21 @@ internal static class SettingsFile
 
         try
         {
-            using var document = JsonDocument.Parse(ToUtf8(File.ReadAllBytes(path)), Lenient);
+            using var document = JsonDocument.Parse(ToUtf8(ReadBytes(path)), Lenient);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 settings.Errors.Add($"{path} must contain a JSON object, but contains {document.RootElement.ValueKind}.");
             }
-            else if (document.RootElement.TryGetProperty(Section, out var section))
+            else
             {
-                ReadSection(path, section, settings);
+                ReadRoot(path, document.RootElement, settings, needsSection);
             }
         }
-        catch (Exception exception) when (exception is JsonException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            settings.AddMissingFile($"{path} cannot be read: {exception.Message}");
+        }
+        catch (JsonException exception)
         {
             settings.Errors.Add($"{path} cannot be read: {exception.Message}");
         }
@@ -55,7 +62,46 @@ internal static class SettingsFile
         }
     }
 
-    private static void ReadSection(string path, JsonElement section, RawSettings settings)
+    private static byte[] ReadBytes(string path)
+    {
+        using var file = File.OpenRead(path);
+        var buffer = new byte[MaxFileBytes + 1];
+        var length = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        return length <= MaxFileBytes ? buffer[..length] : throw new JsonException($"It has more than {MaxFileBytes} bytes.");
+    }
+
+    private static void ReadRoot(string path, JsonElement root, RawSettings settings, bool needsSection)
+    {
+        var byOwnership = root.EnumerateObject().ToLookup(static member => member.Name.Equals(Section, StringComparison.OrdinalIgnoreCase));
+        HashSet<SettingDefinition> seen = [];
+
+        // Earlier releases read only the last section with the exact name, so its values take precedence.
+        foreach (var section in byOwnership[true].Reverse().OrderBy(static each => each.Name != Section))
+        {
+            ReadSection(path, section.Value, settings, seen);
+        }
+
+        const string Remedy = $$"""Put the settings into the section { "{{Section}}": { … } }.""";
+        if (byOwnership[false].Where(LooksLikeSettings).Select(static member => member.Name).ToList() is { Count: > 0 } misplaced)
+        {
+            (seen.Count == 0 ? settings.Errors : settings.Warnings).Add($"{path}: {string.Join(", ", misplaced)} has no effect. {Remedy}");
+        }
+        else if (needsSection && seen.Count == 0 && (!byOwnership.Contains(true) || byOwnership[false].Any(static member => !IsForeign(member))))
+        {
+            settings.Errors.Add($"{path} has no effect. {Remedy}");
+        }
+    }
+
+    private static bool IsForeign(JsonProperty member) => ForeignSections.Contains(member.Name, StringComparer.OrdinalIgnoreCase);
+
+    private static bool LooksLikeSettings(JsonProperty member) =>
+        Find(member.Name) is not null || member.Name.StartsWith(Section, StringComparison.OrdinalIgnoreCase)
+        || (!IsForeign(member) && member.Value.ValueKind == JsonValueKind.Object && member.Value.EnumerateObject().Any(LooksLikeSettings));
+
+    private static SettingDefinition? Find(string name) =>
+        SettingDefinitions.All.FirstOrDefault(candidate => candidate.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    private static void ReadSection(string path, JsonElement section, RawSettings settings, HashSet<SettingDefinition> seen)
     {
         if (section.ValueKind != JsonValueKind.Object)
         {
@@ -65,8 +111,7 @@ internal static class SettingsFile
 
         foreach (var property in section.EnumerateObject())
         {
-            if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase))
-                is not { } definition)
+            if (Find(property.Name) is not { } definition)
             {
                 settings.Errors.Add($"{path}: {Section}:{property.Name} is not a known setting.");
             }
@@ -74,7 +119,15 @@ internal static class SettingsFile
             {
                 settings.Errors.Add($"{path}: {Section}:{property.Name} cannot be given in a file.");
             }
-            else if (TextOf(property.Value, definition) is { } text)
+            else if (!seen.Add(definition))
+            {
+                settings.Warnings.Add($"{path}: {Section}:{definition.Name} is given more than once, and only one value is used. Remove the others.");
+            }
+            else if (EntriesOf(property.Value, definition) is { } entries)
+            {
+                AddEntries(path, definition, entries, settings);
+            }
+            else if (TextOf(property.Value) is { } text)
             {
                 settings.Add(definition, new SettingValue(text, $"{Section}:{definition.Name}"));
             }
@@ -94,14 +147,39 @@ internal static class SettingsFile
         _ => file,
     };
 
-    private static string? TextOf(JsonElement value, SettingDefinition definition) => value.ValueKind switch
+    private static void AddEntries(string path, SettingDefinition definition, string[] entries, RawSettings settings)
+    {
+        if (entries.Any(static entry => entry.Contains(',', StringComparison.Ordinal)))
+        {
+            settings.Errors.Add($"{path}: An entry of {Section}:{definition.Name} contains a comma. Give each value as an entry of its own.");
+        }
+        else if (entries.Length > 0)
+        {
+            settings.Add(definition, new SettingValue(string.Join(',', entries), $"{Section}:{definition.Name}"));
+        }
+    }
+
+    /// <summary>Returns the entries of an array or an object, or null if the setting does not take this value as a list.</summary>
+    private static string[]? EntriesOf(JsonElement value, SettingDefinition definition) => value.ValueKind switch
+    {
+        JsonValueKind.Array when definition.IsList => StringsOf(value),
+        JsonValueKind.Object when definition.IsMap && value.EnumerateObject().All(static pair => StringsOf(pair.Value) is [_, ..]) =>
+            [.. value.EnumerateObject().SelectMany(static pair => StringsOf(pair.Value)!.Select(text => $"{pair.Name}={text}"))],
+        _ => null,
+    };
+
+    private static string[]? StringsOf(JsonElement value)
+    {
+        JsonElement[] items = value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [value];
+        return items.All(static item => item.ValueKind == JsonValueKind.String) ? Array.ConvertAll(items, static item => item.GetString()!) : null;
+    }
+
+    private static string? TextOf(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => value.GetString(),
         JsonValueKind.Number => value.GetRawText(),
         JsonValueKind.True => "true",
         JsonValueKind.False => "false",
-        JsonValueKind.Object when definition == SettingDefinitions.Peers && value.EnumerateObject().All(peer => peer.Value.ValueKind == JsonValueKind.String) =>
-            string.Join(',', value.EnumerateObject().Select(peer => $"{peer.Name}={peer.Value.GetString()}")),
         _ => null,
     };
 }

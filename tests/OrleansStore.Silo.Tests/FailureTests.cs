@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Embedded;
 using OrleansStore.Silo.Hosting;
 
 namespace OrleansStore.Silo.Tests;
@@ -30,6 +32,20 @@ public sealed class FailureTests
     [InlineData(false, 1)]
     public void RefusedArguments_AreBadSettings_OnlyWhileStarting(bool isStarting, int expected) =>
         Assert.Equal(expected, (int)Failure.Of(new ArgumentException("why"), isStarting).Code);
+
+    [Theory]
+    [InlineData("--encryption-key-file missing")]
+    [InlineData("--encryption-key-command false")]
+    [InlineData("--encryption-key-command true")]
+    [InlineData("--peer-certificate missing --peer-key missing --peer-authority missing")]
+    public async Task SecretThatIsNotThereYet_AllowsARestart(string flags)
+    {
+        var options = Reading.Settings($"{Reading.One} {flags}").Datacenters[0].Engine();
+
+        var thrown = await Record.ExceptionAsync(() => EmbeddedDatacenter.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System));
+
+        Assert.Equal(new Failure(ExitCode.Failed, thrown.Message), Failure.Of(thrown, isStarting: true));
+    }
 
     [Fact]
     public void Wrapping_ChangesNothing() =>

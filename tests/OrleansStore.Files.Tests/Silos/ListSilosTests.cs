@@ -4,6 +4,7 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Files.Tests.Silos;
 
@@ -36,6 +37,30 @@ public sealed class ListSilosTests
         cluster.Kill(2);
         cluster.RunUntil(() => !cluster[1].Store.Readiness.IsReady);
         Assert.Contains(Assert.Single(cluster.Execute(1, new ListSilosRequest())).Reasons, static reason => reason.Code == ReadinessCodes.NoMajority);
+    }
+
+    [Fact]
+    public void Comparison_NamesEachDifference_ButNoPassingState()
+    {
+        var first = new SiloProtection(EncryptionState.Encrypted, AccessMode.On, "0.4.0") { EncryptsBackups = true, MemoryLimitBytes = 1000 };
+        (SiloProtection? Second, string Text)[] cases =
+        [
+            (first with { Encryption = EncryptionState.Off }, "Encryption at rest is on in dc1 and off in dc2 (b)."),
+            (first with { EncryptsBackups = false }, "Encryption of backups"),
+            (first with { Tls = true }, "TLS for clients"),
+            (first with { RequiresClientCertificate = true }, "The setting --http-require"),
+            (first with { Access = AccessMode.Audit }, "The access mode is on in dc1 and audit"),
+            (first with { MemoryLimitBytes = 500 }, "The memory limit"),
+            (null, "The release is 0.4.0 in dc1 and 0.3"),
+        ];
+
+        Assert.All(cases, each => Assert.StartsWith(each.Text, Assert.Single(Compare(each.Second)).Text, StringComparison.Ordinal));
+        Assert.Empty(Compare(first with { Encryption = EncryptionState.Rotating, EncryptsBackups = null, MemoryLimitBytes = 990, MemoryUsedBytes = 7 }));
+
+        ReadinessReason[] Compare(SiloProtection? second) => [.. SiloDifferences.Find([Receive("dc1", "dc1", first), Receive("dc2", "b", second)])];
+
+        static SiloReport Receive(string datacenter, string silo, SiloProtection? own) =>
+            SiloReport.TryDecode(new SiloReport(datacenter, silo, 0, [], [], [], [], 0) { Protection = own }.Encode())!;
     }
 
     [Theory]
