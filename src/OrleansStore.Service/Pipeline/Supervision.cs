@@ -6,6 +6,8 @@ namespace OrleansStore.Service.Pipeline;
 /// <summary>Ends a running watch or lock wait when its caller could no longer start it. Safe for concurrent use.</summary>
 internal sealed class Supervision : IDisposable
 {
+    private const int NotListed = -1;
+
     private readonly AccessGate _gate;
     private readonly GuardedRequest _request;
     private readonly RequestContext _context;
@@ -16,14 +18,16 @@ internal sealed class Supervision : IDisposable
     private readonly CancellationTokenSource _end = new();
 
     private Denial? _refusal;
-    private volatile bool _isReported;
     private volatile bool _isDisposed;
+
+    // The summary of refusals that lists this request.
+    private volatile int _listedIn;
 
     /// <summary>Supervises a request that has just been authorized.</summary>
     public Supervision(AccessGate gate, GuardedRequest request, RequestContext context, CancellationToken cancellationToken)
     {
         (_gate, _request, _context) = (gate, request, context);
-        _isReported = gate.Control.Mode == AccessMode.Audit && gate.FindDenial(request, context) is not null;
+        _listedIn = gate.Control.Mode == AccessMode.Audit && gate.FindDenial(request, context) is not null ? CurrentSummary : NotListed;
         _caller = cancellationToken.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
 
         // Not awaited: a check has its own timeout, and the next one repeats a check that failed.
@@ -36,9 +40,11 @@ internal sealed class Supervision : IDisposable
     /// <summary>Why the request was ended; null while it may run.</summary>
     public Denial? Refusal => Volatile.Read(ref _refusal);
 
+    private int CurrentSummary => _gate.Control.Options.Refusals?.Resets ?? 0;
+
     /// <summary>Checks the request now. It completes synchronously if the request is still allowed.</summary>
     public Task CheckAsync() =>
-        Refusal is not null || (_isReported && _gate.Control.Mode != AccessMode.On) || _gate.FindDenial(_request, _context) is not { } denial
+        Refusal is not null || (_listedIn == CurrentSummary && _gate.Control.Mode != AccessMode.On) || _gate.FindDenial(_request, _context) is not { } denial
             ? Task.CompletedTask
             : SettleAsync(denial);
 
@@ -59,7 +65,7 @@ internal sealed class Supervision : IDisposable
         if (!denial.IsEnforced)
         {
             // The request may have started in mode off. The operator must learn of it before mode on ends it.
-            _isReported = true;
+            _listedIn = CurrentSummary;
             _gate.Audit.Report(_request, _context, denial);
         }
         else if (Interlocked.CompareExchange(ref _refusal, denial, null) is null)

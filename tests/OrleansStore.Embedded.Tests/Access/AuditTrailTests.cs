@@ -63,6 +63,27 @@ public sealed class AuditTrailTests : IDisposable
     }
 
     [Fact]
+    public void OpenWatch_IsListedAfterEachReset_UntilItIsAllowed()
+    {
+        _store.SetMode(AccessMode.Audit);
+        _store.Watch(_app, WatchRequest.ForPrefix("other/"));
+        for (var i = 0; i < 3; i++)
+        {
+            Assert.Equal("other/", Assert.Single(Reset().Groups).Prefix);
+        }
+
+        _store.SetRights("app", StoreRights.None, AccessRule.Of("other/", KeyRights.Read));
+        Reset();
+        Assert.Empty(Reset().Groups);
+
+        RefusalReport Reset()
+        {
+            _store.RunFor(1);
+            return _store.AccessOf(1).Options.Refusals!.Read(resets: true);
+        }
+    }
+
+    [Fact]
     public void Refusal_HasTheCredentialAndTheAddress()
     {
         _store.SetMode(AccessMode.On);

@@ -14,6 +14,10 @@ internal sealed class RefusalSummary(TimeProvider time)
     private readonly Dictionary<GroupKey, RefusalGroup> _groups = [];
     private WallTime _since = NowOf(time);
     private long _omitted;
+    private volatile int _resets;
+
+    /// <summary>How often the summary was emptied. Requests that are still running report themselves again when it changes.</summary>
+    public int Resets => _resets;
 
     public void Add(AuditEvent refusal)
     {
@@ -41,6 +45,7 @@ internal sealed class RefusalSummary(TimeProvider time)
             if (resets)
             {
                 _groups.Clear();
+                _resets++;
                 (_since, _omitted) = (NowOf(time), 0);
             }
 
