@@ -86,6 +86,7 @@ unset OSTORE_ENDPOINTS
 
 echo '== tools'
 for tool in OrleansStore.Server OrleansStore.Cli; do quietly dotnet tool install "$tool" --tool-path tools --add-source "$feed"; done
+[ -z "$(find -L tools/ostore-server tools/ostore ! -perm -005)" ] || fail 'other users, such as that of a service, cannot run the tools'
 ostore-server >server.log 2>&1 &
 server=$!
 await_ready

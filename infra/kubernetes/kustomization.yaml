@@ -2,7 +2,9 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: orleansstore
-resources: [services.yaml, disruption-budget.yaml, dc1, dc2, dc3]
+resources: [services.yaml, disruption-budget.yaml, guard.yaml, dc1, dc2, dc3]
+# To let cert-manager issue the certificates:
+#components: [cert-manager]
 images:
   # Add newName with the place to which you pushed the image.
   - name: orleansstore

@@ -26,11 +26,29 @@ public sealed class KubernetesTests
             var labels = set.At("spec.template.metadata.labels");
             var peers = OfKind(objects, "Service").Single(service => service.Text("metadata.name") == set.Text("spec.serviceName"));
             Assert.Equal(("None", "true"), (peers.Text("spec.clusterIP"), peers.Text("spec.publishNotReadyAddresses")));
-            Assert.All(
-                [peers.At("spec.selector"), OfKind(objects, "PodDisruptionBudget").Single().At("spec.selector.matchLabels")],
-                selector => Assert.All(selector.AsObject(), label => Assert.Equal($"{label.Value}", $"{labels[label.Key]}")));
+            Assert.All(peers.At("spec.selector").AsObject(), label => Assert.Equal($"{label.Value}", $"{labels[label.Key]}"));
+            var budget = OfKind(objects, "PodDisruptionBudget").Single().At("spec.selector.matchExpressions.0");
+            var guard = OfKind(objects, "Deployment").Single().At("spec.template.metadata.labels");
+            Assert.Equal([$"{labels[budget.Text("key")]}", $"{guard[budget.Text("key")]}"], budget.Items("values").Select(value => $"{value}"));
             Assert.Equal($"orleansstore-dc{i + 1}-tls", set.Items($"{Pod}.volumes").Single(volume => volume.Text("name") == "tls").Text("secret.secretName"));
             Assert.Equal($"orleansstore:{GetType().Assembly.GetName().Version!.ToString(3)}", set.Text($"{Container}.image"));
+        }
+    }
+
+    [ProgramFact("kubectl")]
+    public async Task CertManager_SuppliesEveryFileThatTheSettingsName()
+    {
+        var objects = await RenderAsync("cert-manager");
+        var issued = OfKind(objects, "Certificate").ConvertAll(each => each.Text("spec.secretName"));
+
+        foreach (var (i, set) in OfKind(objects, "StatefulSet").Index())
+        {
+            var volume = set.Items($"{Pod}.volumes").Single(each => each.Text("name") == "tls");
+            var files = volume.Items("projected.sources").Where(source => issued.Contains(source.Text("secret.name")))
+                .SelectMany(source => source.Items("secret.items")).Select(item => item.Text("path"));
+            var named = ToServer(set, i).Variables.Values.Where(value => value.Contains("/tls/", StringComparison.Ordinal));
+            Assert.Null(volume["secret"]);
+            Assert.Equal(named.Select(Path.GetFileName).Order(), files.Order());
         }
     }
 
@@ -55,7 +73,13 @@ public sealed class KubernetesTests
         var hook = sets[0].Items($"{Container}.lifecycle.preStop.exec.command").Select(word => word.ToString()).ToList();
         Assert.Equal(0, (await pods.RunAsync(0, hook)).ExitCode);
 
+        var guard = OfKind(await RenderAsync(), "Deployment").Single().Items($"{Container}.readinessProbe.exec.command").Select(word => $"{word}").ToList();
+        var put = await pods.RunAsync(0, "sh", "-ec", "seq 100000 >large; ostore file put large large --token-file admin.token --timeout 60s");
+        Assert.True(put.ExitCode == 0, put.Output);
+        await Until.TrueAsync("the guard is ready", async () => (await pods.RunAsync(0, guard)).ExitCode == 0);
+
         await third.KillAsync();
+        await Until.TrueAsync("the guard holds the budget", async () => (await pods.RunAsync(0, guard)).ExitCode == 1);
         var refused = await pods.RunAsync(0, hook.Select(word => word == "60" ? "30" : word));
         Assert.True(refused.ExitCode == 124 && refused.Output.Contains("dc1 must not be stopped", StringComparison.Ordinal), refused.Output);
         pods.Start(2);
@@ -101,7 +125,7 @@ public sealed class KubernetesTests
 
     private static List<JsonNode> OfKind(List<JsonNode> objects, string kind) => objects.FindAll(each => each.Text("kind") == kind);
 
-    private static async Task<List<JsonNode>> RenderAsync()
+    private static async Task<List<JsonNode>> RenderAsync(string? component = null)
     {
         // Some distributions of kubectl first ask the current cluster for its version, so the user's configuration is replaced.
         using var folder = new TestFolder();
@@ -109,7 +133,10 @@ public sealed class KubernetesTests
             {"apiVersion": "v1", "kind": "Config", "current-context": "test", "contexts": [{"name": "test", "context": {"cluster": "test"} }],
              "clusters": [{"name": "test", "cluster": {"server": "http://127.0.0.1:{{FreePorts.Take()}}"} }]}
             """);
-        var start = new ProcessStartInfo("kubectl", ["kustomize", Repository.PathOf("infra/kubernetes")]) { RedirectStandardOutput = true };
+        var source = Path.GetRelativePath(folder.Path, Repository.PathOf("infra/kubernetes"));
+        await File.WriteAllLinesAsync(
+            folder.Child("kustomization.yaml"), [$"resources: [{source}]", component is null ? "" : $"components: [{source}/{component}]"]);
+        var start = new ProcessStartInfo("kubectl", ["kustomize", folder.Path]) { RedirectStandardOutput = true };
         start.Environment["KUBECONFIG"] = folder.Child("config");
         using var kubectl = Process.Start(start)!;
         var text = await kubectl.StandardOutput.ReadToEndAsync();
