@@ -97,6 +97,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
         DatacenterSettings settings, ServerTls? tls, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
     {
         var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
+        tls?.ReportTo(engine.Store);
         var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
         var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
         var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry };

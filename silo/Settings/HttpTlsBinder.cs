@@ -21,7 +21,15 @@ internal static class HttpTlsBinder
                 "admit its holder as a peer. Use a separate authority for clients.");
         }
 
-        return certificate is null || key is null ? null : new HttpTlsOptions(certificate, key) { ClientAuthorityPath = authority };
+        var isRequired = values.Switch(SettingDefinitions.HttpRequireClientCertificate);
+        if (isRequired)
+        {
+            Require(SettingDefinitions.HttpRequireClientCertificate, SettingDefinitions.HttpClientAuthority);
+        }
+
+        return certificate is null || key is null
+            ? null
+            : new HttpTlsOptions(certificate, key) { ClientAuthorityPath = authority, RequireClientCertificate = isRequired };
 
         void Require(SettingDefinition given, SettingDefinition needed)
         {

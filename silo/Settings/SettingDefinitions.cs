@@ -21,7 +21,9 @@ internal static class SettingDefinitions
         "HttpCertificate", "FILE", "Serve HTTPS with this certificate (PEM), followed by its intermediate certificates. It is reloaded when it changes.");
     public static readonly SettingDefinition HttpKey = new("HttpKey", "FILE", "The private key of that certificate (PEM).");
     public static readonly SettingDefinition HttpClientAuthority = new(
-        "HttpClientAuthority", "FILE", "The root authorities (PEM) that sign client certificates. Clients may then use a certificate instead of a token.");
+        "HttpClientAuthority", "FILE", "The authorities (PEM) that sign client certificates. Clients may then use a certificate instead of a token.");
+    public static readonly SettingDefinition HttpRequireClientCertificate = new(
+        "HttpRequireClientCertificate", string.Empty, "Refuse HTTP, S3, etcd and Consul connections without a certificate from --http-client-authority.");
     public static readonly SettingDefinition InsecureHttp = new(
         "InsecureHttp", string.Empty, "Allow access control beyond loopback without a certificate, behind a proxy that provides TLS.");
     public static readonly SettingDefinition S3 = new(
@@ -68,7 +70,9 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition InsecurePeers = new(
         "InsecurePeers", string.Empty, "Allow peers on other machines to connect without TLS. Anyone who can reach the peer port then has full access.");
     public static readonly SettingDefinition Engine = new(
-        "Engine", "NAME", "The engine that runs the buckets: orleans or embedded. Default: embedded with --peers or --peer-port, otherwise orleans.");
+        "Engine",
+        "NAME",
+        "The engine: orleans or embedded. Default: embedded with --peer, --peers, --peer-port, or --datacenter without an Orleans flag; otherwise orleans.");
     public static readonly SettingDefinition SiloPort = new(
         "SiloPort", "PORT", "Orleans: the port for other silos. With three datacenters, the first of three ports. Default: 5301.");
     public static readonly SettingDefinition GatewayPort = new(
@@ -149,7 +153,7 @@ internal static class SettingDefinitions
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
-        Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority,
+        Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority, HttpRequireClientCertificate,
         InsecureHttp, S3, S3Key, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,

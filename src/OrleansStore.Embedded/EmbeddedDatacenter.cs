@@ -64,6 +64,7 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
         {
             var datacenter = await StoreDatacenter.StartAsync(options.ToDatacenter(), ListenAsync, new OpenGate(), loggers, time);
             datacenter.Backups.RunSchedules();
+            credentials?.ReportTo(datacenter.Store);
             return new EmbeddedDatacenter(datacenter, credentials);
         }
         catch

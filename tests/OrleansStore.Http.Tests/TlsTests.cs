@@ -146,12 +146,119 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
         Assert.Contains("not signed by", await IdentifyAsync(stranger.Issue("app", TestAuthority.ClientRole)), StringComparison.Ordinal);
         Assert.Contains("expired", await IdentifyAsync(_root.Issue("app", TestAuthority.ClientRole, -9, -1)), StringComparison.Ordinal);
         Assert.Contains("clientAuth", await IdentifyAsync(_root.Issue("app")), StringComparison.Ordinal);
+    }
 
-        async Task<string> IdentifyAsync((string, string)? certificate)
+    [Fact]
+    public async Task IntermediateAuthority_AdmitsOnlyItsOwnClients()
+    {
+        using TestAuthority ours = new(_root), sibling = new(_root), child = new(ours), namesake = new(_root, ours.Certificate.Subject);
+        await StartWithClientAuthorityAsync(ours.Pem);
+
+        foreach (var issuer in (TestAuthority[])[ours, child, sibling, namesake, _root])
         {
-            using var client = CreateClient(certificate);
-            return await client.GetStringAsync("/presented");
+            Assert.Equal(issuer == ours || issuer == child, await IdentifyAsync(issuer.Issue("app", TestAuthority.ClientRole)) == "CN=app");
         }
+
+        using var misnamed = X509Certificate2.CreateFromPem(namesake.Issue("app").Chain);
+        var policy = Trust().CertificateChainPolicy!;
+        policy.CustomTrustStore[0] = ours.Certificate;
+        Assert.NotEqual(X509ChainStatusFlags.NoError, TrustAnchors.Verify([misnamed, ours.Certificate], policy, _time.GetUtcNow()).Status);
+        Assert.Contains("clientAuth", await IdentifyAsync(ours.Issue("app")), StringComparison.Ordinal);
+        Assert.Contains("expired", await IdentifyAsync(ours.Issue("app", TestAuthority.ClientRole, -9, -1)), StringComparison.Ordinal);
+
+        File.WriteAllText(PathOf("ca.crt"), ours.Reissue(_root, toDays: -1));
+        _time.Advance(ServerTls.CheckInterval);
+        Assert.Contains("expired", await IdentifyAsync(ours.Issue("app", TestAuthority.ClientRole)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OurClient_MayTrustAnIntermediateAuthorityAlone()
+    {
+        using TestAuthority ours = new(_root), sibling = new(_root);
+        Write(ours.Issue("first"));
+        await StartAsync(Files);
+
+        Assert.Equal("none", await CallAsync(ours));
+        await Assert.ThrowsAsync<HttpRequestException>(() => CallAsync(sibling));
+
+        async Task<string> CallAsync(TestAuthority trusted)
+        {
+            SslClientAuthenticationOptions tls = new();
+            using var store = new Client.HttpStore(new Client.StoreClientOptions
+            {
+                Endpoints = [Address],
+                TrustedAuthorities = { trusted.Certificate },
+                ConfigureHandler = handler => tls = handler.SslOptions,
+            });
+            using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = tls });
+            return await client.GetStringAsync(new Uri(Address, "/presented"));
+        }
+    }
+
+    [Fact]
+    public async Task RequiredCertificate_FailsEveryOtherHandshake()
+    {
+        using var stranger = new TestAuthority();
+        await StartWithClientAuthorityAsync(isRequired: true);
+
+        Assert.Equal("CN=app", await IdentifyAsync(_root.Issue("app", TestAuthority.ClientRole)));
+        await Assert.ThrowsAsync<HttpRequestException>(() => IdentifyAsync(null));
+        await Assert.ThrowsAsync<HttpRequestException>(() => IdentifyAsync(stranger.Issue("app", TestAuthority.ClientRole)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task OpenConnection_StaysTrusted_WhenItsAuthorityIsIssuedAgain(bool isIntermediate)
+    {
+        using var ours = new TestAuthority(isIntermediate ? _root : null);
+        await StartWithClientAuthorityAsync(ours.Pem);
+        using var client = CreateClient(ours.Issue("app", TestAuthority.ClientRole));
+        var before = await client.GetStringAsync("/presented?connection");
+
+        File.WriteAllText(PathOf("ca.crt"), ours.Reissue(isIntermediate ? _root : ours, toDays: 800));
+        _time.Advance(2 * ServerTls.CheckInterval);
+
+        Assert.StartsWith("CN=app", before, StringComparison.Ordinal);
+        Assert.Equal(before, await client.GetStringAsync("/presented?connection"));
+    }
+
+    [Fact]
+    public async Task Connection_IsLeftBeforeItsCertificateExpires_AndItsStreamsAreBrokenThen()
+    {
+        await StartWithClientAuthorityAsync();
+        var pair = _root.Issue("app", TestAuthority.ClientRole, toDays: 1);
+        using var certificate = X509Certificate2.CreateFromPem(pair.Chain);
+        using var client = CreateClient(pair);
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        client.DefaultRequestVersion = HttpVersion.Version20;
+        var first = await client.GetStringAsync("/presented?connection");
+        await using var stream = await client.GetStreamAsync("/presented?stream");
+
+        _time.AdjustTime(certificate.NotAfter.ToUniversalTime().AddSeconds(-5));
+        _time.Advance(ServerTls.CheckInterval);
+        while (await client.GetStringAsync("/presented?connection", deadline.Token) == first)
+        {
+            await Task.Yield();
+        }
+
+        _time.Advance(2 * ServerTls.CheckInterval);
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null, deadline.Token));
+    }
+
+    [Theory]
+    [InlineData("chain")]
+    [InlineData("authority")]
+    public async Task EarliestExpiry_IsReported(string place)
+    {
+        using var middle = new TestAuthority(_root);
+        var ((chain, key), ending) = (middle.Issue("first"), middle.Reissue(_root, toDays: 1));
+        Write((place == "chain" ? chain.Replace(middle.Pem, ending, StringComparison.Ordinal) : chain, key));
+        File.WriteAllText(PathOf("ca.crt"), _root.Reissue(_root, toDays: -1) + _root.Pem + (place == "chain" ? "" : ending));
+        await StartAsync(Files with { ClientAuthorityPath = PathOf("ca.crt") }, place);
+
+        Assert.Contains(middle.Certificate.Subject, Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.Matches(@"(?m)^orleansstore_http_certificate_left_seconds\S* 86\d{3}\b", (await _host!.GetAsync("/metrics")).Text);
     }
 
     [Fact]
@@ -159,11 +266,12 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
     {
         await StartWithClientAuthorityAsync();
         using var client = CreateClient(_root.Issue("app", TestAuthority.ClientRole, toDays: 1));
-        Assert.Equal("CN=app", await client.GetStringAsync("/presented"));
+        await using var stream = await client.GetStreamAsync("/presented?stream");
         using var other = new TestAuthority();
 
         File.WriteAllText(PathOf("ca.crt"), other.Pem);
-        _time.Advance(ServerTls.CheckInterval);
+        _time.Advance(2 * ServerTls.CheckInterval);
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromMinutes(2)));
         Assert.Contains("not signed by", await client.GetStringAsync("/presented"), StringComparison.Ordinal);
 
         File.WriteAllText(PathOf("ca.crt"), other.Pem + _root.Pem);
@@ -187,6 +295,19 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
         Assert.Contains("is longer than", Refusal(), StringComparison.Ordinal);
         Write(_root.Issue("first", TestAuthority.ClientRole));
         Assert.Contains("serverAuth", Refusal(), StringComparison.Ordinal);
+        const string Ed25519 = """
+            -----BEGIN CERTIFICATE-----
+            MIIBLDCB36ADAgECAhQu39dqfSMMTR2lC8LPswx1FBl4tjAFBgMrZXAwDDEKMAgG
+            A1UEAwwBYTAeFw0yNjEyMjgxMTIwMTNaFw0yNzAxMjcxMTIwMTNaMAwxCjAIBgNV
+            BAMMAWEwKjAFBgMrZXADIQAZotmtl0igDAl9VkQqHmMR8Bl7OBTJBMLyvJf0j0we
+            kqNTMFEwHQYDVR0OBBYEFCbkPYVltTeRAp4LL88b0LcIjj8bMB8GA1UdIwQYMBaA
+            FCbkPYVltTeRAp4LL88b0LcIjj8bMA8GA1UdEwEB/wQFMAMBAf8wBQYDK2VwA0EA
+            9L6cATLLuen27PW8twBfE5a29uwsVhRAKontakUPT1sdJ5iXIDo9BHLhWizqtxiq
+            Iopviu7OsUPDGxqVsU/fDw==
+            -----END CERTIFICATE-----
+            """;
+        Write((Ed25519, key));
+        Assert.Contains("Use an ECDSA or RSA key", Refusal(), StringComparison.Ordinal);
 
         string Refusal() => Assert.Throws<ArgumentException>(() => Files.Load("dc1", this, _time)).Message;
     }
@@ -231,11 +352,17 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
         File.WriteAllText(Files.KeyPath, pair.Key);
     }
 
-    private Task StartWithClientAuthorityAsync()
+    private async Task<string> IdentifyAsync((string, string)? certificate)
+    {
+        using var client = CreateClient(certificate);
+        return await client.GetStringAsync("/presented");
+    }
+
+    private Task StartWithClientAuthorityAsync(string? authority = null, bool isRequired = false)
     {
         Write(_root.Issue("first"));
-        File.WriteAllText(PathOf("ca.crt"), _root.Pem);
-        return StartAsync(Files with { ClientAuthorityPath = PathOf("ca.crt") });
+        File.WriteAllText(PathOf("ca.crt"), authority ?? _root.Pem);
+        return StartAsync(Files with { ClientAuthorityPath = PathOf("ca.crt"), RequireClientCertificate = isRequired });
     }
 
     private async Task StartAsync(HttpTlsOptions files, string datacenter = "tls")
@@ -244,7 +371,13 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
         _host = await TestHost.StartAsync(
             new MemoryStore { Datacenter = datacenter },
             configure: builder => builder.WebHost.ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, _tls.Protect)),
-            use: app => app.Use((context, next) => context.Request.Path == "/presented" ? context.Response.WriteAsync(Describe(context)) : next(context)));
+            use: app => app.Use((context, next) => context.Request.Path == "/presented" ? AnswerAsync(context) : next(context)));
+
+        async Task AnswerAsync(HttpContext context)
+        {
+            await context.Response.WriteAsync(Describe(context) + (context.Request.Query.ContainsKey("connection") ? context.Connection.Id : ""));
+            await Task.Delay(context.Request.Query.ContainsKey("stream") ? Timeout.Infinite : 0, context.RequestAborted);
+        }
 
         string Describe(HttpContext context) => context.Features.Get<PresentedCertificate>() is { } presented
             ? presented.FindError(_time.GetUtcNow().AddDays(context.Request.Query.ContainsKey("days") ? 2 : 0)) ?? presented.Certificate.Subject

@@ -14,10 +14,10 @@ internal sealed class TestAuthority : IDisposable
     private readonly string _intermediatesPem = string.Empty;
 
     /// <summary>Creates a root authority, or an intermediate one that <paramref name="parent"/> has signed.</summary>
-    public TestAuthority(TestAuthority? parent = null)
+    public TestAuthority(TestAuthority? parent = null, string? subject = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN=Test authority {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(subject ?? $"CN=Test authority {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
         _now = parent?._now ?? TimeProvider.System.GetUtcNow();
@@ -48,6 +48,17 @@ internal sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(role)], false));
         using var certificate = request.Create(Certificate, _now.AddDays(fromDays), _now.AddDays(toDays), Guid.NewGuid().ToByteArray());
         return ($"{certificate.ExportCertificatePem()}\n{_intermediatesPem}", key.ExportPkcs8PrivateKeyPem() + "\n");
+    }
+
+    /// <summary>Returns this authority's certificate with the same name and key, but another expiry.</summary>
+    public string Reissue(TestAuthority issuer, int toDays)
+    {
+        var request = new CertificateRequest(Certificate.SubjectName, Certificate.PublicKey, HashAlgorithmName.SHA256);
+        Certificate.Extensions.ToList().ForEach(request.CertificateExtensions.Add);
+        using var key = issuer.Certificate.GetECDsaPrivateKey()!;
+        using var issued = request.Create(
+            issuer.Certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(key), _now.AddDays(-2), _now.AddDays(toDays), Guid.NewGuid().ToByteArray());
+        return issued.ExportCertificatePem() + "\n";
     }
 
     public void Dispose() => Certificate.Dispose();

@@ -2,7 +2,9 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service;
 using OrleansStore.Service.Certificates;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Datacenters.Links;
 
@@ -16,7 +18,8 @@ namespace OrleansStore.Datacenters.Links;
 /// </remarks>
 public sealed class PeerCredentials : IDisposable
 {
-    private static readonly CertificateUse Use = new("peer", LinkMetrics.MeterName, "orleansstore.links.certificate_left", TimeSpan.FromMinutes(10));
+    private static readonly CertificateUse Use =
+        new("peer", LinkMetrics.MeterName, "orleansstore.links.certificate_left", TimeSpan.FromSeconds(10)) { IsMutual = true };
 
     private readonly RenewableCertificate _certificate;
 
@@ -63,7 +66,7 @@ public sealed class PeerCredentials : IDisposable
     public SslClientAuthenticationOptions ForClient(string datacenter) => ForClient(_certificate.Reload(), datacenter);
 
     /// <summary>
-    /// Publishes the remaining validity of the certificate as a metric, and warns when less than a fifth of its lifetime is left. Runs until
+    /// Publishes the remaining validity of the certificate as a metric, and warns before it or an authority expires. Runs until
     /// <see cref="Dispose"/>.
     /// </summary>
     /// <param name="logger">Receives the warnings about expiry and about unusable files.</param>
@@ -78,6 +81,13 @@ public sealed class PeerCredentials : IDisposable
     /// <summary>Disposes of the certificate. Established connections are not affected.</summary>
     public void Dispose() => _certificate.Dispose();
 
+    /// <summary>Judges a handshake. The dialled host name is only an address, so the name in the certificate is compared with the hello instead.</summary>
+    internal static bool IsAcceptable(X509Chain? chain, SslPolicyErrors errors) =>
+        (TrustAnchors.Review(chain, errors, TimeProvider.System.GetUtcNow()) & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+
+    /// <summary>Shows the certificate in the status of its datacenter.</summary>
+    internal void ReportTo(IStoreService store) => store.FindAccessControl()!.Certificates.Peer = _certificate;
+
     private static SslServerAuthenticationOptions ForServer(CertificateSet certificates) => new()
     {
         ServerCertificateContext = certificates.Context,
@@ -85,7 +95,7 @@ public sealed class PeerCredentials : IDisposable
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         CertificateChainPolicy = certificates.CreatePolicy(CertificateSet.ClientRole),
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is not null && IsAcceptable(errors),
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) => certificate is not null && IsAcceptable(chain, errors),
         AllowRenegotiation = false,
     };
 
@@ -96,12 +106,9 @@ public sealed class PeerCredentials : IDisposable
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         CertificateChainPolicy = certificates.CreatePolicy(CertificateSet.ServerRole),
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is not null && IsAcceptable(errors),
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) => certificate is not null && IsAcceptable(chain, errors),
         AllowRenegotiation = false,
     };
-
-    // The dialled host name is only an address and is ignored. The name in the certificate is compared with the hello instead.
-    private static bool IsAcceptable(SslPolicyErrors errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
 
     // DNS names are case-insensitive, which is safe because datacenter names are unique regardless of case.
     private static bool Names(string dnsName, string datacenter) =>

@@ -41,6 +41,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         _engine = host.Services.GetRequiredService<StoreEngine>();
         Completion = Task.WhenAny(_engine.Datacenter.Completion, ((SiloFailure)host.Services.GetRequiredService<IFatalErrorHandler>()).Failed).Unwrap();
         _credentials = credentials;
+        credentials?.ReportTo(_engine.Datacenter.Store);
         _options = options;
         _logger = logger;
     }

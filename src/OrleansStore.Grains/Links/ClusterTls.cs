@@ -20,8 +20,8 @@ internal static class ClusterTls
             Apply(options, credentials, datacenter);
 
             // Responses are sent to the gateway that presents this certificate, which only that datacenter has.
-            options.RemoteCertificateValidation = (certificate, _, errors) =>
-                IsAcceptable(errors) && PeerCredentials.FindNameMismatch(certificate, datacenter) is null;
+            options.RemoteCertificateValidation = (certificate, chain, errors) =>
+                PeerCredentials.IsAcceptable(chain, errors) && PeerCredentials.FindNameMismatch(certificate, datacenter) is null;
         });
 
     /// <summary>Configures a silo to trust the silos of its own cluster, and to accept as a client any datacenter that the authority has signed.</summary>
@@ -37,7 +37,7 @@ internal static class ClusterTls
         options.RemoteCertificateMode = RemoteCertificateMode.RequireCertificate;
 
         // The policies below validate the chain, and this callback accepts their result.
-        options.RemoteCertificateValidation = static (_, _, errors) => IsAcceptable(errors);
+        options.RemoteCertificateValidation = static (_, chain, errors) => PeerCredentials.IsAcceptable(chain, errors);
         options.OnAuthenticateAsServer = (_, server) =>
         {
             var wanted = credentials.ForServer();
@@ -59,7 +59,4 @@ internal static class ClusterTls
             tls.AllowRenegotiation = false;
         };
     }
-
-    // The dialled host name is only an address, so a name mismatch is ignored.
-    private static bool IsAcceptable(SslPolicyErrors errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
 }

@@ -6,10 +6,13 @@ using OrleansStore.Service.Access;
 
 namespace OrleansStore.Http.Authentication;
 
-/// <summary>Finds the user of a client certificate. The handshake has validated the chain, and the name is read once per connection.</summary>
+/// <summary>Finds the user of a client certificate. The name is read once per connection.</summary>
 internal sealed class CertificateLogins(Authenticator users, TimeProvider time)
 {
     private const string CommonNameOid = "2.5.4.3";
+
+    // The listener closes the connection when its certificate expires. A running request must not be refused before that, or its client would not resume it.
+    private static readonly TimeSpan ClosingTime = TimeSpan.FromSeconds(30);
 
     private static readonly Caller Nameless =
         Caller.Rejected("The client certificate must have exactly one common name, or no common name and exactly one DNS name.");
@@ -17,10 +20,16 @@ internal sealed class CertificateLogins(Authenticator users, TimeProvider time)
     // An entry lives as long as its connection.
     private readonly ConditionalWeakTable<PresentedCertificate, VerifiedSubject?> _subjects = [];
 
-    public ValueTask<Caller> AuthenticateAsync(PresentedCertificate presented, TableLookup lookup, CancellationToken cancellationToken) =>
-        presented.FindError(time.GetUtcNow()) is { } error ? new(Caller.Rejected(error))
-        : _subjects.GetValue(presented, ReadSubject) is { } subject ? subject.FindCallerAsync(users, lookup, cancellationToken)
-        : new(Nameless);
+    public ValueTask<Caller> AuthenticateAsync(PresentedCertificate presented, TableLookup lookup, CancellationToken cancellationToken)
+    {
+        if (presented.FindError(time.GetUtcNow()) is { } error)
+        {
+            presented.MarkRefused();
+            return new(Caller.Rejected(error));
+        }
+
+        return _subjects.GetValue(presented, ReadSubject) is { } subject ? subject.FindCallerAsync(users, lookup, cancellationToken) : new(Nameless);
+    }
 
     /// <summary>Returns the name of a certificate, or null if it has none or several.</summary>
     /// <remarks><see cref="X509Certificate2.GetNameInfo"/> would fall back to the organization, which many certificates share.</remarks>
@@ -47,5 +56,8 @@ internal sealed class CertificateLogins(Authenticator users, TimeProvider time)
     }
 
     private static VerifiedSubject? ReadSubject(PresentedCertificate presented) =>
-        NameOf(presented.Certificate) is { } name ? new(CredentialKind.Certificate, name, presented.ValidUntil) : null;
+        NameOf(presented.Certificate) is { } name ? new(CredentialKind.Certificate, name, EndOf(presented.ValidUntil!.Value)) : null;
+
+    // A certificate without an expiry has the last second of the year 9999.
+    private static DateTimeOffset EndOf(DateTimeOffset expiry) => expiry < DateTimeOffset.MaxValue - ClosingTime ? expiry + ClosingTime : expiry;
 }

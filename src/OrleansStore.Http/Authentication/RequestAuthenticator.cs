@@ -82,6 +82,12 @@ internal sealed class RequestAuthenticator : IDisposable
             return;
         }
 
+        // The request may be served anyway. RFC 9110, section 11.6.1, allows the challenge in any response, and it makes our client renew its token.
+        if (_access.Mode != AccessMode.On && caller.Kind == CallerKind.Rejected && http.Request.Headers.Authorization.Count > 0)
+        {
+            http.Response.Headers.WWWAuthenticate = "Bearer error=\"invalid_token\"";
+        }
+
         if (lookup == TableLookup.Wait && caller.Kind == CallerKind.Rejected)
         {
             _refused.Add(http);

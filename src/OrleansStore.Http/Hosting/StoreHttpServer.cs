@@ -41,6 +41,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         _store = services.GetService<IStoreService>()
             ?? throw new InvalidOperationException("AddOrleansStoreHttp needs a store in this process. Call AddOrleansStore on the silo builder.");
         _tls = settings.Tls?.Load(_store.Datacenter, loggers, services.GetService<TimeProvider>() ?? TimeProvider.System);
+        _tls?.ReportTo(_store);
         var builder = CreateBuilder(loggers);
         builder.WebHost.ConfigureKestrel(server =>
         {

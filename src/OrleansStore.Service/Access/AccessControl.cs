@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Service.Access.Tables;
+using OrleansStore.Service.Certificates;
 
 namespace OrleansStore.Service.Access;
 
@@ -35,6 +36,9 @@ internal sealed class AccessControl : IDisposable
     public RootLogins RootLogins { get; }
 
     public RecheckSchedule Rechecks { get; }
+
+    /// <summary>The certificates with which this process authenticates itself, its clients and its peers.</summary>
+    public CertificateInventory Certificates { get; } = new();
 
     public IAccessRecordStore Records { get; }
 

@@ -90,6 +90,24 @@ public static class ReadinessCodes
     /// <summary>Warns. The root token file exists.</summary>
     public const string RootToken = "root-token";
 
+    /// <summary>Warns. A certificate, its chain or a trusted authority expires soon or has expired.</summary>
+    public const string CertificateExpiring = "certificate-expiring";
+
+    /// <summary>Warns. The certificate files cannot be used. The previous certificate, if there is one, stays in use.</summary>
+    public const string CertificateUnusable = "certificate-unusable";
+
+    /// <summary>Warns. An authority for clients is set, but clients without a certificate have full access.</summary>
+    public const string ClientCertificateOptional = "client-certificate-optional";
+
+    /// <summary>Warns. The processes of the store differ in encryption, TLS or access mode.</summary>
+    public const string ProtectionDiffers = "protection-differs";
+
+    /// <summary>Warns. The processes of the store run different releases.</summary>
+    public const string ReleaseDiffers = "release-differs";
+
+    /// <summary>Warns. The processes of the store have different memory limits.</summary>
+    public const string MemoryDiffers = "memory-differs";
+
     /// <summary>Warns. The audit log cannot be written.</summary>
     public const string AuditLogFailing = "audit-log-failing";
 

@@ -13,6 +13,9 @@ internal sealed record CertificateFiles(string CertificatePath, string KeyPath, 
     /// <summary>The size limit of each file. The bundle of all public authorities has about a quarter of it.</summary>
     public const int MaxFileChars = 1024 * 1024;
 
+    private const string Ed25519 = "1.3.101.112";
+    private const string Ed448 = "1.3.101.113";
+
     /// <summary>Reads all files. Callers compare the content, because timestamps do not change when a tool swaps a symbolic link to the folder.</summary>
     /// <exception cref="ArgumentException">A file cannot be read, is too long or ends inside a PEM block.</exception>
     public Content Read() => new(this, ReadText(CertificatePath), ReadText(KeyPath), AuthorityPath is null ? null : ReadText(AuthorityPath));
@@ -64,6 +67,12 @@ internal sealed record CertificateFiles(string CertificatePath, string KeyPath, 
         public CertificateSet Parse()
         {
             var chain = ParseCertificates(certificate, files.CertificatePath);
+            if (chain[0].GetKeyAlgorithm() is Ed25519 or Ed448)
+            {
+                throw new ArgumentException(
+                    $"The certificate in {files.CertificatePath} has an Ed25519 or Ed448 key, which .NET cannot use for TLS. Use an ECDSA or RSA key.");
+            }
+
             var trusted = authorities is null ? [] : ParseCertificates(authorities, files.AuthorityPath!);
             return new CertificateSet(ParseWithKey(), chain, trusted);
         }

@@ -1,14 +1,14 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Certificates;
 
 /// <summary>Holds the current certificates of a datacenter, reloads them when their files change, and reports their expiry. Safe for concurrent use.</summary>
 internal sealed partial class RenewableCertificate : IDisposable
 {
-    // Tools renew certificates when a third of their time is left.
-    private const double WarnBelow = 0.2;
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
+    private static readonly string[] MutualRoles = [CertificateSet.ServerRole, CertificateSet.ClientRole];
 
     private readonly string _datacenter;
     private readonly CertificateUse _use;
@@ -17,7 +17,8 @@ internal sealed partial class RenewableCertificate : IDisposable
     private readonly Lock _reading = new();
     private volatile CertificateSet _current;
     private string? _digest;
-    private string? _error;
+    private volatile string? _error;
+    private volatile string? _missingRole;
     private long? _warnedAt;
     private (ILogger Logger, TimeProvider Time)? _watcher;
     private ITimer? _timer;
@@ -47,21 +48,39 @@ internal sealed partial class RenewableCertificate : IDisposable
     /// <summary>The certificates for new connections.</summary>
     public CertificateSet Current => _current;
 
-    /// <summary>Starts to check the files periodically, to publish the remaining validity, and to warn when less than a fifth of it is left.</summary>
+    /// <summary>Lists the warnings for the status of the datacenter.</summary>
+    public IEnumerable<ReadinessReason> ListWarnings(DateTimeOffset now)
+    {
+        if (DescribeEnd(now) is { } ending)
+        {
+            yield return new(ReadinessCodes.CertificateExpiring, ending, IsBlocking: false);
+        }
+
+        if ((_error ?? _missingRole) is { } error)
+        {
+            yield return new(ReadinessCodes.CertificateUnusable, $"{_datacenter} cannot use its {_use.Name} certificate files: {error}", IsBlocking: false);
+        }
+    }
+
+    /// <summary>Starts to check the files periodically, to publish the remaining validity, and to warn before it ends.</summary>
     public void Watch(ILogger logger, TimeProvider time)
     {
         lock (_reading)
         {
             _watcher = (logger, time);
+            if ((_missingRole = FindMissingRole(_current)) is { } missing)
+            {
+                LogWarning(logger, missing);
+            }
         }
 
         _meter = new Meter(_use.MeterName);
         _meter.CreateObservableGauge(
             _use.GaugeName,
             () => new Measurement<double>(
-                (_current.ValidUntil - time.GetUtcNow().UtcDateTime).TotalSeconds, new KeyValuePair<string, object?>("datacenter", _datacenter)),
+                (_current.EarliestEnd - time.GetUtcNow().UtcDateTime).TotalSeconds, new KeyValuePair<string, object?>("datacenter", _datacenter)),
             "s",
-            $"The time until this datacenter's {_use.Name} certificate expires.");
+            $"The time until this datacenter's {_use.Name} certificate, its chain or a trusted authority expires.");
         _timer = time.CreateTimer(_ => Check(logger, time), null, TimeSpan.Zero, _use.CheckInterval);
     }
 
@@ -105,16 +124,30 @@ internal sealed partial class RenewableCertificate : IDisposable
     {
         var renewed = content.Parse();
         _validate(renewed);
-        if (_watcher?.Time.GetUtcNow() is { } now && _current.IsValidAt(now) && !renewed.IsValidAt(now))
+        var now = (_watcher?.Time ?? TimeProvider.System).GetUtcNow();
+        if (_current.IsValidAt(now) && !renewed.IsValidAt(now))
         {
             throw new ArgumentException($"The new certificate is valid only from {renewed.ValidFrom:u} until {renewed.ValidUntil:u}.");
         }
 
+        var missingRole = FindMissingRole(renewed);
+        if (missingRole is not null && FindMissingRole(_current) is null)
+        {
+            throw new ArgumentException(missingRole);
+        }
+
+        if (_use.IsMutual && MutualRoles.Any(role => _current.TrustsItself(role, now) && !renewed.TrustsItself(role, now)))
+        {
+            throw new ArgumentException(
+                $"The authorities in {_files!.AuthorityPath} do not validate the certificate. Append its intermediate certificates to it, " +
+                "or first add its authority in every datacenter.");
+        }
+
         // The previous certificate is not disposed of, because handshakes in progress may still use it.
-        (_current, _digest, _warnedAt) = (renewed, content.Digest, null);
+        (_current, _digest, _warnedAt, _missingRole) = (renewed, content.Digest, null, missingRole);
         if (_watcher is { Logger: var logger })
         {
-            LogRenewed(logger, _use.Name, _datacenter, renewed.ValidUntil);
+            LogRenewed(logger, _use.Name, _datacenter, renewed.EarliestEnd);
         }
     }
 
@@ -122,22 +155,26 @@ internal sealed partial class RenewableCertificate : IDisposable
     {
         lock (_reading)
         {
-            var current = Reload();
-            var isEnding = current.ValidUntil - time.GetUtcNow().UtcDateTime < WarnBelow * (current.ValidUntil - current.ValidFrom);
-            if (isEnding && (_warnedAt is not { } last || time.GetElapsedTime(last) >= WarningInterval))
+            Reload();
+            if (DescribeEnd(time.GetUtcNow()) is { } ending && (_warnedAt is not { } last || time.GetElapsedTime(last) >= WarningInterval))
             {
                 _warnedAt = time.GetTimestamp();
-                LogEnding(logger, _use.Name, _datacenter, current.ValidUntil);
+                LogWarning(logger, ending);
             }
         }
     }
 
-    [LoggerMessage(
-        6030,
-        LogLevel.Warning,
-        "The {Use} certificate of {Datacenter} is valid only until {End:u}. After that, new connections fail. " +
-        "Replace its files; they are reloaded automatically")]
-    private static partial void LogEnding(ILogger logger, string use, string datacenter, DateTime end);
+    private string? FindMissingRole(CertificateSet certificates) => _use.IsMutual && !MutualRoles.All(certificates.HasRole)
+        ? $"Peers refuse {certificates.Certificate.Subject}, because its extended key usage must include both serverAuth and clientAuth."
+        : null;
+
+    private string? DescribeEnd(DateTimeOffset now) => _current.FindEnding(now) is { } part
+        ? $"The {_use.Name} certificate of {_datacenter} {(part.End < now.UtcDateTime ? "was" : "is")} valid only until {part.End:u}, the expiry of " +
+            $"{part.Subject}. New connections that depend on it fail from then on. Replace it in the files, which are reloaded automatically."
+        : null;
+
+    [LoggerMessage(6030, LogLevel.Warning, "{Warning}")]
+    private static partial void LogWarning(ILogger logger, string warning);
 
     [LoggerMessage(6031, LogLevel.Information, "The {Use} certificate of {Datacenter} was reloaded and is valid until {End:u}")]
     private static partial void LogRenewed(ILogger logger, string use, string datacenter, DateTime end);

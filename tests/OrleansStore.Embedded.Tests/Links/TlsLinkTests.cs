@@ -123,11 +123,11 @@ public sealed class TlsLinkTests : IDisposable
     }
 
     [Fact]
-    public void Credentials_AreRefused_WhenTheAuthorityIsAnIntermediateOne()
+    public void Credentials_AreRefused_WhenTheAuthorityCannotSign()
     {
-        using var intermediate = _authority.Sign("an intermediate authority");
-        var exception = Assert.Throws<ArgumentException>(() => new PeerCredentials("dc1", _authority.Sign("dc1"), [], [intermediate]));
-        Assert.Contains("Specify the root", exception.Message, StringComparison.Ordinal);
+        using var leaf = _authority.Sign("dc2");
+        var exception = Assert.Throws<ArgumentException>(() => new PeerCredentials("dc1", _authority.Sign("dc1"), [], [leaf]));
+        Assert.Contains("is not a certificate authority", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -16,6 +16,7 @@ public sealed class ClusterTlsTests : IDisposable
     private readonly TestFolder _folder = new();
     private readonly Certificates _authority;
     private readonly Certificates _intermediate;
+    private bool _trustsRoot;
 
     public ClusterTlsTests()
     {
@@ -24,9 +25,12 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     // Answers go to whoever shows the certificate of a datacenter: with that of dc2 nobody may take the place of dc3.
-    [Fact]
-    public async Task Client_ConnectsOnlyToWhoeverTheCertificateNames_AlsoWhereAnotherAuthorityIsBetween()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Client_ConnectsOnlyToWhoeverTheCertificateNames_AlsoWhereAnotherAuthorityIsBetween(bool trustsRoot)
     {
+        _trustsRoot = trustsRoot;
         var options = new OrleansDatacenterOptions
         {
             SiloPort = Client.Tests.Support.FreePorts.Take(),
@@ -63,6 +67,6 @@ public sealed class ClusterTlsTests : IDisposable
     private PeerSecurityOptions Security(string datacenter)
     {
         var (certificate, key) = _intermediate.FilesFor(datacenter);
-        return new PeerSecurityOptions { CertificatePath = certificate, KeyPath = key, AuthorityPath = _authority.Authority };
+        return new PeerSecurityOptions { CertificatePath = certificate, KeyPath = key, AuthorityPath = (_trustsRoot ? _authority : _intermediate).Authority };
     }
 }
