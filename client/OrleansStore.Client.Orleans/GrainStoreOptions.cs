@@ -36,13 +36,17 @@ public sealed class GrainStoreOptions : IRetryOptions
     /// <inheritdoc cref="StoreClientOptions.TokenProvider"/>
     public Func<CancellationToken, ValueTask<string>>? TokenProvider { get; set; }
 
+    /// <summary>How often a client that is in use calls <see cref="TokenProvider"/> in the background: at least 1 s, or null for never.</summary>
+    /// <remarks>The default is 1 minute, because grain calls do not report an expired token in the modes off and audit.</remarks>
+    public TimeSpan? TokenRefreshInterval { get; set; } = TimeSpan.FromMinutes(1);
+
     /// <summary>Validates all options.</summary>
     /// <returns>One sentence per error, with the invalid value; empty if the options are valid.</returns>
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];
         errors.CheckRetries(this);
-        TokenSource.Check(errors, Token, TokenProvider);
+        TokenSource.Check(errors, Token, TokenProvider, TokenRefreshInterval);
         return errors;
     }
 }

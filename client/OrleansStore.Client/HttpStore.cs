@@ -78,7 +78,7 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
         var leaders = options.PrefersLeaders && options.Selection is EndpointSelection.Ordered or EndpointSelection.Nearest
             ? new LeaderRoutes(new EndpointDistances(time, new EndpointProbes(_environment.Invoker).IdentifyAsync))
             : null;
-        _environment = _environment with { AsksForHints = options.IsMultiplexed || leaders is not null, Leaders = leaders };
+        _environment = _environment with { AsksForHints = options.IsMultiplexed || leaders is not null, Leaders = leaders, Tokens = handlers.Tokens };
         _transport = new HttpTransport(this, _environment);
     }
 

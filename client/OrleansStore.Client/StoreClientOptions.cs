@@ -113,7 +113,11 @@ public sealed class StoreClientOptions : IRetryOptions
     /// </remarks>
     public Func<CancellationToken, ValueTask<string>>? TokenProvider { get; set; }
 
-    /// <summary>The root authorities that sign the servers' certificates. If it is empty, as by default, the authorities of the system are trusted.</summary>
+    /// <summary>How often a client that is in use calls <see cref="TokenProvider"/> in the background: at least 1 s, or null for never.</summary>
+    /// <remarks>The default is null.</remarks>
+    public TimeSpan? TokenRefreshInterval { get; set; }
+
+    /// <summary>The authorities that sign the servers' certificates. If it is empty, as by default, the authorities of the system are trusted.</summary>
     public X509Certificate2Collection TrustedAuthorities { get; init; } = [];
 
     /// <summary>A certificate with its private key that identifies the caller over <c>https</c>. The client does not dispose of it. Default: none.</summary>
@@ -167,7 +171,7 @@ public sealed class StoreClientOptions : IRetryOptions
 
     private void FindCredentialErrors(List<string> errors)
     {
-        TokenSource.Check(errors, Token, TokenProvider);
+        TokenSource.Check(errors, Token, TokenProvider, TokenRefreshInterval);
         if ((Token is not null || TokenProvider is not null) && Headers.Keys.Contains("Authorization", StringComparer.OrdinalIgnoreCase))
         {
             errors.Add($"{nameof(Headers)} has Authorization, which also carries the token; set only one of them.");

@@ -38,6 +38,7 @@ internal sealed class ConnectionSecurity
         }
 
         options.TokenProvider = Token?.CreateProvider();
+        options.TokenRefreshInterval = TimeSpan.FromSeconds(5);
         options.TrustedAuthorities.AddRange(Authorities);
         options.ClientCertificate = Chain.FirstOrDefault();
         options.ClientCertificateChain.AddRange(Chain.Skip(1).ToArray());

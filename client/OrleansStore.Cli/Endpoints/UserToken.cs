@@ -2,7 +2,7 @@ using OrleansStore.Client.Credentials;
 
 namespace OrleansStore.Cli.Endpoints;
 
-/// <summary>The token of the command's user. If it comes from a file, the file is read again after the store refuses the token.</summary>
+/// <summary>The token of the command's user. If it comes from a file, the file is read again whenever the client asks for a token.</summary>
 internal sealed class UserToken
 {
     private UserToken(string value, string source, string? path) => (Value, Source, Path) = (value, source, path);

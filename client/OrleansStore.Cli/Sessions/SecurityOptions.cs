@@ -18,12 +18,14 @@ internal sealed class SecurityOptions
     public const string UserVariable = "OSTORE_USER";
 
     private const string Authorization = "Authorization";
+    private const string Ed25519 = "1.3.101.112";
+    private const string Ed448 = "1.3.101.113";
 
     private readonly Option<string?> _token = NewOption.Text(
         "--token", "TOKEN", $"The access token or OpenID token. Default: {TokenVariable}, which keeps it out of the process list.");
 
     private readonly Option<string?> _tokenFile = NewOption.Text(
-        "--token-file", "PATH", $"A file with the token. It is read again if the store refuses the token. Default: {TokenFileVariable}.");
+        "--token-file", "PATH", $"A file with the token. It is read again every few seconds. Default: {TokenFileVariable}.");
 
     private readonly Option<string?> _authorities = NewOption.Text(
         "--ca", "PATH", $"Trust only the certificate authorities in this PEM file. Default: {AuthorityVariable}, or else those of the system.");
@@ -115,6 +117,11 @@ internal sealed class SecurityOptions
         }
 
         var chain = ParseCertificates(file, certificate);
+        if (chain[0].GetKeyAlgorithm() is Ed25519 or Ed448)
+        {
+            throw new UsageException($"{certificate.Text} has an Ed25519 or Ed448 key, which .NET cannot use for TLS. Use an ECDSA or RSA key.");
+        }
+
         try
         {
             chain[0] = X509Certificate2.CreateFromPem(file.Text, keyFile.Text);

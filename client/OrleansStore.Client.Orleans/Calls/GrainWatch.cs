@@ -91,6 +91,12 @@ internal sealed class GrainWatch(RouterSource routers, RetryLoop retries, WatchR
     {
         while (true)
         {
+            // Mode audit would never end the watch for its old token.
+            if (stream.IsOpen && routers.IsOutdated(router))
+            {
+                return null;
+            }
+
             RouterAnswer<WatchEvent>? answer;
             try
             {

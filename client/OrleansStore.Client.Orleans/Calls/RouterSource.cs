@@ -14,7 +14,7 @@ internal sealed class RouterSource
     public RouterSource(IStoreRouter router, GrainStoreOptions options, TimeProvider time)
     {
         _router = options.Token is { } token ? router.WithToken(token.Trim()) : router;
-        _provider = TokenSource.Create(token: null, options.TokenProvider, time);
+        _provider = TokenSource.Create(token: null, options.TokenProvider, time, options.TokenRefreshInterval);
         Time = time;
         HasToken = options.Token is not null || _provider is not null;
     }
@@ -32,6 +32,10 @@ internal sealed class RouterSource
     public IStoreRouter? Fixed => _provider is null ? _router : null;
 
     public RouterSource InKeyspace(string name) => new(this, name);
+
+    /// <summary>Whether the provider has supplied a newer token than that of a router.</summary>
+    public bool IsOutdated(IStoreRouter router) =>
+        _provider?.Peek() is { } token && _current is { } current && (current.Router != router || current.Token != token);
 
     /// <summary>Returns the router with the current token.</summary>
     /// <exception cref="StoreException">The provider failed.</exception>

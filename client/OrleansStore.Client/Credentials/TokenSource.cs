@@ -1,6 +1,6 @@
 namespace OrleansStore.Client.Credentials;
 
-/// <summary>Supplies the token of one client. It keeps a provider's token until the store refuses it. Safe for concurrent use.</summary>
+/// <summary>Supplies the token of one client. It keeps a provider's token until it is refused or refreshed. Safe for concurrent use.</summary>
 internal sealed class TokenSource
 {
     /// <summary>The length limit of a token. It is half of the server's limit for all headers.</summary>
@@ -9,22 +9,32 @@ internal sealed class TokenSource
     /// <summary>After this time a call of the provider is abandoned, so that one that hangs does not block all later requests.</summary>
     public static readonly TimeSpan ProviderTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan MinRefreshInterval = TimeSpan.FromSeconds(1);
+
     private readonly Func<CancellationToken, ValueTask<string>>? _provider;
     private readonly TimeProvider _time;
+    private readonly TimeSpan? _refreshInterval;
     private readonly Lock _lock = new();
     private volatile string? _current;
     private Task<string>? _fetching;
+    private long _fetchedAt;
 
-    private TokenSource(string? token, Func<CancellationToken, ValueTask<string>>? provider, TimeProvider time) =>
-        (_current, _provider, _time) = (token?.Trim(), provider, time);
+    private TokenSource(string? token, Func<CancellationToken, ValueTask<string>>? provider, TimeProvider time, TimeSpan? refreshInterval) =>
+        (_current, _provider, _time, _refreshInterval) = (token?.Trim(), provider, time, refreshInterval);
 
     /// <summary>Returns the source for options that passed <see cref="Check"/>, or null if they have no token.</summary>
-    public static TokenSource? Create(string? token, Func<CancellationToken, ValueTask<string>>? provider, TimeProvider time) =>
-        token is null && provider is null ? null : new TokenSource(token, provider, time);
+    public static TokenSource? Create(
+        string? token, Func<CancellationToken, ValueTask<string>>? provider, TimeProvider time, TimeSpan? refreshInterval = null) =>
+        token is null && provider is null ? null : new TokenSource(token, provider, time, refreshInterval);
 
-    /// <summary>Adds a sentence to <paramref name="errors"/> if the options <c>Token</c> and <c>TokenProvider</c> are invalid.</summary>
-    public static void Check(List<string> errors, string? token, Func<CancellationToken, ValueTask<string>>? provider)
+    /// <summary>Adds a sentence to <paramref name="errors"/> if the options for tokens are invalid.</summary>
+    public static void Check(List<string> errors, string? token, Func<CancellationToken, ValueTask<string>>? provider, TimeSpan? refreshInterval)
     {
+        if (refreshInterval < MinRefreshInterval)
+        {
+            errors.Add($"TokenRefreshInterval is {refreshInterval}; it must be null or at least 1 s.");
+        }
+
         if (token is not null && provider is not null)
         {
             errors.Add("Token and TokenProvider are both set; set only one of them.");
@@ -47,7 +57,21 @@ internal sealed class TokenSource
     /// <summary>Returns the current token. If there is none, concurrent callers share one call of the provider.</summary>
     /// <exception cref="StoreException">The provider failed. The exception is transient, and the next call tries the provider again.</exception>
     public ValueTask<string> GetAsync(CancellationToken cancellationToken) =>
-        _current is { } token ? new(token) : new(JoinFetch().WaitAsync(cancellationToken));
+        Peek() is { } token ? new(token) : new(JoinFetch(outdated: null).WaitAsync(cancellationToken));
+
+    /// <summary>Returns the current token, if there is one, and starts a refresh if one is due. It does not wait for the provider.</summary>
+    public string? Peek()
+    {
+        if (_refreshInterval is { } interval && _current is { } token)
+        {
+            Refresh(token, interval);
+        }
+
+        return _current;
+    }
+
+    /// <summary>Starts a refresh, because the store has served a request without accepting its token.</summary>
+    public void ReportIgnored(string token) => Refresh(token, MinRefreshInterval);
 
     /// <summary>Discards a token that the store has refused, unless it was already replaced, and gets the next one.</summary>
     /// <returns>Whether there now is a different token, so that repeating the request may help.</returns>
@@ -70,12 +94,21 @@ internal sealed class TokenSource
         return await GetAsync(cancellationToken).ConfigureAwait(false) != refused;
     }
 
-    private Task<string> JoinFetch()
+    private void Refresh(string token, TimeSpan minAge)
+    {
+        if (_provider is not null && _time.GetElapsedTime(Volatile.Read(ref _fetchedAt)) >= minAge)
+        {
+            // If the provider fails, the token stays in use. Callers learn of the failure once the store refuses the token.
+            _ = JoinFetch(token);
+        }
+    }
+
+    private Task<string> JoinFetch(string? outdated)
     {
         TaskCompletionSource<string> result;
         lock (_lock)
         {
-            if ((_current is { } token ? Task.FromResult(token) : _fetching) is { } known)
+            if ((_current is { } token && token != outdated ? Task.FromResult(token) : _fetching) is { } known)
             {
                 return known;
             }
@@ -102,7 +135,8 @@ internal sealed class TokenSource
         var token = failure is null ? call.Result.Trim() : null;
         lock (_lock)
         {
-            (_current, _fetching) = (token, null);
+            Volatile.Write(ref _fetchedAt, _time.GetTimestamp());
+            (_current, _fetching) = (token ?? _current, null);
         }
 
         if (token is not null)

@@ -1,3 +1,4 @@
+using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Diagnostics;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Retries;
@@ -16,6 +17,9 @@ internal sealed record CallEnvironment(
     public TimerPool Timers { get; } = new(Retries.Time);
 
     public ClientTelemetry Telemetry { get; } = new();
+
+    /// <summary>The token of the client; null if it has none, or the application supplies the handler.</summary>
+    public TokenSource? Tokens { get; init; }
 
     /// <summary>Whether requests ask the server for the multiplexed transport and for leaders.</summary>
     public bool AsksForHints { get; init; }

@@ -11,7 +11,8 @@ namespace OrleansStore.Client.Http;
 /// <param name="time">The clock.</param>
 internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider time)
 {
-    private readonly TokenSource? _tokens = TokenSource.Create(options.Token, options.TokenProvider, time);
+    /// <summary>The token of the client; null if it has none.</summary>
+    public TokenSource? Tokens { get; } = TokenSource.Create(options.Token, options.TokenProvider, time, options.TokenRefreshInterval);
 
     /// <summary>Returns the TLS options for the configured certificates.</summary>
     public static SslClientAuthenticationOptions CreateTlsOptions(StoreClientOptions options)
@@ -21,6 +22,13 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
         {
             tls.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
             tls.CertificateChainPolicy.CustomTrustStore.AddRange(options.TrustedAuthorities);
+
+            // With a callback, a failed handshake no longer names its reason, so it is set only if it is needed.
+            if (!options.TrustedAuthorities.All(TrustAnchors.IsRoot))
+            {
+                tls.RemoteCertificateValidationCallback =
+                    static (_, _, chain, errors) => TrustAnchors.Review(chain, errors, TimeProvider.System.GetUtcNow()) == SslPolicyErrors.None;
+            }
         }
 
         if (options.ClientCertificate is { } certificate)
@@ -50,7 +58,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
         ConnectTimeouts.Separate(sockets);
         HttpMessageHandler handler = options.Headers.Count == 0 ? sockets : new HeaderHandler(new Dictionary<string, string>(options.Headers), sockets);
         handler = multiplexes ? new MultiplexingHandler(options, time, handler) : handler;
-        return _tokens is null ? handler : new TokenHandler(_tokens, handler);
+        return Tokens is null ? handler : new TokenHandler(Tokens, handler);
     }
 
     // Schannel refuses keys that exist only in memory, as those from PEM files do.

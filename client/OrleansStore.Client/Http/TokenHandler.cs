@@ -22,6 +22,12 @@ internal sealed class TokenHandler(TokenSource tokens, HttpMessageHandler next) 
         var response = await SendWithAsync(token, request, cancellationToken).ConfigureAwait(false);
         if (!IsRefusalOfToken(response))
         {
+            // The modes off and audit serve a request with an expired token, and only add the challenge.
+            if (response.Headers.NonValidated.Contains("WWW-Authenticate"))
+            {
+                tokens.ReportIgnored(token);
+            }
+
             return response;
         }
 

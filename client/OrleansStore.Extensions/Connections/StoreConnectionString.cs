@@ -74,6 +74,7 @@ internal sealed class StoreConnectionString
         if (this["TokenFile"] is { } tokenFile)
         {
             options.TokenProvider = async cancellationToken => (await File.ReadAllTextAsync(tokenFile, cancellationToken).ConfigureAwait(false)).Trim();
+            options.TokenRefreshInterval ??= TimeSpan.FromSeconds(5);
         }
 
         if (this["CA"] is { } authorities)

@@ -133,6 +133,38 @@ public sealed class TokenTests
     }
 
     [Fact]
+    public async Task Refresh_KeepsTheToken_WhileTheProviderFailsOrHangs()
+    {
+        var (time, interval, slow) = (new FakeTimeProvider(), TimeSpan.FromSeconds(5), new TaskCompletionSource<string>());
+        var source = TokenSource.Create(null, _ => ++_calls switch { 1 => new("old"), 2 => throw new IOException(), _ => new(slow.Task) }, time, interval)!;
+        foreach (var calls in (int[])[1, 2, 3, 3])
+        {
+            Assert.Equal(("old", "old", calls), (await source.GetAsync(CancellationToken.None), source.Peek(), _calls));
+            time.Advance(interval);
+        }
+
+        slow.SetResult("new");
+        await Until.TrueAsync("the new token is used", () => source.Peek() == "new");
+    }
+
+    [Fact]
+    public async Task IgnoredToken_IsRenewed_AlsoForAnOpenWatch()
+    {
+        var (time, ignored) = (new FakeTimeProvider(), ScriptedReply.Problem(404, "not-found", ("WWW-Authenticate", "Bearer")));
+        await using var server = ScriptedServer.Answering(Stream(Open, Progress), ignored, Stream(Open, Progress));
+        using var store = new HttpStore(
+            new StoreClientOptions { Endpoints = [server.Address], LearnsEndpoints = false, TokenProvider = _ => new($"token{++_calls}") }, time);
+        await using var watch = store.WatchAsync(Watch).GetAsyncEnumerator();
+        await watch.MoveNextAsync();
+
+        time.Advance(TimeSpan.FromSeconds(1));
+        await store.GetAsync(Scripted.Key);
+        await watch.MoveNextAsync();
+
+        Assert.Equal(["token1", "token1", "token2"], TokensOf(server));
+    }
+
+    [Fact]
     public async Task StaleDatacenter_IsLeftForAnother_ByRequestsAndWatches()
     {
         await using var stale = ScriptedServer.Answering(ScriptedReply.Problem(503, "access-stale"));

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
 
@@ -20,12 +21,19 @@ internal sealed class WatchConnection : IDisposable
 
     private readonly HttpResponseMessage _response;
     private readonly LineReader _lines;
+    private readonly TokenSource? _tokens;
+    private readonly string? _credential;
 
     private WatchConnection(HttpResponseMessage response, Stream stream, CallEnvironment environment)
     {
         var silence = response.Headers.Contains(HeartbeatHeader) ? MaxSilence : MaxSilenceWithoutHeartbeats;
         (_response, _lines) = (response, new LineReader(stream, environment.Options.MaxAnswerBytes, environment.Timers, silence));
+        (_tokens, _credential) = (environment.Tokens, response.RequestMessage?.Headers.NonValidated is { } sent
+            && sent.TryGetValues(HeaderNames.Authorization, out var header) ? header.ToString() : null);
     }
+
+    /// <summary>Whether the client has a newer token than the one that opened this watch. Mode audit would never end the watch for its old token.</summary>
+    public bool HasOldCredential => _tokens?.Peek() is { } current && _credential?.EndsWith(current, StringComparison.Ordinal) == false;
 
     /// <summary>Begins to watch.</summary>
     /// <returns>The connection, or why this endpoint does not serve the watch. That fault is transient unless a proxy has refused the request.</returns>
@@ -75,14 +83,14 @@ internal sealed class WatchConnection : IDisposable
     }
 
     /// <summary>Reads the next event.</summary>
-    /// <returns>Null at the end of the stream.</returns>
+    /// <returns>Null at the end of the stream, or if the watch should be reopened with a newer token.</returns>
     /// <exception cref="StoreException">The watch has failed for good, or an event cannot be read. Resuming would lead to the same event.</exception>
     /// <exception cref="IOException">
     /// The connection broke. If it was silent for too long, <see cref="OperationCanceledException"/> is thrown instead.
     /// </exception>
     public async ValueTask<WatchEvent?> ReadAsync(CancellationToken cancellationToken)
     {
-        while (await _lines.ReadAsync(cancellationToken).ConfigureAwait(false) is { } line)
+        while (!HasOldCredential && await _lines.ReadAsync(cancellationToken).ConfigureAwait(false) is { } line)
         {
             try
             {

@@ -42,6 +42,12 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
 
                 (_servedAt, _refusedSince) = (environment.Endpoints.Now, null);
                 _tried.Clear();
+                if (connection.HasOldCredential)
+                {
+                    // The datacenter has not failed, so the choice begins again with the best one.
+                    _route = new CallRoute(environment.Endpoints);
+                    continue;
+                }
             }
             else if (HandleFailure(endpoint, fault!) is { } outage)
             {
