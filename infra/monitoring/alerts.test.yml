@@ -31,6 +31,139 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'orleansstore_s3_requests_total{datacenter="dc1",status="503"}', values: 0x9 10+10x30}
+      - {series: 'orleansstore_s3_requests_total{datacenter="dc1",status="200"}', values: 0+50x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreFrontFailing, eval_time: 9m}
+      - alertname: OrleansStoreFrontFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, front: s3, severity: critical}
+            exp_annotations:
+              summary: "More than 5 % of the s3 requests to dc1 fail."
+              runbook: infra/docs/monitoring.md#orleansstorefrontfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_etcd_requests_total{datacenter="dc1",code="Unavailable"}', values: 0x9 10+10x30}
+      - {series: 'orleansstore_etcd_requests_total{datacenter="dc1",code="OK"}', values: 0+50x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreFrontFailing, eval_time: 9m}
+      - alertname: OrleansStoreFrontFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, front: etcd, severity: critical}
+            exp_annotations:
+              summary: "More than 5 % of the etcd requests to dc1 fail."
+              runbook: infra/docs/monitoring.md#orleansstorefrontfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_consul_requests_total{datacenter="dc1",status="500"}', values: 0x9 10+10x30}
+      - {series: 'orleansstore_consul_requests_total{datacenter="dc1",status="200"}', values: 0+50x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreFrontFailing, eval_time: 9m}
+      - alertname: OrleansStoreFrontFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, front: consul, severity: critical}
+            exp_annotations:
+              summary: "More than 5 % of the consul requests to dc1 fail."
+              runbook: infra/docs/monitoring.md#orleansstorefrontfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="records-damaged"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreRecordsDamaged, eval_time: 9m}
+      - alertname: OrleansStoreRecordsDamaged
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: records-damaged, severity: critical}
+            exp_annotations:
+              summary: "The log or a snapshot of dc1 is damaged."
+              runbook: infra/docs/monitoring.md#orleansstorerecordsdamaged
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="replicas-failed"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreReplicasFailed, eval_time: 9m}
+      - alertname: OrleansStoreReplicasFailed
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: replicas-failed, severity: critical}
+            exp_annotations:
+              summary: "Replicas of dc1 have stopped."
+              runbook: infra/docs/monitoring.md#orleansstorereplicasfailed
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_blocks_disk_failed{datacenter="dc1",disk="a"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreBlockDiskFailed, eval_time: 9m}
+      - alertname: OrleansStoreBlockDiskFailed
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, disk: a, severity: warning}
+            exp_annotations:
+              summary: "Disk a of dc1 cannot be written."
+              runbook: infra/docs/monitoring.md#orleansstoreblockdiskfailed
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_blocks_bad_copies_total{datacenter="dc1",disk="a"}', values: _x10 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreBadCopies, eval_time: 9m}
+      - alertname: OrleansStoreBadCopies
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, disk: a, severity: warning}
+            exp_annotations:
+              summary: "Disk a of dc1 has damaged or lost copies of blocks."
+              runbook: infra/docs/monitoring.md#orleansstorebadcopies
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="encryption-stalled"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreEncryptionStalled, eval_time: 9m}
+      - alertname: OrleansStoreEncryptionStalled
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: encryption-stalled, severity: warning}
+            exp_annotations:
+              summary: "dc1 cannot reload its master key or rewrite its data."
+              runbook: infra/docs/monitoring.md#orleansstoreencryptionstalled
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="protection-differs"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreProtectionMissing, eval_time: 9m}
+      - alertname: OrleansStoreProtectionMissing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: protection-differs, severity: warning}
+            exp_annotations:
+              summary: "dc1 reports a gap in the protection of the store: protection-differs."
+              runbook: infra/docs/monitoring.md#orleansstoreprotectionmissing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="certificate-unusable"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreCertificateUnusable, eval_time: 9m}
+      - alertname: OrleansStoreCertificateUnusable
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: certificate-unusable, severity: warning}
+            exp_annotations:
+              summary: "dc1 cannot use its certificate files."
+              runbook: infra/docs/monitoring.md#orleansstorecertificateunusable
+
+  - interval: 1m
+    input_series:
       - {series: 'orleansstore_datacenter_ready{datacenter="dc1"}', values: 1x9 0x30}
     alert_rule_test:
       - {alertname: OrleansStoreNotReady, eval_time: 9m}

@@ -52,6 +52,82 @@ groups:
           summary: "More than 5 % of the requests to {{ $labels.datacenter }} fail."
           runbook: infra/docs/monitoring.md#orleansstorerequestsfailing
 
+      - alert: OrleansStoreFrontFailing
+        expr: |
+          label_replace(
+            sum by (datacenter) (rate(orleansstore_s3_requests_total{status=~"5..", status!="501"}[5m]))
+            / sum by (datacenter) (rate(orleansstore_s3_requests_total[5m])) > 0.05, "front", "s3", "", "")
+          or label_replace(
+            sum by (datacenter) (rate(orleansstore_etcd_requests_total{code=~"Unknown|Internal|Unavailable|DeadlineExceeded|DataLoss"}[5m]))
+            / sum by (datacenter) (rate(orleansstore_etcd_requests_total[5m])) > 0.05, "front", "etcd", "", "")
+          or label_replace(
+            sum by (datacenter) (rate(orleansstore_consul_requests_total{status=~"5..", status!="501"}[5m]))
+            / sum by (datacenter) (rate(orleansstore_consul_requests_total[5m])) > 0.05, "front", "consul", "", "")
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 5 % of the {{ $labels.front }} requests to {{ $labels.datacenter }} fail."
+          runbook: infra/docs/monitoring.md#orleansstorefrontfailing
+
+      - alert: OrleansStoreRecordsDamaged
+        expr: orleansstore_datacenter_reasons{code="records-damaged"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The log or a snapshot of {{ $labels.datacenter }} is damaged."
+          runbook: infra/docs/monitoring.md#orleansstorerecordsdamaged
+
+      - alert: OrleansStoreReplicasFailed
+        expr: orleansstore_datacenter_reasons{code="replicas-failed"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Replicas of {{ $labels.datacenter }} have stopped."
+          runbook: infra/docs/monitoring.md#orleansstorereplicasfailed
+
+      - alert: OrleansStoreBlockDiskFailed
+        expr: orleansstore_blocks_disk_failed > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Disk {{ $labels.disk }} of {{ $labels.datacenter }} cannot be written."
+          runbook: infra/docs/monitoring.md#orleansstoreblockdiskfailed
+
+      - alert: OrleansStoreBadCopies
+        expr: |
+          sum by (datacenter, disk) (
+            increase(orleansstore_blocks_bad_copies_total[1h]) > 0
+            or (orleansstore_blocks_bad_copies_total unless orleansstore_blocks_bad_copies_total offset 1h)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Disk {{ $labels.disk }} of {{ $labels.datacenter }} has damaged or lost copies of blocks."
+          runbook: infra/docs/monitoring.md#orleansstorebadcopies
+
+      - alert: OrleansStoreEncryptionStalled
+        expr: orleansstore_datacenter_reasons{code="encryption-stalled"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} cannot reload its master key or rewrite its data."
+          runbook: infra/docs/monitoring.md#orleansstoreencryptionstalled
+
+      - alert: OrleansStoreProtectionMissing
+        expr: orleansstore_datacenter_reasons{code=~"protection-differs|client-certificate-optional|access-insecure"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} reports a gap in the protection of the store: {{ $labels.code }}."
+          runbook: infra/docs/monitoring.md#orleansstoreprotectionmissing
+
+      - alert: OrleansStoreCertificateUnusable
+        expr: orleansstore_datacenter_reasons{code="certificate-unusable"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} cannot use its certificate files."
+          runbook: infra/docs/monitoring.md#orleansstorecertificateunusable
+
       - alert: OrleansStoreSlowDisk
         expr: histogram_quantile(0.99, sum by (datacenter, le) (rate(orleansstore_storage_sync_duration_seconds_bucket[5m]))) > 0.25
         for: 10m

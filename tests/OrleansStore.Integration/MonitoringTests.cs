@@ -88,9 +88,10 @@ public sealed partial class MonitoringTests
         return queries;
     }
 
-    // A healthy store without TLS and without a backup target has no metrics of reasons, certificates and backups.
+    // A healthy store without TLS, fronts and a backup target has no metrics of reasons, bad copies, certificates, fronts and backups.
     private static IEnumerable<string> AlwaysExportedRuleMetrics() => MetricName().Matches(Rules).Select(match => match.Value).Distinct()
         .Where(name => !name.EndsWith("_reasons", StringComparison.Ordinal) && !name.Contains("certificate", StringComparison.Ordinal))
+        .Where(name => name.Split('_')[1] is not ("s3" or "etcd" or "consul") && !name.Contains("bad_copies", StringComparison.Ordinal))
         .Where(name => !name.StartsWith("orleansstore_backup_", StringComparison.Ordinal));
 
     [GeneratedRegex(@"- alert: (\w+)")]
