@@ -16,9 +16,24 @@ internal sealed record SilosAnswer(string Datacenter, IReadOnlyList<double> Boun
 /// <param name="Reads">How many reads and scans of records and files it has served, by duration.</param>
 /// <param name="Writes">How many writes of records and files it has served, by duration.</param>
 /// <param name="Failed">How many of those requests failed because of the store. A missing key or a failed condition does not count.</param>
+/// <param name="Protection">Its protection, release and memory. Release 0.3 does not report them.</param>
 internal sealed record SiloEntry(
     string Datacenter, string Silo, long UptimeMs, bool Ready, IReadOnlyList<ReasonEntry> Reasons, IReadOnlyList<SiloLinkEntry> Links,
-    IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed);
+    IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null);
+
+/// <summary>The protection, release and memory of one process.</summary>
+/// <param name="Encryption">The state of its encryption at rest, as in <c>/v1/encryption</c>.</param>
+/// <param name="Access">The access mode that it obeys.</param>
+/// <param name="Tls">Whether it serves clients over TLS.</param>
+/// <param name="RequiresClientCertificate">Whether it refuses connections without a client certificate.</param>
+/// <param name="Release">The version of its program.</param>
+/// <param name="MemoryUsedBytes">The memory that it uses.</param>
+/// <param name="MemoryLimitBytes">The memory that it may use, once that is measured.</param>
+/// <param name="EncryptsBackups">Whether it has a key for backups, if it has a backup target.</param>
+/// <param name="CertificateExpiry">The earliest expiry of its certificates and authorities, if it has any.</param>
+internal sealed record ProtectionEntry(
+    string Encryption, string Access, bool Tls, bool RequiresClientCertificate, string Release, long MemoryUsedBytes, long? MemoryLimitBytes = null,
+    bool? EncryptsBackups = null, WallTime? CertificateExpiry = null);
 
 /// <summary>A link to another datacenter, as a silo sees it.</summary>
 /// <param name="Peer">The name of the other datacenter.</param>

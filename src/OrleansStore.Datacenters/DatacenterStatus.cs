@@ -31,6 +31,9 @@ internal sealed class DatacenterStatus(
     /// <summary>The health of the blocks of files. It is built on the router, so it is set after the router has been created.</summary>
     public FileHealth? Files { get; set; }
 
+    /// <summary>The warnings about certificates and about differences between processes. It is also set after the router has been created.</summary>
+    public DatacenterProtection? Protection { get; set; }
+
     public StoreId StoreId => uplink.StoreId;
 
     public string? NotReadyReason => Readiness.NotReadyReason;
@@ -72,6 +75,7 @@ internal sealed class DatacenterStatus(
             }
 
             readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);
+            readiness = Protection?.AddTo(readiness) ?? readiness;
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
 
             Readiness Warn(string code, string text) => new(readiness.Reasons.Add(new ReadinessReason(code, text, IsBlocking: false)));

@@ -106,6 +106,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Environment.Files = Files.Runtime;
         Backups = new DatacenterBackups(options.Backup, environment, _router.DefaultKeyspace, _silo);
+        status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
+        status.Protection.Start();
     }
 
     /// <summary>The store, through this datacenter.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client.Tests.Support;
 
@@ -19,6 +20,18 @@ public sealed class StatusTests(RealStore real)
         Assert.All(["dc1 to dc2", "dc3 to dc1"], link => Assert.Contains(link, text));
         Assert.DoesNotContain("bucket  primary", text);
         Assert.Contains("bucket  primary", (await _ostore.RunAsync("status", "--buckets")).Ends(ExitCode.Ok).Output);
+    }
+
+    [Fact]
+    public async Task OneEndpoint_ShowsTheProtectionOfAllDatacenters()
+    {
+        var ostore = new Ostore(real.Addresses[0]);
+
+        await Until.TrueAsync("dc3 has a row", async () =>
+            Regex.IsMatch((await ostore.RunAsync("status")).Output, @"(?m)^dc3 +off +\S+ +off +no TLS +- +\d+\.\d+\S* +.+B of .+B"));
+        await Until.TrueAsync("all datacenters are in the JSON", async () =>
+            (await ostore.RunAsync("status", "--output", "json")).Json.GetProperty("silos").EnumerateArray()
+                .Count(silo => silo.GetProperty("protection").ValueKind == JsonValueKind.Object) == 3);
     }
 
     [Fact]

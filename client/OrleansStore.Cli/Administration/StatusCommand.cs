@@ -25,6 +25,7 @@ internal sealed class StatusCommand : CliCommand
             runner,
             "status",
             "Shows the links, buckets and leaders as each datacenter sees them.\n"
+                + "One endpoint is enough to see the warnings, encryption, access mode, certificate expiry, release and memory of all datacenters.\n"
                 + "It does not wake idle buckets. Exits with 6 if no datacenter responds; with --count, only the last refresh decides that.",
             "ostore status",
             "ostore status --buckets --output json",
@@ -43,7 +44,7 @@ internal sealed class StatusCommand : CliCommand
         }
 
         arguments.Refuse("without --watch", _interval, _count);
-        var found = await client.AskAllAsync(cancellationToken);
+        var found = await client.AskWithSilosAsync(cancellationToken);
         CheckAnswers(client, found);
         Write(session, found, withBuckets);
         if (found.Select(endpoint => endpoint.Status?.StoreId).OfType<string>().Distinct().Count() > 1)
@@ -79,7 +80,8 @@ internal sealed class StatusCommand : CliCommand
     {
         for (var times = 1; ; times++)
         {
-            var found = await client.AskAllAsync(cancellationToken);
+            var isOneLine = !session.IsJson && !session.Host.IsOutputTerminal && !watch.WithBuckets;
+            var found = await (isOneLine ? client.AskAllAsync(cancellationToken) : client.AskWithSilosAsync(cancellationToken));
             show(found);
             if (times == watch.Count)
             {

@@ -8,6 +8,9 @@ namespace OrleansStore.Cli.Status;
 /// <param name="Problem">The reason for the failure, or null if the request succeeded.</param>
 internal sealed record EndpointStatus(Uri Address, StatusAnswer? Status, string? Problem)
 {
+    /// <summary>The reports that the endpoint has collected from the processes of the store; empty if it has supplied none.</summary>
+    public IReadOnlyList<SiloEntry> Silos { get; init; } = [];
+
     /// <summary>The scheme and authority, which name the endpoint in messages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 }

@@ -26,6 +26,19 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
         return [.. replies.Select(static reply => new EndpointStatus(reply.Endpoint, reply.Answer, reply.Problem))];
     }
 
+    /// <summary>As <see cref="AskAllAsync"/>, and adds the reports of all processes from each endpoint that has answered.</summary>
+    public async Task<IReadOnlyList<EndpointStatus>> AskWithSilosAsync(CancellationToken cancellationToken)
+    {
+        var found = await AskAllAsync(cancellationToken);
+        using var deadline = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        var completed = await Task.WhenAll(found.Select(async each => each.Status is null
+            ? each
+            : each with { Silos = (await GetAsync<SilosAnswer>(each.Address, "/v1/silos", isProbe: false, either.Token)).Answer?.Silos ?? [] }));
+        cancellationToken.ThrowIfCancellationRequested();
+        return completed;
+    }
+
     /// <summary>Gets a resource from all endpoints concurrently.</summary>
     /// <param name="path">The path of the resource.</param>
     /// <param name="isProbe">Whether the resource is a probe. A probe also has an answer with status 503, and an older release may lack it.</param>

@@ -7,13 +7,28 @@ namespace OrleansStore.Cli.Status;
 /// <summary>Writes the status of a store as JSON.</summary>
 internal static class StatusReport
 {
-    /// <summary>Writes the member <c>datacenters</c> into an open object.</summary>
+    /// <summary>Writes the members <c>datacenters</c> and <c>silos</c> into an open object.</summary>
     public static void Write(Utf8JsonWriter json, IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)
     {
         json.WritePropertyName("datacenters"u8);
         object[] views = [.. endpoints.Select(each =>
             each.Status is { } status ? ToView(each.Origin, status, withBuckets) : (object)new FailureView(each.Origin, each.Problem))];
         JsonSerializer.Serialize(json, views, StatusReportJson.Default.ObjectArray);
+        json.WriteStartArray("silos"u8);
+        SiloView.Collect(endpoints).ForEach(silo => WriteSilo(json, silo));
+        json.WriteEndArray();
+    }
+
+    private static void WriteSilo(Utf8JsonWriter json, SiloView silo)
+    {
+        json.WriteStartObject();
+        json.WriteString("datacenter"u8, silo.Datacenter);
+        json.WriteString("silo"u8, silo.Silo);
+        json.WritePropertyName("reasons"u8);
+        ContractJson.Write(json, silo.Reasons);
+        json.WritePropertyName("protection"u8);
+        ContractJson.Write(json, silo.Protection);
+        json.WriteEndObject();
     }
 
     private static DatacenterView ToView(string endpoint, StatusAnswer status, bool withBuckets) => new(

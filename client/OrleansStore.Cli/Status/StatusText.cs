@@ -15,9 +15,10 @@ internal static class StatusText
             yield return store is null ? "no store yet: it is created when all datacenters are running" : $"store {store}";
         }
 
-        foreach (var (status, reason) in known.SelectMany(status => (status.Reasons ?? []).Select(reason => (status, reason))))
+        var silos = SiloView.Collect(endpoints);
+        foreach (var line in Reasons(known, silos))
         {
-            yield return $"{status.Datacenter} {(reason.Blocking ? "is not ready" : "warns")}: {reason.Detail}";
+            yield return line;
         }
 
         // The datacenter with the latest topology comes first, so its settings of a keyspace are the ones shown.
@@ -30,7 +31,7 @@ internal static class StatusText
         }
 
         yield return "";
-        foreach (var line in Datacenters(endpoints).Lines().Append("").Concat(Links(known).Lines()))
+        foreach (var line in Datacenters(endpoints).Lines().Append("").Concat(SiloView.Table(silos).Lines()).Append("").Concat(Links(known).Lines()))
         {
             yield return line;
         }
@@ -51,6 +52,19 @@ internal static class StatusText
         ? $"{status.Datacenter} leads {status.LedCount()} of {status.Buckets.Count}, "
             + $"links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready == false ? ", not ready" : "")}"
         : $"{endpoint.Origin} {endpoint.Problem}"));
+
+    private static IEnumerable<string> Reasons(List<StatusAnswer> known, List<SiloView> silos)
+    {
+        var unreported = known.Where(status => !silos.Exists(silo => silo.Datacenter == status.Datacenter && silo.Silo is not null));
+        return silos.SelectMany(silo => silo.Reasons.Select(reason => Describe(silo.Datacenter, reason)))
+            .Concat(unreported.SelectMany(status => (status.Reasons ?? []).Select(reason => Describe(status.Datacenter, reason))))
+            .Distinct();
+
+        // Every datacenter reports the same differences, so they are shown once.
+        static string Describe(string datacenter, ReasonEntry reason) => reason.Code is "protection-differs" or "release-differs" or "memory-differs"
+            ? $"warning: {reason.Detail}"
+            : $"{datacenter} {(reason.Blocking ? "is not ready" : "warns")}: {reason.Detail}";
+    }
 
     private static TextTable Datacenters(IReadOnlyList<EndpointStatus> endpoints)
     {

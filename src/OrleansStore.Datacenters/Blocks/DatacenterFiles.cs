@@ -4,7 +4,6 @@ using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Keeping.Hosting;
-using OrleansStore.Files.Silos;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
@@ -47,8 +46,6 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             CopyBytesPerSecond = options.Buckets.CopyBytesPerSecond,
         });
         Router = router;
-        var startedAt = environment.Time.GetTimestamp();
-        Node.Control.SiloReport = () => SiloReport.Of(router, Node.Context.Environment.Silo, environment.Time.GetElapsedTime(startedAt)).Encode();
         Keeping = new KeepingService(
             new KeepingEnvironment(
                 uplink.Local.Id, router, contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random, environment.Logger),

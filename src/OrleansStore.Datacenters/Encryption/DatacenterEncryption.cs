@@ -15,6 +15,9 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
     /// <summary>The error that currently stops the background work, or null.</summary>
     public string? Problem => _running is { } running ? running.Watch.Problem ?? running.Job.Problem : null;
 
+    /// <summary>The state at the latest count. It does not read the storage.</summary>
+    public EncryptionState State => keys is null ? EncryptionState.Off : _running?.Job.Usage is { } usage ? StateOf(usage) : EncryptionState.Starting;
+
     /// <summary>Runs the background work on the open storage until the datacenter stops.</summary>
     public async Task RunAsync(EncryptionContext context)
     {
@@ -69,8 +72,7 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
             throw new StoreException(ErrorCode.Unavailable, $"{datacenter} cannot use its keyring: {reason.Message}", isTransient: true, reason);
         }
 
-        var state = usage.IsComplete ? EncryptionState.Encrypted : usage.AllowsPlaintext ? EncryptionState.Encrypting : EncryptionState.Rotating;
-        return new EncryptionStatus(datacenter, state)
+        return new EncryptionStatus(datacenter, StateOf(usage))
         {
             MasterKey = usage.MasterKeyId,
             Keys = [.. usage.Keys.Select(static key => new DataKeyStatus(key.Id, key.CreatedAt, key.Bytes))],
@@ -79,6 +81,9 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
             Problem = Problem,
         };
     }
+
+    private static EncryptionState StateOf(KeyUsage usage) =>
+        usage.IsComplete ? EncryptionState.Encrypted : usage.AllowsPlaintext ? EncryptionState.Encrypting : EncryptionState.Rotating;
 
     private sealed record Running(RewriteJob Job, MasterKeyWatch Watch);
 }

@@ -15,13 +15,11 @@ internal sealed class ListSilosRequest : StoreRequest<SiloReport[]>
 
     public override async ValueTask<SiloReport[]> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
-        var reports = await FileRuntime.Of(router).Disks.CollectSiloReportsAsync(cancellationToken);
+        var reports = await SiloSurvey.CollectAsync(FileRuntime.Of(router).Disks, cancellationToken);
 
-        // A report can arrive twice while the links pass from one silo to another.
-        return
-        [
-            .. reports.Select(SiloReport.TryDecode).OfType<SiloReport>().DistinctBy(static report => (report.Datacenter, report.Silo))
-                .OrderBy(static report => report.Datacenter, StringComparer.Ordinal).ThenBy(static report => report.Silo, StringComparer.Ordinal),
-        ];
+        // This comparison is newer than the one that each silo has made itself.
+        var differences = SiloDifferences.Find(reports);
+        return Array.ConvertAll(
+            reports, report => report with { Reasons = [.. report.Reasons.Where(static reason => !SiloDifferences.IsDifference(reason)), .. differences] });
     }
 }

@@ -18,6 +18,9 @@ namespace OrleansStore.Files.Silos;
 internal sealed record SiloReport(
     string Datacenter, string Silo, long UptimeMs, ReadinessReason[] Reasons, ReportedLink[] Links, long[] Reads, long[] Writes, long Failed)
 {
+    /// <summary>Null in the report of release 0.3.</summary>
+    public SiloProtection? Protection { get; init; }
+
     /// <summary>Describes the process of a router. It does not block, and wakes no bucket.</summary>
     public static SiloReport Of(KeyspaceRouter router, string silo, TimeSpan uptime)
     {

@@ -30,7 +30,7 @@ internal static class EncryptionHandler
 
     private static WallTime ToWallTime(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
 
-    private static string NameOf(EncryptionState state) => state switch
+    public static string NameOf(EncryptionState state) => state switch
     {
         EncryptionState.Off => EncryptionAnswer.Off,
         EncryptionState.Starting => EncryptionAnswer.Starting,

@@ -1,6 +1,7 @@
 using OrleansStore.Contract;
 using OrleansStore.Files.Silos;
 using OrleansStore.Http.Replies;
+using OrleansStore.Service.Access.Modes;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Routing;
 
@@ -22,6 +23,10 @@ internal static class SilosHandler
         var links = report.Links.Select(static link => new SiloLinkEntry(link.Peer, StatusHandler.NameOf(link.State), link.Reason, link.RoundTripMs));
         return new(
             report.Datacenter, report.Silo, report.UptimeMs, readiness.IsReady, HealthHandler.ReasonsOf(readiness), [.. links], report.Reads, report.Writes,
-            report.Failed);
+            report.Failed, report.Protection is { } own ? ToEntry(own) : null);
     }
+
+    private static ProtectionEntry ToEntry(SiloProtection own) => new(
+        EncryptionHandler.NameOf(own.Encryption), AccessModeNames.Of(own.Access), own.Tls, own.RequiresClientCertificate, own.Release, own.MemoryUsedBytes,
+        own.MemoryLimitBytes, own.EncryptsBackups, own.CertificateExpiry is { } end ? new WallTime(end.ToUnixTimeMilliseconds()) : null);
 }

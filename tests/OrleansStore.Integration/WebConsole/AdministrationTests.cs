@@ -52,6 +52,7 @@ public sealed class AdministrationTests(ConsoleFixture console)
     public async Task Datacenter_ChangesOnlyAfterADryRunAndAConfirmation()
     {
         await using var tab = await console.OpenAsync("datacenters");
+        await Expect(tab.Field("Protection").GetByText("no TLS")).ToHaveCountAsync(3);
         await tab.ClickAsync("Drain dc3");
         await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("dc3");
         await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);

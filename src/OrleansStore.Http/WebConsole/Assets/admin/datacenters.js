@@ -9,6 +9,7 @@ import { problem, toast } from '../ui/notices.js';
 import { badge, button, card, code, empty, heading, rowButton, table } from '../ui/widgets.js';
 import { disksCard } from './disks.js';
 import { drawMoves } from './moves.js';
+import { drawProtection } from './protection.js';
 
 function post(name, verb, options = {}) {
   const query = Object.entries(options).filter(([, value]) => value !== undefined).map(([option, value]) => [option, encodeURIComponent(value)]);
@@ -97,17 +98,19 @@ export function datacentersPage({ signal }) {
     return [heading('Datacenters'), problem({ status: 403, message: `The user '${session.caller.user}' needs the right monitor to see the datacenters.` })];
   }
 
-  const [datacenters, moves] = [h('div.region', {}, empty('Loading…')), h('div.region')];
+  const [datacenters, protection, moves] = [h('div.region', {}, empty('Loading…')), h('div.region'), h('div.region')];
   monitor.subscribe(() => {
     // A dialog returns the focus to the button that opened it, so that button must stay.
     if (monitor.state && !document.querySelector('dialog')) {
       update(datacenters, drawTable(monitor.state));
+      update(protection, drawProtection(monitor.state));
       update(moves, drawMoves(monitor.state.topology));
     }
   }, signal);
   return [
     heading('Datacenters', null, button('Add a datacenter…', add, { kind: 'primary' })),
     h('section.card', { 'aria-label': 'Datacenters' }, datacenters),
+    card('Protection', null, protection),
     card('Bucket moves', null, moves),
     disksCard(signal),
   ];

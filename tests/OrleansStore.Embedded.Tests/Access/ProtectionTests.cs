@@ -1,0 +1,96 @@
+using System.Security.Cryptography.X509Certificates;
+using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Datacenters.Links;
+using OrleansStore.Embedded.Tests.Encryption;
+using OrleansStore.Embedded.Tests.Harness;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Requests;
+
+namespace OrleansStore.Embedded.Tests.Access;
+
+/// <summary>The warnings about protection that is missing or about to end.</summary>
+[Trait("Category", "Simulation")]
+public sealed class ProtectionTests : IDisposable
+{
+    private readonly TestKeyFile _key = new();
+    private readonly Certificates _authority = new();
+
+    [Fact]
+    public void EveryDatacenterWarns_WhileAReplacedOneHasNoKey()
+    {
+        using var store = new VirtualDatacenters(3, seed: 1, buckets: 2, encryption: _key.Options);
+        store.SetEncryption(3, new EncryptionOptions());
+        store.Replace(3);
+        store.AwaitReady();
+        store.World.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.All([1, 2, 3], number =>
+        {
+            var warning = Warning(store, ReadinessCodes.ProtectionDiffers, number);
+            Assert.StartsWith("Encryption at rest is on in dc1, dc2 and off in dc3.", warning, StringComparison.Ordinal);
+            Assert.Single(store.LogOf(number).Lines, line => line.Text == warning);
+        });
+
+        EncryptionCalls.Restart(store, 3, _key.Options);
+        store.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.All([1, 2, 3], number => Assert.Null(Warning(store, ReadinessCodes.ProtectionDiffers, number)));
+    }
+
+    [Theory]
+    [InlineData("clientAuth")]
+    [InlineData("do not validate")]
+    public void PeerCertificate_IsNotReplacedByOneThatPeersRefuse(string reason)
+    {
+        using var store = new VirtualDatacenters(1, seed: 1, buckets: 2);
+        using var stranger = new Certificates();
+        using var credentials = Write(_authority.Sign("dc1")).Load("dc1")!;
+        var good = credentials.Certificate.SerialNumber;
+        credentials.Watch(new RecordingLogger(), TimeProvider.System);
+        credentials.ReportTo(store[1]!.Store);
+
+        Write(reason == "clientAuth" ? _authority.Sign("dc1", forClients: false) : stranger.Sign("dc1"));
+        credentials.ForServer();
+        Assert.Equal(good, credentials.Certificate.SerialNumber);
+        Assert.Contains(reason, Warning(store, ReadinessCodes.CertificateUnusable), StringComparison.Ordinal);
+
+        Write(_authority.Sign("dc1"));
+        credentials.ForServer();
+        Assert.NotEqual(good, credentials.Certificate.SerialNumber);
+        Assert.Null(Warning(store, ReadinessCodes.CertificateUnusable));
+    }
+
+    [Fact]
+    public void Inventory_WarnsOfAnExpiry_AndOfAnAuthorityThatKeepsNoClientOut()
+    {
+        using var store = new VirtualDatacenters(1, seed: 1, buckets: 2);
+        using var credentials = Write(_authority.Sign("dc1")).Load("dc1")!;
+        credentials.ReportTo(store[1]!.Store);
+        var (inventory, now) = (store[1]!.Store.FindAccessControl()!.Certificates, TimeProvider.System.GetUtcNow());
+        Assert.Equal(ReadinessCodes.CertificateExpiring, Assert.Single(inventory.ListWarnings(AccessMode.Off, now.AddDays(2))).Code);
+
+        inventory.Http = inventory.Peer;
+        Assert.NotNull(Warning(store, ReadinessCodes.ClientCertificateOptional));
+        Assert.Empty(inventory.ListWarnings(AccessMode.On, now));
+        inventory.RequiresClientCertificate = true;
+        Assert.Null(Warning(store, ReadinessCodes.ClientCertificateOptional));
+    }
+
+    public void Dispose()
+    {
+        _authority.Dispose();
+        _key.Dispose();
+    }
+
+    private static string? Warning(VirtualDatacenters store, string code, int number = 1) =>
+        store[number]!.Store.Readiness.Reasons.SingleOrDefault(reason => reason.Code == code && !reason.IsBlocking)?.Text;
+
+    private PeerSecurityOptions Write(X509Certificate2 certificate)
+    {
+        using var owned = certificate;
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var (pair, authority) = (Path.Combine(_key.Folder, "peer.pem"), Path.Combine(_key.Folder, "ca.pem"));
+        File.WriteAllLines(pair, [certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
+        File.WriteAllText(authority, _authority.Authority.ExportCertificatePem());
+        return new PeerSecurityOptions { CertificatePath = pair, KeyPath = pair, AuthorityPath = authority };
+    }
+}
