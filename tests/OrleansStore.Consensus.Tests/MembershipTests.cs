@@ -9,6 +9,27 @@ public class MembershipTests
     private static readonly ConfigChange WithoutThird = new(ConfigTransition.JointImplicit, [new MemberChange(ConfigChangeType.Remove, new ReplicaId(3))]);
 
     [Fact]
+    public void WaitingRead_IsAnswered_WhenTheVoterThatItWaitsForIsRemoved()
+    {
+        var group = new TestGroup(2);
+        var leader = group.Elect(1);
+        leader.ProposeConfigChange(group.Now, new(ConfigTransition.JointImplicit, [new MemberChange(ConfigChangeType.Remove, new ReplicaId(2))]));
+
+        // The lease ends, so the read needs a round of heartbeats, which are lost.
+        group.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(leader.ReadIndex(group.Now, 7));
+        while (group.Collect())
+        {
+            group.Take(RaftMessageType.Heartbeat);
+            group.DeliverSent();
+        }
+
+        Assert.Single(leader.Config.Members);
+        Assert.Single(group[1].Reads);
+        Assert.True(leader.TryHibernate(group.Now, []));
+    }
+
+    [Fact]
     public void JointConfiguration_IsLeft_WhenItTookEffectDuringATransferThatFailed()
     {
         var group = new TestGroup(3);

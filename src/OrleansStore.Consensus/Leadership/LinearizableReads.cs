@@ -91,6 +91,12 @@ internal sealed class LinearizableReads(
         }
 
         member.ConfirmedReadRound = round;
+        AnswerConfirmed();
+    }
+
+    /// <summary>Answers the requests that a majority of the current configuration has confirmed.</summary>
+    public void AnswerConfirmed()
+    {
         var confirmed = tracker.ConfirmedReadRound();
         while (unconfirmed.TryTake(confirmed, out var request, out var index))
         {

@@ -115,6 +115,9 @@ internal sealed class Leader(
         }
 
         replicator.HandleNewConfig();
+
+        // The remaining voters may have confirmed a waiting read already, and they do not confirm it again.
+        reads.AnswerConfirmed();
         if (transfer.IsInProgress && !tracker.Config.IsVoter(transfer.Target))
         {
             transfer.Abort();
