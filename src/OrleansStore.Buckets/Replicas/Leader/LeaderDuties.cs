@@ -45,7 +45,9 @@ internal sealed class LeaderDuties
     /// <summary>Proposes the commands of this turn in one append, after the settings that they need.</summary>
     public void ProposeAll()
     {
+        var queued = _proposals.UnproposedCount;
         Settings.InsertMissing();
+        var inserted = _proposals.UnproposedCount - queued;
         if (!_proposals.IsAppendDue)
         {
             return;
@@ -57,7 +59,7 @@ internal sealed class LeaderDuties
             Settings.OnRefused();
         }
 
-        Leases.OnProposed(batch.Result);
+        Leases.OnProposed(batch.Result, inserted);
         Locks.OnProposed(_core.LastEntry.Index);
     }
 

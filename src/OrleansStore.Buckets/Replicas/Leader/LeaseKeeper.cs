@@ -113,7 +113,9 @@ internal sealed class LeaseKeeper(
     }
 
     /// <summary>Records the log indexes of the proposed expiries. Those that were not appended are scheduled again.</summary>
-    public void OnProposed(ProposeResult result)
+    /// <param name="result">The result of the append.</param>
+    /// <param name="inserted">The number of commands that were inserted before the queued ones.</param>
+    public void OnProposed(ProposeResult result, int inserted)
     {
         if (_unproposedExpiries.Count == 0)
         {
@@ -132,7 +134,7 @@ internal sealed class LeaseKeeper(
         {
             if (result.Status == ProposeStatus.Appended)
             {
-                _proposedExpiries[key] = (result.FirstEntry.Index + (ulong)position, half);
+                _proposedExpiries[key] = (result.FirstEntry.Index + (ulong)(inserted + position), half);
             }
             else if (tenure.WasActive)
             {
