@@ -82,7 +82,10 @@ internal sealed class StepRunner(
             while (_isRunRequested)
             {
                 _isRunRequested = false;
-                _isRunRequested |= await StepAsync();
+
+                // Read the flag only after the step, because a request may arrive while the step waits.
+                var hasStepped = await StepAsync();
+                _isRunRequested |= hasStepped;
             }
 
             _isDiskFull = false;
