@@ -87,7 +87,8 @@ internal sealed partial class StoreEngine(
         // One-way calls came with the same release as replica grains.
         var silos = services.GetRequiredService<StoreSilos>();
         streams.AcceptsOneWayCalls = () => silos.HaveReplicaGrains;
-        var gateways = new RemoteGateways(_options.Remotes, new ClusterClients(_options, loggers).Connect);
+        var manifest = services.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest;
+        var gateways = new RemoteGateways(_options.Remotes, new ClusterClients(_options, manifest, loggers).Connect);
         try
         {
             var time = _options.Time ?? new SteadyTimeProvider(new BootTimeProvider());

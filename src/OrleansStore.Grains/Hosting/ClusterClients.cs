@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using Orleans.Messaging;
+using Orleans.Metadata;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Links;
 using OrleansStore.Service.Peers;
@@ -11,15 +12,11 @@ using OrleansStore.Service.Peers;
 namespace OrleansStore.Grains.Hosting;
 
 /// <summary>Creates the clients for the clusters of the other datacenters.</summary>
-internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory loggers)
+internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest manifest, ILoggerFactory loggers)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RefreshPeriod = TimeSpan.FromSeconds(1);
-
-    // The timeout for Orleans' own calls. Gateway grains declare theirs separately. A client requests the cluster manifest during startup, and a starting silo
-    // may lose that request. With the default timeout, the datacenter would be unreachable for 30 s.
-    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ILogger _logger = loggers.CreateLogger<ClusterClients>();
 
@@ -42,7 +39,7 @@ internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory
         {
             client.Services.AddSingleton<IGatewayListProvider>(gateways);
             client.Services.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (datacenter, options.ServiceId));
-            client.Services.Configure<ClientMessagingOptions>(messaging => messaging.ResponseTimeout = ResponseTimeout);
+            client.AddOutgoingGrainCallFilter(new LocalManifestFilter(manifest));
             client.Services.Configure<GatewayOptions>(gateway => gateway.GatewayListRefreshPeriod = RefreshPeriod);
             client.Services.Configure<ConnectionOptions>(connection =>
                 (connection.OpenConnectionTimeout, connection.ConnectionRetryDelay) = (ConnectTimeout, RetryDelay));
