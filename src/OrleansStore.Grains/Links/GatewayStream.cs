@@ -10,11 +10,11 @@ namespace OrleansStore.Grains.Links;
 /// </summary>
 /// <remarks>
 /// <code>
-///   links → Output → PumpAsync → gateway of the other cluster        (at most MaxUnderWay calls)
+///   links → Output → PumpAsync → gateway of the other cluster        (as far as the SendWindow allows)
 ///   links ← Input  ← ReceiveAsync ← own gateway grain                (answered when there is room)
 /// </code>
-/// <para>Back-pressure: a batch is acknowledged once it has been written to the input pipe in order and the pipe has capacity. With <see cref="MaxUnderWay"/>
-/// acknowledgements outstanding the pump waits, and once the output pipe reaches its threshold the writer waits. On a busy stream, one acknowledgement covers
+/// <para>Back-pressure: a batch is acknowledged once it has been written to the input pipe in order and the pipe has capacity. While the
+/// send window is full the pump waits, and once the output pipe reaches its threshold the writer waits. On a busy stream, one acknowledgement covers
 /// several small batches (<see cref="AcknowledgementSchedule"/>). So the memory is bounded, whatever the speed of the reader.</para>
 /// <para>No turn of a bucket waits for any of this: payloads are queued by the links, and dropped when that queue is full.</para>
 /// </remarks>
@@ -23,15 +23,11 @@ internal sealed class GatewayStream : IPeerConnection
     /// <summary>The most bytes of a batch.</summary>
     public const int MaxBatchBytes = 64 << 10;
 
-    /// <summary>The maximum number of outstanding acknowledgements.</summary>
-    public const int MaxUnderWay = 8;
+    /// <summary>The limit for full batches that arrive out of order. They are acknowledged immediately, so the sender's window does not bound them.</summary>
+    public const int MaxEarly = 4 * SendWindow.MaxSize;
 
-    /// <summary>The same for a stream of blocks: 16 MiB, which keeps a long and fast line busy.</summary>
-    public const int MaxBlocksUnderWay = 256;
-
-    // The limit for batches that arrive out of order, as a multiple of those in flight. They are acknowledged immediately, so the sender's limit does not
-    // bound them.
-    private const int EarlyFactor = 8;
+    // A stream of blocks exists only for large transfers, so it begins with 2 MiB in flight.
+    private const int InitialBlocksWindow = 32;
 
     private static readonly PipeOptions Bounded = new(
         pauseWriterThreshold: 512 << 10, resumeWriterThreshold: 256 << 10, minimumSegmentSize: 16 << 10, useSynchronizationContext: false);
@@ -41,8 +37,7 @@ internal sealed class GatewayStream : IPeerConnection
 
     private readonly Pipe _input;
     private readonly Pipe _output;
-    private readonly SemaphoreSlim _underWay;
-    private readonly int _maxEarly;
+    private readonly SendWindow _window;
 
     // Null for a stream of blocks. It has no heartbeats that would reveal a lost one-way call, so every batch is acknowledged.
     private readonly AcknowledgementSchedule? _acknowledgements;
@@ -69,8 +64,8 @@ internal sealed class GatewayStream : IPeerConnection
     /// <param name="isForBlocks">Whether the stream carries the blocks of files.</param>
     public GatewayStream(StreamId id, string local, IStreamCarrier gateway, GatewayStreams streams, bool isForBlocks = false)
     {
-        var (pipes, underWay) = isForBlocks ? (Wide, MaxBlocksUnderWay) : (Bounded, MaxUnderWay);
-        (_input, _output, _underWay, _maxEarly) = (new Pipe(pipes), new Pipe(pipes), new SemaphoreSlim(underWay), underWay * EarlyFactor);
+        var (pipes, window) = isForBlocks ? (Wide, InitialBlocksWindow) : (Bounded, SendWindow.MinSize);
+        (_input, _output, _window) = (new Pipe(pipes), new Pipe(pipes), new SendWindow(window));
         _acknowledgements = isForBlocks ? null : new AcknowledgementSchedule(streams.Time);
         Id = id;
         _local = local;
@@ -124,8 +119,8 @@ internal sealed class GatewayStream : IPeerConnection
         await _receiving.WaitAsync();
         try
         {
-            if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= _maxEarly * AcknowledgementSchedule.MaxBatches
-                || _earlyBytes >= (long)_maxEarly * MaxBatchBytes || !_early.TryAdd(batch.Sequence, batch))
+            if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= MaxEarly * AcknowledgementSchedule.MaxBatches
+                || _earlyBytes >= (long)MaxEarly * MaxBatchBytes || !_early.TryAdd(batch.Sequence, batch))
             {
                 Break("the peer sent an invalid batch");
                 return false;
@@ -183,7 +178,7 @@ internal sealed class GatewayStream : IPeerConnection
         {
             for (long sequence = 0; ; sequence++)
             {
-                await _underWay.WaitAsync(_broken.Token);
+                await _window.WaitAsync(_broken.Token);
                 var read = await _output.Reader.ReadAsync(_broken.Token);
                 var isAll = read.Buffer.Length <= MaxBatchBytes;
                 var taken = isAll ? read.Buffer : read.Buffer.Slice(0, MaxBatchBytes);
@@ -216,8 +211,18 @@ internal sealed class GatewayStream : IPeerConnection
     {
         try
         {
-            var isPosted = _peerAcceptsOneWayCalls && !batch.IsLast && _acknowledgements?.IsDue(batch.Bytes.Length) == false && _gateway.TryPost(batch);
-            if (!isPosted && !await _gateway.SendAsync(batch))
+            if (_peerAcceptsOneWayCalls && !batch.IsLast && _acknowledgements?.IsDue(batch.Bytes.Length) == false && _gateway.TryPost(batch))
+            {
+                return;
+            }
+
+            _window.Take();
+            var sentAt = _streams.Time.GetTimestamp();
+            if (await _gateway.SendAsync(batch))
+            {
+                _window.Release(_streams.Time.GetElapsedTime(sentAt));
+            }
+            else
             {
                 Break($"{Remote} does not know the connection any more");
             }
@@ -225,11 +230,6 @@ internal sealed class GatewayStream : IPeerConnection
         catch (Exception reason) when (RemoteGateway.IsFailure(reason))
         {
             Break(reason.Message);
-        }
-
-        if (_isBroken == 0)
-        {
-            _underWay.Release();
         }
     }
 

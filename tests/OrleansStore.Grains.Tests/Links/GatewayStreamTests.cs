@@ -47,8 +47,8 @@ public sealed class GatewayStreamTests
     }
 
     [Theory]
-    [InlineData(GatewayStream.MaxBatchBytes, 64)]
-    [InlineData(1, 64 * AcknowledgementSchedule.MaxBatches)]
+    [InlineData(GatewayStream.MaxBatchBytes, GatewayStream.MaxEarly)]
+    [InlineData(1, GatewayStream.MaxEarly * AcknowledgementSchedule.MaxBatches)]
     public async Task Stream_Breaks_WhenABatchIsMissingForTooLong(int bytes, int limit)
     {
         var stream = Create();
