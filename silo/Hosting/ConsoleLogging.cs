@@ -39,6 +39,10 @@ internal static class ConsoleLogging
             // While a datacenter is away Orleans repeats its warnings; the links report that once.
             .AddFilter("Orleans.", level > LogLevel.Error ? level : LogLevel.Error)
 
+            // A stopping silo cannot place the gateway grain for the peers that redial it, which Orleans logs with stack traces.
+            .AddFilter("Polly", level > LogLevel.Error ? level : LogLevel.Error)
+            .AddFilter("Orleans.Messaging", shown => shown >= level && shown >= (isEnding() ? LogLevel.Critical : LogLevel.Error))
+
             // Orleans logs one error here at every clean stop of several datacenters: a client that has stopped does not reconnect to a cluster that stopped
             // first.
             .AddFilter("Orleans.Messaging.ClientMessageCenter", LogLevel.Critical)
