@@ -16,12 +16,14 @@ public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const ulong Seed = 20_261_120;
 
-    [LinuxFact, Trait("Category", "Slow")]
-    public async Task History_IsLinearizable_UnderKillsPartitionsAndDamage()
+    [LinuxTheory, Trait("Category", "Slow")]
+    [InlineData(ServerEngine.Orleans)]
+    [InlineData(ServerEngine.Embedded)]
+    public async Task History_IsLinearizable_UnderKillsPartitionsAndDamage(ServerEngine engine)
     {
         FaultKind[] faults = [FaultKind.Kill, FaultKind.Partition, FaultKind.AllKilled, FaultKind.Flip];
 
-        var report = await RunAsync(TimeSpan.FromSeconds(25), faults, new LinkConditions());
+        var report = await RunAsync(TimeSpan.FromSeconds(25), faults, new LinkConditions(), engine);
 
         Assert.Equal(faults.Order(), report.Faults.Select(fault => fault.Event.Kind).Distinct().Order());
         Assert.All(report.Operations, row => Assert.True(row.Answered > 0, $"No {row.Name} was answered."));
@@ -62,7 +64,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.Equal([FaultKind.Relocate], report.Faults.Select(fault => fault.Event.Kind));
     }
 
-    private async Task<NemesisReport> RunAsync(TimeSpan duration, FaultKind[] faults, LinkConditions links)
+    private async Task<NemesisReport> RunAsync(TimeSpan duration, FaultKind[] faults, LinkConditions links, ServerEngine? engine = null)
     {
         using var folder = new TestFolder();
         return await RunAsync(
@@ -70,6 +72,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
                 new OwnClusterOptions
                 {
                     Program = SiloBinary.Path, Folder = folder.Child("data"), Links = links, WantsSmallDisk = faults.Contains(FaultKind.DiskFull),
+                    Engine = engine,
                 },
                 new SplitMix64(Seed),
                 TimeProvider.System),

@@ -86,6 +86,7 @@ internal sealed class VerifyCommand : CliCommand
         var options = new OwnClusterOptions
         {
             Program = plan.Silo!,
+            Engine = plan.Engine,
             Folder = folder,
             Security = secure ?? ClusterSecurity.None,
             Buckets = plan.Buckets,

@@ -8,6 +8,7 @@ using OrleansStore.Client;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Faults;
 using OrleansStore.Verification.Nemesis.Links;
+using OrleansStore.Verification.Nemesis.Processes;
 
 namespace OrleansStore.Cli.Verify;
 
@@ -30,6 +31,9 @@ internal sealed class VerifyOptions
 
     private readonly Option<string?> _silo = NewOption.Text(
         "--silo", "PATH", "The server program to start. Default: the installed ostore-server, or the one built in this clone.");
+
+    private readonly DefaultedOption<ServerEngine> _engine = ChoiceOf<ServerEngine>.Option(
+        "--engine", "The engine of the temporary store. Servers before release 0.4 need embedded.", ServerEngine.Orleans);
 
     private readonly DefaultedOption<int> _buckets = CountOption.Create(
         "--buckets", "The number of buckets of the temporary store, a power of two.", 64, 1, 65_536);
@@ -54,8 +58,8 @@ internal sealed class VerifyOptions
     private readonly Option<ulong?> _seed = NewOption.Number<ulong>(
         "--seed", "NUMBER", "The seed for the choice of operations and faults. Default: random. The result shows the seed.");
 
-    public VerifyOptions(Command command) =>
-        command.AddAll(_duration, _faults, _clients, _keys, _rate, _load, _silo, _buckets, _delay, _jitter, _bandwidth, _secure, _recovery, _report, _seed);
+    public VerifyOptions(Command command) => command.AddAll(
+        _duration, _faults, _clients, _keys, _rate, _load, _silo, _engine, _buckets, _delay, _jitter, _bandwidth, _secure, _recovery, _report, _seed);
 
     /// <summary>Reads and validates the settings of the verification.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
@@ -100,6 +104,7 @@ internal sealed class VerifyOptions
             arguments.GetValue(_report),
             CommandOf(arguments, session, run, isAttached))
         {
+            Engine = arguments.Has(_engine) ? _engine.Read(arguments) : null,
             IsSecure = arguments.GetValue(_secure),
         };
     }
@@ -142,7 +147,7 @@ internal sealed class VerifyOptions
 
         arguments.Refuse(
             "with --endpoints, because it only applies to a store that verify starts",
-            isAttached ? [_silo, _buckets, _delay, _jitter, _bandwidth, _secure] : []);
+            isAttached ? [_silo, _engine, _buckets, _delay, _jitter, _bandwidth, _secure] : []);
     }
 
     // Returns a command line that repeats the run, including its seed.
@@ -157,6 +162,7 @@ internal sealed class VerifyOptions
         Add("--keys", true, run.Keys);
         Add("--rate", run.Rate is not null, run.Rate);
         Add("--load", run.Rate is null, ChoiceOf<LoadKind>.WordOf(_load.Read(arguments)));
+        Add("--engine", arguments.Has(_engine), ChoiceOf<ServerEngine>.WordOf(_engine.Read(arguments)));
         Add("--buckets", arguments.Has(_buckets), _buckets.Read(arguments));
         Add("--delay", arguments.Has(_delay), DurationOption.Show(_delay.Read(arguments)));
         Add("--jitter", arguments.Has(_jitter), DurationOption.Show(_jitter.Read(arguments)));

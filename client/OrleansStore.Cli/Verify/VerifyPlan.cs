@@ -1,5 +1,6 @@
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Links;
+using OrleansStore.Verification.Nemesis.Processes;
 
 namespace OrleansStore.Cli.Verify;
 
@@ -14,6 +15,9 @@ namespace OrleansStore.Cli.Verify;
 internal sealed record VerifyPlan(
     NemesisOptions Run, IReadOnlyList<Uri>? Endpoints, string? Silo, int Buckets, LinkConditions Links, string? ReportFile, string Command)
 {
+    /// <summary>The engine of its own cluster, or null for the default.</summary>
+    public ServerEngine? Engine { get; init; }
+
     /// <summary>Whether its own cluster runs with TLS, access control and encryption at rest.</summary>
     public bool IsSecure { get; init; }
 }

@@ -104,6 +104,29 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time, C
         return failure;
     }
 
+    /// <summary>Waits until the store accepts a new record through every datacenter.</summary>
+    /// <param name="bound">The maximum time to wait.</param>
+    /// <returns>Null on success. Otherwise, the last error response.</returns>
+    public async Task<string?> AwaitWritesAsync(TimeSpan bound)
+    {
+        var began = time.GetTimestamp();
+        for (var record = 0; record < endpoints.Count; record++)
+        {
+            while ((await SendAsync(HttpMethod.Put, record, 0, CancellationToken.None).ConfigureAwait(false)
+                ?? await SendAsync(HttpMethod.Delete, record, 0, CancellationToken.None).ConfigureAwait(false)) is { } answer)
+            {
+                if (time.GetElapsedTime(began) >= bound)
+                {
+                    return answer;
+                }
+
+                await Task.Delay(Pause, time).ConfigureAwait(false);
+            }
+        }
+
+        return null;
+    }
+
     public void Dispose() => _http.Dispose();
 
     /// <returns>Null on success. Otherwise, the error response.</returns>

@@ -39,7 +39,7 @@ public sealed class MovingCluster : IStartedCluster
 
     /// <inheritdoc/>
     public string Description =>
-        $"{OwnCluster.Size} local processes, replaced by others during the run, {_options.Buckets} buckets{_options.Security.Description}";
+        $"{OwnCluster.Size} local processes, replaced by others during the run, {_options.Description}";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -200,8 +200,8 @@ public sealed class MovingCluster : IStartedCluster
 
     private Member CreateMember()
     {
-        var ports = FreePorts.Take(2, _random);
-        return new Member($"dc{++_last}", new IPEndPoint(IPAddress.Loopback, ports[0]), new IPEndPoint(IPAddress.Loopback, ports[1]));
+        var ports = FreePorts.Take(3, _random);
+        return new Member($"dc{++_last}", new IPEndPoint(IPAddress.Loopback, ports[0]), new IPEndPoint(IPAddress.Loopback, ports[1]), ports[2]);
     }
 
     private void Start(Member member, string? join)
@@ -210,8 +210,7 @@ public sealed class MovingCluster : IStartedCluster
         [
             "--datacenter", member.Name,
             "--http", $"{member.Http}",
-            "--peer", $"{member.Peer}",
-            "--peers", string.Join(',', _members.Select(static each => $"{each.Name}={each.Peer}")),
+            .. _options.LinkArguments(member.Name, member.SiloPort, [.. _members.Select(static each => (each.Name, each.Peer))]),
             "--data", _options.Folder,
             .. _options.Security.ArgumentsOf(member.Name),
         ];
@@ -221,13 +220,15 @@ public sealed class MovingCluster : IStartedCluster
             maxHeapBytes: null);
     }
 
-    private sealed class Member(string name, IPEndPoint http, IPEndPoint peer)
+    private sealed class Member(string name, IPEndPoint http, IPEndPoint peer, int siloPort)
     {
         public string Name => name;
 
         public IPEndPoint Http => http;
 
         public IPEndPoint Peer => peer;
+
+        public int SiloPort => siloPort;
 
         public SiloProcess? Process { get; set; }
 

@@ -49,14 +49,14 @@ public sealed class OwnCluster : IStartedCluster
     private OwnCluster(OwnClusterOptions options, SplitMix64 random, TimeProvider time)
     {
         (_options, _random, _time) = (options, random, time);
-        _ports = FreePorts.Take(2 * Size, random);
+        _ports = FreePorts.Take(3 * Size, random);
         _links = new LinkMesh(
             [.. Enumerable.Range(0, Size).Select(i => new IPEndPoint(IPAddress.Loopback, _ports[Size + i]))], options.Links, random.Fork(), time);
         Endpoints = [.. Enumerable.Range(0, Size).Select(i => new Uri($"{options.Security.Scheme}://127.0.0.1:{_ports[i]}"))];
     }
 
     /// <inheritdoc/>
-    public string Description => $"{Size} local processes, {_options.Buckets} buckets{_options.Security.Description}";
+    public string Description => $"{Size} local processes, {_options.Description}";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -301,13 +301,12 @@ public sealed class OwnCluster : IStartedCluster
     {
         _complainedOf[datacenter] = false;
         var peers = Enumerable.Range(0, Size)
-            .Select(i => $"dc{i + 1}={(i == datacenter ? new IPEndPoint(IPAddress.Loopback, _ports[Size + i]) : _links.Address(datacenter, i))}");
+            .Select(i => ($"dc{i + 1}", i == datacenter ? new IPEndPoint(IPAddress.Loopback, _ports[Size + i]) : _links.Address(datacenter, i)));
         _processes[datacenter] = new SiloProcess(_options.Program,
         [
             "--datacenter", $"dc{datacenter + 1}",
             "--http", $"127.0.0.1:{_ports[datacenter]}",
-            "--peer", $"127.0.0.1:{_ports[Size + datacenter]}",
-            "--peers", string.Join(',', peers),
+            .. _options.LinkArguments($"dc{datacenter + 1}", _ports[(2 * Size) + datacenter], [.. peers]),
             "--data", DataOf(datacenter),
             "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture),
             .. CollectsQuickly ? QuickFlags : [],
@@ -349,6 +348,10 @@ public sealed class OwnCluster : IStartedCluster
             if (await ballast.RemoveAsync(StepTimeout).ConfigureAwait(false) is { } reason)
             {
                 _complaints.Add($"A store whose memory is full did not accept deletes for {StepTimeout.TotalSeconds:0} s: {reason}.");
+            }
+            else if (await ballast.AwaitWritesAsync(StepTimeout).ConfigureAwait(false) is { } refusal)
+            {
+                _complaints.Add($"{StepTimeout.TotalSeconds:0} s after the records that filled its memory were deleted, the store refused writes: {refusal}.");
             }
 
             ballast.Dispose();
