@@ -528,6 +528,13 @@ public sealed class RaftCore
     /// <summary>Overrides the current election timeout.</summary>
     internal void SetElectionTimeout(int ticks) => _parts.ElectionTimer.TimeoutTicks = ticks;
 
+    /// <summary>Adapts the election timeout and the idle heartbeats to the round trip between the members. Leases and promises keep their length.</summary>
+    internal void AdaptTimers(TimeSpan roundTrip)
+    {
+        _parts.ElectionTimer.AdaptTo(roundTrip);
+        _parts.Heartbeats.AdaptTo(roundTrip);
+    }
+
     /// <summary>Sets the role and nothing else, for tests of single transitions.</summary>
     internal void SetRole(RaftRole role) => _parts.Self.Role = role;
 }

@@ -109,6 +109,11 @@ public sealed class RaftOptions
     /// <summary>How long a leader trusts its own lease: <see cref="LeaseDuration"/> less the drift.</summary>
     public TimeSpan TrustedLeaseDuration => LeaseDuration * (1 - MaxClockDrift);
 
+    /// <summary>The ticks between idle heartbeats at which each response still arrives before the lease of the previous heartbeat ends.</summary>
+    internal int IdleHeartbeatTicksAt(TimeSpan roundTrip) => roundTrip < TickInterval
+        ? IdleHeartbeatTicks
+        : Math.Min(IdleHeartbeatTicks, Math.Max(HeartbeatTicks, (int)((TrustedLeaseDuration - roundTrip) / TickInterval) - 1));
+
     /// <summary>Returns the same options for another replica.</summary>
     /// <param name="id">The id of the other replica.</param>
     /// <param name="priority">Its position in the campaign order.</param>

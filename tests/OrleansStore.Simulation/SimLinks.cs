@@ -39,6 +39,10 @@ internal sealed class SimLinks(SimCluster cluster, SimDatacenter owner) : IPeerL
     public uint FeatureLevelOf(DatacenterId peer) =>
         !_up.Contains(peer.Value) ? 1 : cluster.Faults.ReleasesDiffer ? _releases[peer.Value] : PeerIdentity.CurrentFeatureLevel;
 
+    // Each datacenter in turn reports long round trips, so that the timers of a group differ and change.
+    public TimeSpan PeakRoundTripOf(DatacenterId peer) =>
+        cluster.Edition == SimEdition.Current && ((cluster.World.Time.Seconds / 3) + owner.Number) % 4 == 0 ? TimeSpan.FromMilliseconds(400) : TimeSpan.Zero;
+
     public IReadOnlyList<LinkStatus> Status() =>
         [.. _lastHeard.Keys.Select(peer => new LinkStatus(new DatacenterId((ushort)peer), StateOf(new DatacenterId((ushort)peer)), null))];
 

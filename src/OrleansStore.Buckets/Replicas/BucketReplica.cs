@@ -132,6 +132,9 @@ public sealed class BucketReplica : ISnapshotSource
     /// </summary>
     public IReadOnlyCollection<ReplicaId> Spared { get => _core.Spared; set => _core.Spared = value; }
 
+    /// <inheritdoc cref="RaftCore.AdaptTimers"/>
+    internal void AdaptTimers(TimeSpan roundTrip) => _core.AdaptTimers(roundTrip);
+
     /// <summary>
     /// Whether this is the first reachable replica in the campaign order. It campaigns immediately when a leader is needed and none is known.
     /// </summary>

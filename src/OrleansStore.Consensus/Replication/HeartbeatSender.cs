@@ -10,6 +10,8 @@ namespace OrleansStore.Consensus.Replication;
 internal sealed class HeartbeatSender(
     RaftOptions options, InputClock clock, ReplicaState self, RaftLog log, ProgressTracker tracker, ReadIndexQueue readQueue, Outbox outbox)
 {
+    private int _idleTicks = options.IdleHeartbeatTicks;
+
     /// <summary>Whether the group has had no requests for a while, which lengthens the interval.</summary>
     public bool IsIdle { get; set; }
 
@@ -19,7 +21,7 @@ internal sealed class HeartbeatSender(
     /// <summary>Whether a follower may be unaware of the latest commit index, with no message in flight that carries it.</summary>
     public bool HasPendingCommitNotice { get; private set; }
 
-    public int TicksUntilIntervalEnds => (IsIdle ? options.IdleHeartbeatTicks : options.HeartbeatTicks) - ElapsedTicks;
+    public int TicksUntilIntervalEnds => (IsIdle ? _idleTicks : options.HeartbeatTicks) - ElapsedTicks;
 
     public bool HasIntervalEnded => TicksUntilIntervalEnds <= 0;
 
@@ -28,6 +30,8 @@ internal sealed class HeartbeatSender(
 
     // While a proposal is in flight, another append is likely to follow soon and will carry the commit index.
     private bool HasProposalInFlight => log.Commit != log.LastIndex;
+
+    public void AdaptTo(TimeSpan roundTrip) => _idleTicks = options.IdleHeartbeatTicksAt(roundTrip);
 
     public void Advance(int ticks) => ElapsedTicks += ticks;
 

@@ -3,29 +3,38 @@ namespace OrleansStore.Consensus.State;
 /// <summary>Counts the ticks until a replica campaigns (Raft section 5.2). On a leader, it paces the quorum check and limits a leadership transfer.</summary>
 /// <remarks>
 /// <code>
-///  restart                   base timeout                                  TimeoutTicks
-///     |---- ElectionTimeoutTicks ----|---- priority delay ----|---- jitter ----|
+///  restart                                       base timeout                                  timeout
+///     |---- ElectionTimeoutTicks ----|---- extension ----|---- priority delay ----|---- jitter ----|
 /// </code>
 /// </remarks>
 internal sealed class ElectionTimer(RaftOptions options, IRandomSource random)
 {
     private int _elapsedTicks;
 
+    // The ticks by which slow links or machines lengthen the base timeout.
+    private int _extensionTicks;
+
     // The remaining ticks during which a requested campaign is retried while it is undecided. Ticks during which a vote promise blocks the campaign do not
     // count. Retries are needed because the promises of other voters may expire slightly later, and those voters do not respond until then.
     private int _requestTicks;
 
-    /// <summary>The randomized timeout after which this replica campaigns.</summary>
+    /// <summary>The randomized timeout after which this replica campaigns, without the extension.</summary>
     public int TimeoutTicks { get; set; }
 
     /// <summary>Whether the timeout that all replicas share has elapsed. The priority delay and the jitter come after it.</summary>
-    public bool HasBaseTimeoutElapsed => _elapsedTicks >= options.ElectionTimeoutTicks;
+    public bool HasBaseTimeoutElapsed => _elapsedTicks >= BaseTicks;
 
-    public int TicksUntilBaseTimeout => options.ElectionTimeoutTicks - _elapsedTicks;
+    public int TicksUntilBaseTimeout => BaseTicks - _elapsedTicks;
 
-    public int TicksUntilTimeout => TimeoutTicks - _elapsedTicks;
+    public int TicksUntilTimeout => TimeoutTicks + _extensionTicks - _elapsedTicks;
 
     public bool IsCampaignRequested => _requestTicks > 0;
+
+    private int BaseTicks => options.ElectionTimeoutTicks + _extensionTicks;
+
+    /// <summary>Lengthens the base timeout to four round trips, but at most threefold. A lost link skips the extension with the rest of that timeout.</summary>
+    public void AdaptTo(TimeSpan roundTrip) =>
+        _extensionTicks = (int)Math.Clamp((4 * roundTrip / options.TickInterval) - options.ElectionTimeoutTicks, 0, 2 * options.ElectionTimeoutTicks);
 
     public void Advance(int ticks) => _elapsedTicks += ticks;
 
@@ -35,10 +44,10 @@ internal sealed class ElectionTimer(RaftOptions options, IRandomSource random)
         TimeoutTicks = options.ElectionTimeoutTicks + (options.Priority * options.PriorityDelayTicks) + random.Next(options.ElectionJitterTicks);
 
     /// <summary>Skips the rest of the base timeout, so that only the priority delay and the jitter remain.</summary>
-    public void SkipBaseTimeout() => _elapsedTicks = Math.Max(_elapsedTicks, options.ElectionTimeoutTicks);
+    public void SkipBaseTimeout() => _elapsedTicks = Math.Max(_elapsedTicks, BaseTicks);
 
     /// <summary>Keeps the priority delay and the jitter from starting.</summary>
-    public void HoldAtBaseTimeout() => _elapsedTicks = Math.Min(_elapsedTicks, options.ElectionTimeoutTicks);
+    public void HoldAtBaseTimeout() => _elapsedTicks = Math.Min(_elapsedTicks, BaseTicks);
 
     /// <summary>Makes the replica campaign as soon as its promise allows, and retry for one election timeout. Has no effect without vote promises.</summary>
     public void RequestCampaign() => _requestTicks = options.Lease == LeasePolicy.Promise ? options.ElectionTimeoutTicks : 0;
@@ -62,7 +71,7 @@ internal sealed class ElectionTimer(RaftOptions options, IRandomSource random)
         {
             RaftRole.Follower => true,
             RaftRole.PreCandidate => _elapsedTicks >= options.HeartbeatTicks,
-            _ => _elapsedTicks >= 2 * options.HeartbeatTicks,
+            _ => _elapsedTicks >= (2 * options.HeartbeatTicks) + _extensionTicks,
         };
     }
 }

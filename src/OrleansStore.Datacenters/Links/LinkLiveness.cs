@@ -8,6 +8,9 @@ namespace OrleansStore.Datacenters.Links;
 /// </remarks>
 internal sealed class LinkLiveness
 {
+    /// <summary>How much longer than <see cref="LinkOptions.SilenceTimeout"/> the connections of a silent peer stay open.</summary>
+    public static readonly TimeSpan CloseDelay = TimeSpan.FromSeconds(4);
+
     private readonly LinkOptions _options;
     private readonly ClockFilter _clock;
     private readonly MonotonicTime _startedAt;
@@ -38,6 +41,8 @@ internal sealed class LinkLiveness
 
     /// <summary>The last measured round trip; null before the first echo.</summary>
     public TimeSpan? RoundTrip { get; private set; }
+
+    public PeakRoundTrip Peak { get; } = new();
 
     /// <summary>Creates the heartbeat to send now.</summary>
     public Heartbeat Next(MonotonicTime now, long ownWall, long bulkReceived)
@@ -70,6 +75,8 @@ internal sealed class LinkLiveness
             throw new CorruptionException($"a heartbeat echoes the time {sentAt}, but this session sent heartbeats only from {_startedAt} to {_lastSentAt}");
         }
 
+        // A starved peer also sends its heartbeats late. Two intervals of the silence that a new echo ends are normal, and the rest is delay.
+        var delay = IsProven && sentAt > _provenAt ? now - _provenAt - (2 * _options.HeartbeatInterval) : TimeSpan.Zero;
         IsProven = true;
         _provenAt = sentAt > _provenAt ? sentAt : _provenAt;
 
@@ -77,14 +84,19 @@ internal sealed class LinkLiveness
         var roundTrip = now - sentAt - heartbeat.Hold;
         RoundTrip = roundTrip > TimeSpan.Zero ? roundTrip : TimeSpan.Zero;
         _clock.Add(RoundTrip.Value, heartbeat.Wall, now);
+        Peak.Add(delay > RoundTrip.Value ? delay : RoundTrip.Value, now);
     }
+
+    /// <summary>Whether the peer has been silent for longer than its recent round trips explain.</summary>
+    public bool IsSuspect(MonotonicTime now) =>
+        now - _provenAt > _options.SilenceTimeout && now - _provenAt > (2 * _options.HeartbeatInterval) + (3 * Peak.Value);
 
     /// <summary>Returns the reason to close the link now, or null if it is healthy.</summary>
     /// <param name="now">The time.</param>
     /// <param name="bulkSent">Bytes handed to the bulk connection so far.</param>
     public string? FindFailure(MonotonicTime now, long bulkSent)
     {
-        if (now - _provenAt > _options.SilenceTimeout)
+        if (now - _provenAt > _options.SilenceTimeout + CloseDelay)
         {
             return $"no heartbeat was answered for {(now - _provenAt).TotalMilliseconds:0} ms";
         }

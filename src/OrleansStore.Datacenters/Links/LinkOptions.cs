@@ -13,8 +13,8 @@ public sealed class LinkOptions
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(150);
 
     /// <summary>
-    /// A link goes down when the most recent heartbeat that the peer has echoed was sent longer ago than this. Default 800 ms; at least four heartbeat
-    /// intervals, because an echo waits for the peer's next heartbeat, which may be late. It must exceed the round trip by two intervals.
+    /// A peer counts as unreachable when the most recent heartbeat that it has echoed was sent longer ago than this, or later if its round trips are long. Its
+    /// connections are closed 4 s after this timeout. Default 800 ms; at least four heartbeat intervals, because an echo waits for the peer's next heartbeat.
     /// </summary>
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromMilliseconds(800);
 

@@ -73,6 +73,12 @@ internal sealed class LinkSession : IFrameSink
 
     public TimeSpan? RoundTrip => _liveness.RoundTrip;
 
+    /// <summary>The longest recent round trip. Safe from any thread.</summary>
+    public TimeSpan PeakRoundTrip => _liveness.Peak.Value;
+
+    /// <summary>Whether the peer's echoes are overdue. The session continues, because the peer may only be slow.</summary>
+    public bool IsSuspect { get; private set; }
+
     public long QueuedBytes => _control.Queue.QueuedBytes + (_bulk?.Queue.QueuedBytes ?? 0);
 
     /// <summary>Completes with the reason once both connections are closed and freed.</summary>
@@ -187,6 +193,7 @@ internal sealed class LinkSession : IFrameSink
         else
         {
             _control.RequestHeartbeat();
+            SetSuspect(_liveness.IsSuspect(now));
         }
     }
 
@@ -280,9 +287,21 @@ internal sealed class LinkSession : IFrameSink
 
         // Set this before the link can come up, so that senders know the peer's resource pressure from the start.
         _link.Condition = heartbeat.Condition ?? DatacenterCondition.None;
+
+        // Only a tick raises a suspicion, because it first subtracts any pause of this process.
+        SetSuspect(IsSuspect && _liveness.IsSuspect(_environment.Now));
         if (_liveness.IsProven)
         {
             Prove();
+        }
+    }
+
+    private void SetSuspect(bool isSuspect)
+    {
+        if (IsSuspect != isSuspect)
+        {
+            IsSuspect = isSuspect;
+            _link.Refresh();
         }
     }
 

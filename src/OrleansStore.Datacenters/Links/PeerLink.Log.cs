@@ -20,6 +20,9 @@ internal sealed partial class PeerLink
     [LoggerMessage(6005, LogLevel.Warning, "Link {Own} - {Peer} has not come up for {Seconds} s: {Reason}")]
     private static partial void LogAbsent(ILogger logger, string own, string peer, int seconds, string? reason);
 
+    [LoggerMessage(6006, LogLevel.Warning, "Link {Own} - {Peer} is suspect: no heartbeat was answered in time. Requests avoid it until one is")]
+    private static partial void LogSuspect(ILogger logger, string own, string peer);
+
     // A peer that starts slightly later needs no warning. A peer that stays down does: its port is closed, or a certificate is not trusted.
     private static readonly TimeSpan AbsenceLogDelay = TimeSpan.FromSeconds(10);
 
@@ -47,7 +50,7 @@ internal sealed partial class PeerLink
     }
 
     // Called only when the state or the reason changes, so a peer that stays down or refused is logged once.
-    private void LogChange(LinkState state, string? reason, LinkState before)
+    private void LogChange(LinkState state, string? reason, bool wasSendable)
     {
         var logger = Environment.Logger;
         switch (state)
@@ -60,7 +63,11 @@ internal sealed partial class PeerLink
                 LogRefused(logger, _ownName, Peer.Name, reason);
                 _isFailureLogged = true;
                 break;
-            case LinkState.Down when before == LinkState.Up && reason != Goodbye.OwnStop:
+            case LinkState.Down when reason == SuspectReason:
+                LogSuspect(logger, _ownName, Peer.Name);
+                _isFailureLogged = true;
+                break;
+            case LinkState.Down when wasSendable && reason != Goodbye.OwnStop:
                 LogDown(logger, _ownName, Peer.Name, reason);
                 _isFailureLogged = true;
                 break;

@@ -13,6 +13,8 @@ namespace OrleansStore.Datacenters.Links;
 /// </remarks>
 internal sealed partial class PeerLink
 {
+    private const string SuspectReason = "no heartbeat was answered in time";
+
     private readonly Lock _gate = new();
     private readonly IHelloExchange _exchange;
     private readonly string _ownName;
@@ -27,7 +29,7 @@ internal sealed partial class PeerLink
     private LinkState _state = LinkState.Down;
     private string? _reason = "not connected yet";
 
-    // Invariant: set if and only if the state is Up. Senders read it without the gate, and a late sender finds a closed queue.
+    // Invariant: set if the state is Up, or the peer is only suspect. Senders read it without the gate, and a late sender finds a closed queue.
     private volatile LinkSession? _sendable;
     private volatile LinkSession? _measured;
     private volatile DatacenterCondition _ownCondition;
@@ -70,8 +72,11 @@ internal sealed partial class PeerLink
         set => _condition = value;
     }
 
-    /// <summary>The feature level that the peer's release can read, or 1 while the link is not up. Safe for concurrent use.</summary>
+    /// <summary>The feature level that the peer's release can read, or 1 while nothing can be sent. Safe for concurrent use.</summary>
     public uint FeatureLevel => _sendable?.Peer.FeatureLevel ?? 1;
+
+    /// <inheritdoc cref="IPeerLinks.PeakRoundTripOf"/>
+    public TimeSpan PeakRoundTrip => _sendable?.PeakRoundTrip ?? TimeSpan.Zero;
 
     /// <summary>The session whose control connection is established, or null if there is none.</summary>
     public LinkSession? Session => _session;
@@ -301,12 +306,15 @@ internal sealed partial class PeerLink
             : !_exchange.Own.HoldsStore ? $"{_ownName} holds no store yet"
             : _exchange.FindObstacle(session.Peer, session.HasSpoken);
         Measure();
-        Set(missing is null ? LinkState.Up : LinkState.Down, missing, missing is null ? session : null);
+
+        // A suspect peer counts as unreachable, so that requests and leaders avoid it. It still gets responses and Raft messages, in case it is only slow.
+        var reason = missing ?? (session.IsSuspect ? SuspectReason : null);
+        Set(reason is null ? LinkState.Up : LinkState.Down, reason, missing is null ? session : null);
     }
 
     private void Set(LinkState state, string? reason, LinkSession? sendable)
     {
-        var (before, reasonBefore) = (_state, _reason);
+        var (before, reasonBefore, wasSendable) = (_state, _reason, _sendable is not null);
         _sendable = sendable;
         lock (_gate)
         {
@@ -315,7 +323,7 @@ internal sealed partial class PeerLink
 
         if (state != before || reason != reasonBefore)
         {
-            LogChange(state, reason, before);
+            LogChange(state, reason, wasSendable);
         }
 
         if ((state == LinkState.Up) != (before == LinkState.Up))

@@ -155,6 +155,9 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     public uint FeatureLevelOf(DatacenterId peer) => Find(peer)?.FeatureLevel ?? 1;
 
     /// <inheritdoc/>
+    TimeSpan IPeerLinks.PeakRoundTripOf(DatacenterId peer) => Find(peer)?.PeakRoundTrip ?? TimeSpan.Zero;
+
+    /// <inheritdoc/>
     public IReadOnlyList<LinkStatus> Status() => [.. _links.Select(link => link.Status)];
 
     /// <summary>As <see cref="PeerDialer.DialBlocksAsync"/>; safe from any thread.</summary>

@@ -113,6 +113,10 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         : _held is { } held ? held.Links.FeatureLevelOf(peer) : ReportOf(peer)?.FeatureLevel ?? 1;
 
     /// <inheritdoc/>
+    TimeSpan IPeerLinks.PeakRoundTripOf(DatacenterId peer) =>
+        _held is { Links: IPeerLinks links } ? links.PeakRoundTripOf(peer) : ReportOf(peer)?.RoundTrip ?? TimeSpan.Zero;
+
+    /// <inheritdoc/>
     public IReadOnlyList<LinkStatus> Status() =>
         _held is { } held ? held.Links.Status()
         : CurrentReport is { } present ? present.Report.Links

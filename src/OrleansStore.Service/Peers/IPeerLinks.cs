@@ -15,7 +15,7 @@ public interface IPeerLinks
     /// <param name="linkClass">The connection to use.</param>
     /// <param name="payload">Copied; 1 to <see cref="MaxPayloadBytes"/> bytes.</param>
     /// <returns>
-    /// False if the link is not up or its queue is full (invariant "everything is bounded"). The payload is then dropped, and the caller must count the drop
+    /// False if the link is closed or its queue is full (invariant "everything is bounded"). The payload is then dropped, and the caller must count the drop
     /// and fail any waiting request.
     /// </returns>
     bool TrySend(DatacenterId to, LinkClass linkClass, ReadOnlySpan<byte> payload);
@@ -42,9 +42,12 @@ public interface IPeerLinks
     DatacenterCondition ConditionOf(DatacenterId peer) => DatacenterCondition.None;
 
     /// <summary>
-    /// The highest feature level that a datacenter can read; newer formats must not be sent to it. It is 1 while the datacenter is unreachable.
+    /// The highest feature level that a datacenter can read; newer formats must not be sent to it. It is 1 while its link is closed.
     /// </summary>
     uint FeatureLevelOf(DatacenterId peer) => 1;
+
+    /// <summary>The longest recent round trip to a datacenter, including the delays of busy machines. Zero if it is unknown.</summary>
+    TimeSpan PeakRoundTripOf(DatacenterId peer) => TimeSpan.Zero;
 
     /// <summary>All links, ordered by datacenter.</summary>
     IReadOnlyList<LinkStatus> Status();

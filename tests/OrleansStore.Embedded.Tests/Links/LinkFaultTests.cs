@@ -91,6 +91,7 @@ public sealed class LinkFaultTests
         var limit = links.Options.SilenceTimeout + (2 * links.Options.HeartbeatInterval);
         links.World.RunUntil(() => links.State(1, 2) == LinkState.Down && links.State(2, 1) == LinkState.Down, limit);
         Assert.Contains("no heartbeat was answered", links.Status(1, 2).Reason + links.Status(2, 1).Reason, StringComparison.Ordinal);
+        links.World.RunFor(LinkLiveness.CloseDelay + links.Options.HeartbeatInterval);
         Assert.False(links[1].Links.TrySend(Dc(2), LinkClass.Control, [1]));
         Assert.All(new[] { (1, 3), (3, 1), (2, 3), (3, 2) }, pair => Assert.Equal(LinkState.Up, links.State(pair.Item1, pair.Item2)));
 

@@ -92,8 +92,8 @@ public sealed class LinkPartsTests
         liveness.Next(At(0), 0, 0);
         liveness.Receive(Beat(echo: At(0)), At(700));
         Assert.True(liveness.IsProven);
-        Assert.Null(liveness.FindFailure(At(800), 0));
-        Assert.Contains("801 ms", liveness.FindFailure(At(801), 0), StringComparison.Ordinal);
+        Assert.Null(liveness.FindFailure(At(4800), 0));
+        Assert.Contains("4801 ms", liveness.FindFailure(At(4801), 0), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class LinkPartsTests
         }
 
         Assert.False(liveness.IsProven);
-        Assert.NotNull(liveness.FindFailure(At(801), 0));
+        Assert.True(liveness.IsSuspect(At(801)));
     }
 
     [Fact]
@@ -115,8 +115,8 @@ public sealed class LinkPartsTests
     {
         var liveness = Liveness();
         liveness.Forgive(TimeSpan.FromMilliseconds(5000));
-        Assert.Null(liveness.FindFailure(At(5800), 0));
-        Assert.NotNull(liveness.FindFailure(At(5801), 0));
+        Assert.False(liveness.IsSuspect(At(5800)));
+        Assert.True(liveness.IsSuspect(At(5801)));
     }
 
     [Fact]
@@ -279,6 +279,7 @@ public sealed class LinkPartsTests
 
         links.Network.Cut(Dc(1), Dc(2));
         links.World.RunUntil(() => links.State(2, 1) == LinkState.Down, TimeSpan.FromSeconds(3));
+        links.World.RunFor(LinkLiveness.CloseDelay + links.Options.HeartbeatInterval);
         Assert.Equal(DatacenterCondition.MemoryFull, links[2].Links.ConditionOf(Dc(1)));
         Assert.Equal(1U, links[2].Links.FeatureLevelOf(Dc(1)));
     }

@@ -20,6 +20,7 @@ internal sealed class ClusterMonitor
     // Both ticks and link changes measure. The lock ensures that the later measurement wins.
     private readonly Lock _gate = new();
     private volatile ClusterView _view;
+    private long _roundTripTicks;
     private bool _hasResigned;
 
     public ClusterMonitor(
@@ -34,6 +35,9 @@ internal sealed class ClusterMonitor
 
     /// <summary>The state of the datacenters as of the last refresh.</summary>
     public ClusterView View => _view;
+
+    /// <summary>The longest recent round trip to a reachable datacenter. It changes all the time, so it is not part of the view.</summary>
+    public TimeSpan RoundTrip => new(Volatile.Read(ref _roundTripTicks));
 
     /// <summary>Whether this datacenter may lead: its clock agrees with the others' and it is not being stopped.</summary>
     public bool MayLead { get; private set; } = true;
@@ -58,6 +62,7 @@ internal sealed class ClusterMonitor
             var refusal = space != DiskSpaceState.Ample ? WriteStatus.DiskFull : _memory.Reading.RefusesWritesWith;
             var isMemoryShort = _memory.State >= MemoryState.Scarce || _isMachineMemoryShort();
             var next = _view = ClusterView.Refresh(last, _topology, _links, MayLead, refusal, condition, isMemoryShort, space);
+            MeasureRoundTrip(next);
             hasJoinerReturned = !ReferenceEquals(last, next) && _topology.Placement.Topology.Datacenters.Any(
                 datacenter => _topology.Members.IsJoining(datacenter.Id) && next.IsReachable(datacenter.Id) && !last.IsReachable(datacenter.Id));
         }
@@ -119,5 +124,19 @@ internal sealed class ClusterMonitor
         }
 
         return found;
+    }
+
+    private void MeasureRoundTrip(ClusterView view)
+    {
+        long longest = 0;
+        foreach (var datacenter in _topology.Placement.Topology.Datacenters)
+        {
+            if (datacenter.Id != _topology.Local && view.IsReachable(datacenter.Id))
+            {
+                longest = Math.Max(longest, _links.PeakRoundTripOf(datacenter.Id).Ticks);
+            }
+        }
+
+        Volatile.Write(ref _roundTripTicks, longest);
     }
 }

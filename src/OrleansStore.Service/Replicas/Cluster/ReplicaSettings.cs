@@ -28,6 +28,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     /// <returns>False if neither the view nor the members of the group have changed.</returns>
     public bool TryApplyView(BucketReplica replica)
     {
+        replica.AdaptTimers(cluster.RoundTrip);
         if (IsCurrent(replica))
         {
             return false;

@@ -49,7 +49,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _settings = new ReplicaSettings(bucket, services.Topology, services.Cluster);
         _log = new LogWriter(bucket, Mailbox, services.Storage, services.Gate, _clock);
         Ticks = new TickCounter(services.Loaded.Schedule);
-        _parking = new ReplicaParking(bucket, Ticks, _log, _clock, services.Options.Raft);
+        _parking = new ReplicaParking(bucket, Ticks, _log, _clock, services.Cluster, services.Options.Raft);
         _replies = new PendingReplies(services.Topology.Local, services.Memory, _clock);
         _status = new StatusPublisher(services.Metrics, _clock);
         _history = new HistoryPolls(bucket, Mailbox, services.HistoryTimer, _clock);

@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Driving;
 using OrleansStore.Consensus.Messages;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Effects;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
@@ -11,7 +12,7 @@ namespace OrleansStore.Service.Replicas.Hosts;
 
 /// <summary>Parks the idle replica of one bucket, and runs the turns that its <see cref="HeartbeatProxy"/> can do alone. Used only in turns.</summary>
 /// <remarks>Invariant "lease safety": every other turn begins with <see cref="Unpark"/>, so the replica never acts without the promises of its proxy.</remarks>
-internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWriter log, SiloClock clock, RaftOptions raft)
+internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWriter log, SiloClock clock, ClusterMonitor cluster, RaftOptions raft)
 {
     private readonly HeartbeatProxy _proxy = new();
     private MonotonicTime _lastUsed;
@@ -79,7 +80,7 @@ internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWrit
         else
         {
             // All idle buckets share one payload to each peer, and the ticks in between send nothing.
-            ticks.SetDueAtMultipleOf(raft.IdleHeartbeatTicks);
+            ticks.SetDueAtMultipleOf(raft.IdleHeartbeatTicksAt(cluster.RoundTrip));
         }
 
         return true;

@@ -59,7 +59,7 @@ internal sealed class PeerPositions(
     {
         var id = ids.Next();
         var query = _queries[id] = new PositionQuery(peer, clock.Now);
-        if (work.IsStopping || !messenger.TrySend(peer, message with { CorrelationId = id }))
+        if (work.IsStopping || !peers.IsReachable(peer) || !messenger.TrySend(peer, message with { CorrelationId = id }))
         {
             query.End();
         }
