@@ -109,10 +109,10 @@ public sealed class RaftOptions
     /// <summary>How long a leader trusts its own lease: <see cref="LeaseDuration"/> less the drift.</summary>
     public TimeSpan TrustedLeaseDuration => LeaseDuration * (1 - MaxClockDrift);
 
-    /// <summary>The ticks between idle heartbeats at which each response still arrives before the lease of the previous heartbeat ends.</summary>
+    /// <summary>The ticks between idle heartbeats at which a response may take two round trips before the lease of the previous heartbeat ends.</summary>
     internal int IdleHeartbeatTicksAt(TimeSpan roundTrip) => roundTrip < TickInterval
         ? IdleHeartbeatTicks
-        : Math.Min(IdleHeartbeatTicks, Math.Max(HeartbeatTicks, (int)((TrustedLeaseDuration - roundTrip) / TickInterval) - 1));
+        : Math.Min(IdleHeartbeatTicks, Math.Max(HeartbeatTicks, (int)((TrustedLeaseDuration - (2 * roundTrip)) / TickInterval)));
 
     /// <summary>Returns the same options for another replica.</summary>
     /// <param name="id">The id of the other replica.</param>
