@@ -36,6 +36,31 @@ public sealed class ClientCertificateTests
     }
 
     [LinuxFact]
+    public async Task RunningCommand_ReconnectsWithRenewedFiles()
+    {
+        using var former = Issue("former", issuer: null, isAuthority: true);
+        using var root = Issue("root", issuer: null, isAuthority: true);
+        using var serverCertificate = Issue("127.0.0.1", root, isAuthority: false);
+        using var folder = new TestFolder();
+        var (chainFile, rootFile) = (Path.Combine(folder.Path, "client.pem"), Path.Combine(folder.Path, "root.pem"));
+        Write(former);
+        await using var server = new TlsServer(serverCertificate, root) { InsteadOfFirstConnection = () => Write(root) };
+
+        var run = await new Ostore(new UriBuilder(server.Address) { Scheme = "https" }.Uri)
+            .RunAsync("get", "a", "--ca", rootFile, "--cert", chainFile, "--timeout", "60s");
+
+        Assert.Equal("x", run.Ends(ExitCode.Ok).Output);
+
+        void Write(X509Certificate2 authority)
+        {
+            using var client = Issue("client", authority, isAuthority: false);
+            using var key = client.GetECDsaPrivateKey()!;
+            File.WriteAllLines(chainFile, [client.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
+            File.WriteAllText(rootFile, authority.ExportCertificatePem());
+        }
+    }
+
+    [LinuxFact]
     public async Task Handshake_MayTakeLongerThanTheConnectTimeout()
     {
         using var root = Issue("root", issuer: null, isAuthority: true);
@@ -75,8 +100,18 @@ public sealed class ClientCertificateTests
 
     private sealed class TlsServer(X509Certificate2 certificate, X509Certificate2 root, TimeSpan handshakeDelay = default) : LoopbackServer
     {
+        private int _connections;
+
+        public Action? InsteadOfFirstConnection { get; init; }
+
         protected override async Task ServeAsync(TcpClient connection)
         {
+            if (InsteadOfFirstConnection is { } act && Interlocked.Increment(ref _connections) == 1)
+            {
+                act();
+                return;
+            }
+
             await Task.Delay(handshakeDelay, Stopped);
             var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
             policy.CustomTrustStore.Add(root);

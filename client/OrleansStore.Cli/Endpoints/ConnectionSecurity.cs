@@ -25,6 +25,9 @@ internal sealed class ConnectionSecurity
     /// <summary>The environment variables that give another <c>ostore</c> the same token and certificates. A null value removes a variable.</summary>
     public IReadOnlyDictionary<string, string?> Variables { get; init; } = new Dictionary<string, string?>();
 
+    /// <summary>Follows changes of the certificate files; null if there are none that can be read again.</summary>
+    public CertificateRenewal? Renewal { get; set; }
+
     /// <summary>Whether the caller presents a token or a certificate.</summary>
     public bool HasCredential => Token is not null || Chain.Count > 0;
 
@@ -42,6 +45,7 @@ internal sealed class ConnectionSecurity
         options.TrustedAuthorities.AddRange(Authorities);
         options.ClientCertificate = Chain.FirstOrDefault();
         options.ClientCertificateChain.AddRange(Chain.Skip(1).ToArray());
+        options.ConfigureHandler += Renewal is null ? null : Renewal.Configure;
         return options;
     }
 

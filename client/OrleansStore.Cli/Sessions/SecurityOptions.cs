@@ -75,6 +75,7 @@ internal sealed class SecurityOptions
             Variables = variables,
         };
         arguments.Refuse("because no endpoint begins with https://", usesTls ? [] : [_authorities, _certificate]);
+        security.Renewal = FollowFiles(security);
         return security;
 
         Setting? Find(Option<string?> option, string variable) => FromOption(arguments, option) ?? (usesTls ? FromVariable(host, variable) : null);
@@ -90,6 +91,19 @@ internal sealed class SecurityOptions
             Authorities = FromOption(arguments, authorities) is { } trusted ? ReadAuthorities(trusted, []) : [],
             Chain = FromOption(arguments, certificate) is { } own ? ReadChain(own, FromOption(arguments, key), [], key.Name) : [],
         };
+    }
+
+    // The variables name only files that can be read again, which a pipe cannot.
+    private static CertificateRenewal? FollowFiles(ConnectionSecurity initial)
+    {
+        var (authorities, certificate) = (Lasting(AuthorityVariable), Lasting(CertificateVariable));
+        return (authorities ?? certificate) is null ? null : new CertificateRenewal(initial, () => new ConnectionSecurity
+        {
+            Authorities = authorities is null ? initial.Authorities : ReadAuthorities(authorities, []),
+            Chain = certificate is null ? initial.Chain : ReadChain(certificate, Lasting(KeyVariable), [], KeyVariable),
+        });
+
+        Setting? Lasting(string variable) => initial.Variables.GetValueOrDefault(variable) is { } path ? new(path, variable) : null;
     }
 
     private static Setting? FromOption(ParseResult arguments, Option<string?> option) => arguments.GetValue(option) is { } text ? new(text, option.Name) : null;

@@ -24,7 +24,8 @@ internal static class ConnectTimeouts
         }
     }
 
-    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Opens a TCP connection. The timeout may be infinite.</summary>
+    public static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         end.CancelAfter(timeout);
