@@ -66,6 +66,9 @@ public sealed class ArchitectureTests
     public void Sources_AreShort() => AssertNone(SourceRules.CheckLength(Files));
 
     [Fact]
+    public void Fields_AreNotUpdatedAcrossAnAwait() => AssertNone(SourceRules.CheckUpdatesAcrossAwait(Files));
+
+    [Fact]
     public void Types_AreShort() => AssertNone(TypeSizeRule.Check(Files));
 
     [Fact]

@@ -259,6 +259,12 @@ public sealed class RulesCanFailTests
     }
 
     [Theory]
+    [InlineData("_isRequested |= await StepAsync();", 1)]
+    [InlineData("total += await ReadAsync(); _count += 1; await StepAsync();", 0)]
+    public void UpdateOfAFieldAcrossAnAwait_IsFound(string text, int errors) =>
+        Assert.Equal(errors, SourceRules.CheckUpdatesAcrossAwait([File("src/A/A.cs", text)]).Count());
+
+    [Theory]
     [InlineData("A", 500, null)]
     [InlineData("A", 501, "A.C has 1001 lines, more than 1000")]
     [InlineData("B", 501, null)]

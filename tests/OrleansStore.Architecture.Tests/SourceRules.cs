@@ -43,6 +43,10 @@ internal static partial class SourceRules
         .Where(file => file.Lines > MaxLines)
         .Select(file => $"{file.Path} has {file.Lines} lines, more than {MaxLines}");
 
+    /// <summary>A compound assignment reads its field before an await on its right side, and so overwrites any change that is made during the wait.</summary>
+    public static IEnumerable<string> CheckUpdatesAcrossAwait(IEnumerable<RepositoryFile> files) =>
+        Sources(files).SelectMany(file => UpdateAcrossAwait().Matches(file.Text).Select(match => $"{file.Path} can lose an update in '{match.Value}'"));
+
     /// <summary>A folder is a namespace.</summary>
     public static IEnumerable<string> CheckNamespaces(IReadOnlyList<RepositoryFile> files, IEnumerable<ProjectNode> projects)
     {
@@ -105,6 +109,9 @@ internal static partial class SourceRules
 
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)", RegexOptions.Multiline)]
     private static partial Regex Namespace();
+
+    [GeneratedRegex(@"\b_\w+ [-+|&^]= [^;{]*\bawait\b")]
+    private static partial Regex UpdateAcrossAwait();
 
     // Both as a call and as a method group; white space may stand between the parts.
     [GeneratedRegex(@"\b(Thread|Task)\s*\.\s*((?<=Thread\s*\.\s*)Sleep|(?<=Task\s*\.\s*)Run)\b")]
