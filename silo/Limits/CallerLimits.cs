@@ -18,6 +18,9 @@ internal sealed class CallerLimits : IDisposable
     private const int LeastDescriptors = 256;
     private const int LeastDescriptorsOnOrleans = 300;
 
+    // A message of gRPC must stay well below 2 GiB.
+    private const long MaxAnswerBytes = 1024 * 1024 * 1024;
+
     private CallerLimits(int descriptors, SiloSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
         var (http, gateways, highest) = Share(descriptors);
@@ -27,6 +30,7 @@ internal sealed class CallerLimits : IDisposable
         var memory = Math.Min(settings.MemoryLimitBytes ?? long.MaxValue, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         Facade = HttpFacadeOptions.ForMemory(memory, settings.Datacenters.Count) with
         {
+            LargestAnswerBytes = Math.Min(memory / 6 / settings.Datacenters.Count, MaxAnswerBytes),
             CorsOrigins = settings.CorsOrigins,
             OpenId = settings.OpenId,
             CheckNetworks = settings.CheckNetworks,
@@ -46,7 +50,7 @@ internal sealed class CallerLimits : IDisposable
     /// <summary>Closes idle connections when the process runs low on file descriptors.</summary>
     public DescriptorWatch Descriptors { get; }
 
-    /// <summary>The bounds of each facade.</summary>
+    /// <summary>The bounds that the fronts of each datacenter share.</summary>
     public HttpFacadeOptions Facade { get; }
 
     /// <summary>Reads the resource limits of the process and divides them.</summary>

@@ -1,26 +1,21 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging;
 using OrleansStore.Consul.Calls;
 using OrleansStore.Discovery;
 using OrleansStore.Http;
 using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Bodies;
-using OrleansStore.Http.Listening;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
-using OrleansStore.Http.Tracing;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Requests;
-using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.Consul;
 
 /// <summary>The Consul API of one datacenter. It authenticates a request, runs its handler, and maps every failure to a response.</summary>
-internal sealed partial class ConsulFront : IDisposable
+internal sealed class ConsulFront : RequestSkeleton<ConsulRequest>, IDisposable
 {
-    // Recorded when the client has disconnected. This status is never sent.
-    private const int AbandonedStatus = 499;
     private const string BearerPrefix = "Bearer ";
 
     // It covers an election, because few clients of Consul retry.
@@ -29,51 +24,38 @@ internal sealed partial class ConsulFront : IDisposable
     private readonly FrontContext _front;
     private readonly FrontAuthenticator _authenticator;
 
-    /// <param name="facade">The store and the limits. The front counts its use of them separately from the HTTP API.</param>
+    /// <param name="facade">The store and the limits.</param>
     /// <param name="registry">The registry of the datacenter; not owned.</param>
     /// <param name="stopping">Ends blocking queries.</param>
     public ConsulFront(FacadeContext facade, ServiceRegistry registry, CancellationToken stopping)
+        : base("Consul")
     {
         var keyspace = new FrontKeyspace(facade.Store, ServiceRegistry.Keyspace, facade.Time);
         _front = new FrontContext(facade, keyspace, registry, new ConsulMetrics(facade.Store.Datacenter), stopping);
-        _authenticator = new FrontAuthenticator(facade.Store, facade.Options, "consul", _front.Metrics.Meter, facade.Time);
+        _authenticator = new FrontAuthenticator(facade, "consul", _front.Metrics.Meter);
     }
 
-    public async Task HandleAsync(HttpContext http)
+    public Task HandleAsync(HttpContext http)
     {
         var target = RequestTarget.Parse(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
-        var exchange = new Exchange(http, target, endpoint: null, _front.Facade) { Timeout = Timeout };
-        var (connection, name) = (http.Features.Get<ConnectionEntry>(), "unknown");
-        connection?.Begin();
-        try
-        {
-            // The parser of targets rewrites the paths of keyspaces, which Consul does not have.
-            var (route, argument) = ConsulRoutes.Find(exchange.Method, target.Keyspace is null ? target.Path : default);
-            name = route.Name;
-            exchange.Trace = StoreActivities.IsOn ? HttpSpans.Start(http, $"Consul {name}", exchange.Store.Datacenter, false, _front.Facade.Time) : null;
-            await route.Handler(await EnterAsync(exchange, route, argument));
-        }
-        catch (Exception exception)
-        {
-            // The outermost handler: every exception gets the response that promises least about the outcome.
-            await FailAsync(exchange, name, exception);
-        }
-        finally
-        {
-            exchange.Leave();
-            exchange.Body.Release();
-            connection?.End();
-            HttpSpans.End(exchange.Trace, http);
-            var status = exchange is { IsAbandoned: true, Response.HasStarted: false } ? AbandonedStatus : http.Response.StatusCode;
-            _front.Metrics.Answered(name, status, http.Request.Query.ContainsKey("index") ? null : exchange.Elapsed);
-        }
+        return ServeAsync(new ConsulRequest(http, target, _front.Facade) { Timeout = Timeout });
     }
 
-    public void Dispose()
+    public void Dispose() => _front.Metrics.Dispose();
+
+    protected override void FindRoute(ConsulRequest exchange)
     {
-        _authenticator.Dispose();
-        _front.Metrics.Dispose();
+        // The parser of targets rewrites the paths of keyspaces, which Consul does not have.
+        var (route, argument) = ConsulRoutes.Find(exchange.Method, exchange.Target.Keyspace is null ? exchange.Target.Path : default);
+        exchange.Found = (route, new ConsulCall(exchange, _front, $"consul {route.Name}", argument));
     }
+
+    protected override string NameOf(ConsulRequest exchange) => exchange.Found?.Route.Name ?? "unknown";
+
+    protected override Task RunAsync(ConsulRequest exchange) => exchange.Found!.Value.Route.Handler(exchange.Found.Value.Call);
+
+    protected override void Count(ConsulRequest exchange, int status) =>
+        _front.Metrics.Answered(NameOf(exchange), status, exchange.Http.Request.Query.ContainsKey("index") ? null : exchange.Elapsed);
 
     // Consul's order of precedence.
     private static string? FindToken(HttpRequest request) =>
@@ -83,23 +65,18 @@ internal sealed partial class ConsulFront : IDisposable
             ? bearer[BearerPrefix.Length..].Trim()
             : null;
 
-    private async ValueTask<ConsulCall> EnterAsync(Exchange exchange, ConsulRoute route, string argument)
+    protected override async ValueTask<bool> EnterAsync(ConsulRequest exchange)
     {
         exchange.Caller = await _authenticator.AuthenticateAsync(exchange.Http, FindToken(exchange.Http.Request));
-        var call = new ConsulCall(exchange, _front, $"consul {route.Name}", argument);
+        var call = exchange.Found!.Value.Call;
         await exchange.Store.RequireEntryAsync(call.Operation, _front.Keyspace.Name, call.Context, call.Aborted);
         call.Query.Validate();
         _ = call.RequireDatacenter(call.Query.Text("dc"));
-        return call;
+        return true;
     }
 
-    private async Task FailAsync(Exchange exchange, string route, Exception exception)
+    protected override async Task FailAsync(ConsulRequest exchange, Exception exception)
     {
-        if (exception is OperationCanceledException or IOException && exchange.IsAbandoned)
-        {
-            return;
-        }
-
         var problem = exception switch
         {
             ProblemException refusal => refusal.Problem,
@@ -111,7 +88,7 @@ internal sealed partial class ConsulFront : IDisposable
         var failure = problem is null ? exception as ConsulException : ConsulException.Of(problem);
         if (failure is null)
         {
-            LogFault(_front.Facade.Log, exception, route, exchange.Http.TraceIdentifier);
+            ReportFault(exchange, exception);
             failure = ConsulException.Failed($"The server failed, and a write may have taken effect. Search its log for {exchange.Http.TraceIdentifier}.");
         }
 
@@ -129,9 +106,5 @@ internal sealed partial class ConsulFront : IDisposable
         exchange.Response.Clear();
         exchange.Response.Headers.Allow = failure.Allow;
         await Answers.SendTextAsync(exchange, failure.Status, failure.Message);
-        await UnreadBody.FinishAsync(exchange);
     }
-
-    [LoggerMessage(EventId = 5701, Level = LogLevel.Error, Message = "The Consul call {Route} failed because of an internal error. Request {RequestId}.")]
-    private static partial void LogFault(ILogger logger, Exception exception, string route, string requestId);
 }

@@ -50,11 +50,12 @@ internal static class EtcdServer
     /// <param name="time">The clock.</param>
     public static void AddEtcd(this IServiceCollection services, IStoreService store, EtcdOptions options, TimeProvider time)
     {
-        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = EtcdLimits.MaxMessageBytes);
+        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = EtcdLimits.MaxStreamedBytes);
         services.AddSingleton<IServiceMethodProvider<CallRunner>, EtcdMethods>();
-        services.AddSingleton(all => new FrontState(store, options, time, all.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
-        services.AddSingleton(static all =>
-            new CallRunner(all.GetRequiredService<FrontState>(), all.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.Etcd")));
+        services.AddSingleton(all => new FrontState(
+            store, options, time, all.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.Etcd"),
+            all.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+        services.AddSingleton<CallRunner>();
         services.AddSingleton<JsonGateway>();
     }
 

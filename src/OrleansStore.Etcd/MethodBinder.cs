@@ -5,34 +5,50 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Gateway;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
+using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Etcd;
 
 /// <summary>Connects a handler to gRPC and to the JSON gateway. It finds the method in the <c>.proto</c> file of the request type.</summary>
 /// <remarks>
-/// Every method is bound as if its client streamed, which is the same on the wire. The request is then read after the caller has been admitted, so a stranger
+/// Every method is bound as if both sides streamed, which is the same on the wire. The request is then read after the caller has been admitted, so a stranger
 /// cannot make the server buffer it.
 /// </remarks>
 internal static class MethodBinder
 {
+    private const int MaxPublicBytes = 4096;
+
     public static EtcdMethod Unary<TRequest, TResponse>(Func<EtcdCall, TRequest, ValueTask<TResponse>> handler, CallKind kind, params string[] paths)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage<TResponse>, new()
     {
-        var method = Find<TRequest, TResponse>(MethodType.ClientStreaming);
-        Func<EtcdCall, IAsyncStreamReader<TRequest>, ValueTask<TResponse>> serveGrpc = ServeGrpcAsync;
+        var method = Find<TRequest, TResponse>(isStream: false);
+        Func<EtcdCall, Task> serveGrpc = call => ServeAsync(call, isJson: false), serveJson = call => ServeAsync(call, isJson: true);
         return new(
             paths,
             IsStream: false,
-            grpc => grpc.AddClientStreamingMethod(
-                method, [], (runner, requests, call) => runner.RunAsync(method.Name, kind, call.GetHttpContext(), call.Deadline, serveGrpc, requests).AsTask()),
-            async (runner, http) =>
-                await JsonExchange.SendAsync(http, await runner.RunAsync(method.Name, kind, http, DateTime.MaxValue, ServeJsonAsync, http)));
+            grpc => grpc.AddDuplexStreamingMethod(
+                method, [], (runner, _, _, call) => runner.CallAsync(method.Name, kind, call.GetHttpContext(), call.Deadline, serveGrpc)),
+            (runner, http) => runner.CallAsync(method.Name, kind, http, DateTime.MaxValue, serveJson));
 
-        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-        async ValueTask<TResponse> ServeGrpcAsync(EtcdCall call, IAsyncStreamReader<TRequest> requests) => await handler(call, await ReadOneAsync(requests));
+        async Task ServeAsync(EtcdCall call, bool isJson)
+        {
+            var exchange = call.Exchange;
+            var response = await handler(call, await ReadOneAsync<TRequest>(exchange, isJson));
+            var size = response.CalculateSize();
 
-        async ValueTask<TResponse> ServeJsonAsync(EtcdCall call, HttpContext http) => await handler(call, await JsonExchange.ReadAsync<TRequest>(http));
+            // A slow reader must not hold anything that writers need.
+            exchange.Leave();
+            exchange.Body.Release();
+            if (size > AnswerLease.FreeBytes)
+            {
+                exchange.Answer.Cover(size, mayRefuse: !exchange.IsProposed);
+            }
+
+            await (isJson ? JsonExchange.SendAsync(exchange, response, size, isStream: false) : GrpcFrames.SendAsync(exchange, response, size, isLast: true));
+        }
     }
 
     public static EtcdMethod ServerStream<TRequest, TResponse>(Func<EtcdCall, TRequest, Func<TResponse, Task>, Task> handler, params string[] paths)
@@ -45,41 +61,51 @@ internal static class MethodBinder
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage<TResponse>, new()
     {
-        var method = Find<TRequest, TResponse>(MethodType.DuplexStreaming);
+        // The deadline of a stream is not passed on, because each of its requests to the store gets the whole timeout.
+        var method = Find<TRequest, TResponse>(isStream: true);
         return new(
             paths,
             IsStream: true,
-            grpc => grpc.AddDuplexStreamingMethod(
-                method,
-                [],
-                (runner, requests, responses, call) =>
-                    StreamAsync(runner, method.Name, call.GetHttpContext(), each => handler(each, new(ReadAllAsync(requests), responses.WriteAsync)))),
-            (runner, http) => StreamAsync(
-                runner,
-                method.Name,
-                http,
-                each => handler(each, new(JsonExchange.ReadAllAsync<TRequest>(http), response => JsonExchange.SendResultAsync(http, response)))));
+            grpc => grpc.AddDuplexStreamingMethod(method, [], (runner, requests, _, call) =>
+                runner.CallAsync(method.Name, CallKind.Long, call.GetHttpContext(), DateTime.MaxValue, each => ServeGrpcAsync(each, requests))),
+            (runner, http) => runner.CallAsync(method.Name, CallKind.Long, http, DateTime.MaxValue, ServeJsonAsync));
+
+        Task ServeGrpcAsync(EtcdCall call, IAsyncStreamReader<TRequest> requests) =>
+            handler(call, new(ReadAllAsync(requests), next => GrpcFrames.SendAsync(call.Exchange, next, next.CalculateSize(), isLast: false)));
+
+        Task ServeJsonAsync(EtcdCall call) => handler(
+            call, new(JsonExchange.ReadAllAsync<TRequest>(call.Http), next => JsonExchange.SendAsync(call.Exchange, next, next.CalculateSize(), true)));
     }
 
-    /// <summary>Runs a stream. Its deadline is not passed on, because each of its requests to the store gets the whole timeout.</summary>
-    private static async Task StreamAsync(CallRunner runner, string name, HttpContext http, Func<EtcdCall, Task> serve) =>
-        await runner.RunAsync(
-            name,
-            CallKind.Long,
-            http,
-            DateTime.MaxValue,
-            static async (call, serve) =>
-            {
-                await serve(call);
-                return true;
-            },
-            serve);
-
+    /// <summary>Reads the only request of a call within the budget for bodies, and then admits the call.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private static async ValueTask<T> ReadOneAsync<T>(IAsyncStreamReader<T> requests) =>
-        await requests.MoveNext(default) && requests.Current is var request && !await requests.MoveNext(default)
-            ? request
-            : throw EtcdErrors.Invalid("The call must have exactly one request.");
+    private static async ValueTask<T> ReadOneAsync<T>(EtcdRequest exchange, bool isJson)
+        where T : IMessage, new()
+    {
+        var isPublic = exchange.Kind == CallKind.Public;
+        var maxBytes = isPublic ? MaxPublicBytes : isJson ? JsonExchange.MaxBodyBytes : GrpcFrames.HeaderBytes + EtcdLimits.MaxMessageBytes;
+        var (body, problem) = await BodyReader.ReadAsync(exchange, maxBytes, exchange.Facade.Options.StalledAnswerTimeout);
+        if (problem is not null)
+        {
+            throw problem.Type == ProblemTypes.Throttled ? EtcdErrors.TooManyRequests()
+                : problem.Type.Status != StatusCodes.Status413PayloadTooLarge ? EtcdErrors.Of(StatusCode.Unavailable, "The request did not arrive in full.")
+                : isJson || isPublic ? EtcdErrors.RequestTooLarge()
+                : GrpcFrames.TooLarge();
+        }
+
+        var request = !isJson ? GrpcFrames.Parse<T>(exchange, body, maxBytes) : body.Length == 0 ? new T() : JsonExchange.Parse<T>(new(body));
+        if (exchange.Kind == CallKind.Short)
+        {
+            exchange.Admit();
+        }
+        else
+        {
+            // A lock or a campaign may wait for ever, and must not keep writers from the budget.
+            exchange.Body.Release();
+        }
+
+        return request;
+    }
 
     private static async IAsyncEnumerable<T> ReadAllAsync<T>(
         IAsyncStreamReader<T> requests, [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -90,14 +116,14 @@ internal static class MethodBinder
         }
     }
 
-    private static Method<TRequest, TResponse> Find<TRequest, TResponse>(MethodType type)
+    private static Method<TRequest, TResponse> Find<TRequest, TResponse>(bool isStream)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage<TResponse>, new()
     {
         var (input, output) = (new TRequest().Descriptor, new TResponse().Descriptor);
         var found = input.File.Services.SelectMany(static service => service.Methods)
-            .Single(each => each.InputType == input && each.OutputType == output && each.IsServerStreaming == (type == MethodType.DuplexStreaming));
-        return new Method<TRequest, TResponse>(type, found.Service.FullName, found.Name, MarshallerOf<TRequest>(), MarshallerOf<TResponse>());
+            .Single(each => each.InputType == input && each.OutputType == output && each.IsServerStreaming == isStream);
+        return new(MethodType.DuplexStreaming, found.Service.FullName, found.Name, MarshallerOf<TRequest>(), MarshallerOf<TResponse>());
     }
 
     private static Marshaller<T> MarshallerOf<T>()
@@ -105,12 +131,7 @@ internal static class MethodBinder
     {
         var parser = (MessageParser<T>)new T().Descriptor.Parser;
         return new Marshaller<T>(
-            static (message, context) =>
-            {
-                context.SetPayloadLength(message.CalculateSize());
-                message.WriteTo(context.GetBufferWriter());
-                context.Complete();
-            },
+            static (_, _) => throw new NotSupportedException($"Responses are written by {nameof(GrpcFrames)}."),
             context =>
             {
                 try

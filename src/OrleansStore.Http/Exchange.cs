@@ -10,15 +10,16 @@ using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.Http;
 
-/// <summary>The state of one request and its response in the facade.</summary>
+/// <summary>The state of one request and its response in a front. Other protocols than REST derive from it.</summary>
 /// <param name="http">The server's view of the request. Valid until the answer is finished.</param>
 /// <param name="target">The request target as it was sent.</param>
 /// <param name="endpoint">The endpoint, or null if the API has no such path.</param>
 /// <param name="facade">The facade that answers.</param>
-internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoint, FacadeContext facade)
+internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoint, FacadeContext facade)
 {
     private readonly long _started = facade.Time.GetTimestamp();
     private string? _requestId;
+    private AnswerLease? _answer;
     private bool _isInStore;
     private TimeSpan _maxStaleness;
 
@@ -46,6 +47,9 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
 
     /// <summary>The request's share of <see cref="FacadeContext.Bodies"/>. It is released when the request ends.</summary>
     public BodyLease Body { get; } = new(facade.Bodies);
+
+    /// <summary>The request's share of <see cref="FacadeContext.Answers"/>. It is released when the request ends.</summary>
+    public AnswerLease Answer => _answer ??= new(Facade.Answers);
 
     /// <summary>How long the caller waits, counted from the arrival of the request.</summary>
     public TimeSpan Timeout { get; set; } = facade.Options.DefaultTimeout;
@@ -96,14 +100,52 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
     /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the store works on too many requests.</exception>
     public RequestContext Enter(bool isWrite)
     {
+        Admit();
+        IsProposed |= isWrite;
+        return Context with { Timeout = Max(Remaining, TimeSpan.FromMilliseconds(1)), Seen = Seen, MaxStaleness = _maxStaleness };
+    }
+
+    /// <summary>Takes an admission slot, unless the request has one.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the store works on too many requests.</exception>
+    public void Admit()
+    {
         if (!_isInStore)
         {
             Facade.Requests.Enter();
             _isInStore = true;
         }
+    }
 
-        IsProposed |= isWrite;
-        return Context with { Timeout = Max(Remaining, TimeSpan.FromMilliseconds(1)), Seen = Seen, MaxStaleness = _maxStaleness };
+    /// <summary>Waits up to <see cref="Timeout"/> for memory for the response. Other requests may use the admission slot meanwhile.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the memory did not become free in time.</exception>
+    public async ValueTask ReserveAnswerAsync(long bytes)
+    {
+        var wasAdmitted = _isInStore;
+        using var timeout = new CancellationTokenSource(Timeout, Facade.Time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, Http.RequestAborted);
+        Leave();
+        try
+        {
+            await Answer.ReserveAsync(bytes, end.Token);
+        }
+        catch (OperationCanceledException) when (!IsAbandoned)
+        {
+            Facade.Answers.CountRefused();
+            throw AnswerBudget.Throttled();
+        }
+
+        if (wasAdmitted)
+        {
+            Admit();
+        }
+    }
+
+    /// <summary>Releases the admission slot and all memory.</summary>
+    public void Release()
+    {
+        Leave();
+        Body.Release();
+        _answer?.Release();
     }
 
     /// <summary>Marks a write as handed over after it has entered, because the store now has its whole body.</summary>

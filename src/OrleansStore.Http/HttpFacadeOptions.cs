@@ -1,5 +1,6 @@
 using System.Net;
 using OrleansStore.Discovery;
+using OrleansStore.Http.Fronts;
 
 namespace OrleansStore.Http;
 
@@ -39,8 +40,8 @@ public sealed record HttpFacadeOptions
     public long MaxBufferedAnswerBytes { get; init; } = 256 * Mebibyte;
 
     /// <summary>
-    /// How long a client may stop reading its response before the connection is aborted. It applies to each 32 KiB of a long response, or 256 KiB of a
-    /// file. It is also the longest pause in the body of a file, unless the request specifies a timeout. In [1 s, 1 h]. Default 60 s.
+    /// How long a client may stop reading its response before the connection is aborted. A download of a file may stop for twice as long.
+    /// It is also the longest pause in the body of a file, unless the request specifies a timeout. In [1 s, 1 h]. Default 60 s.
     /// </summary>
     public TimeSpan StalledAnswerTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
@@ -101,6 +102,12 @@ public sealed record HttpFacadeOptions
 
     /// <summary>The service registry, if the host shares it with other fronts; not owned. If it is null, the facade runs one of its own.</summary>
     internal ServiceRegistry? Registry { get; init; }
+
+    /// <summary>The budgets, if the host shares them between fronts. If it is null, the front has budgets of its own.</summary>
+    internal SharedLimits? Shared { get; init; }
+
+    /// <summary>The most memory for one range of etcd or Consul, if that is more than <see cref="MaxBufferedAnswerBytes"/>.</summary>
+    internal long LargestAnswerBytes { get; init; }
 
     /// <summary>Returns the defaults, with less memory for bodies and responses if the process has little memory.</summary>
     /// <param name="memoryBytes">The memory limit of the process, such as <see cref="GCMemoryInfo.TotalAvailableMemoryBytes"/>.</param>

@@ -2,11 +2,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Logging;
 using OrleansStore.Contract;
 using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Listening;
 using OrleansStore.Http.Metrics;
 using OrleansStore.Http.Multiplexing;
@@ -23,13 +23,12 @@ namespace OrleansStore.Http;
 /// <summary>
 /// The REST API of one datacenter, as middleware. It finds the endpoint of a request, admits and authenticates it, and maps every failure to a response.
 /// </summary>
-internal sealed partial class StoreFacade : IDisposable
+internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
 {
     private readonly FacadeContext _context;
     private readonly RequestMetrics _metrics;
     private readonly MetricCollector _collector;
     private readonly Entrance _entrance;
-    private int _inFlight;
 
     /// <summary>Creates the facade.</summary>
     /// <param name="context">The store and the limits.</param>
@@ -38,10 +37,11 @@ internal sealed partial class StoreFacade : IDisposable
     /// <param name="conventions">Adds conventions, such as <c>RequireAuthorization</c>, to all endpoints.</param>
     public StoreFacade(
         FacadeContext context, IServiceProvider? host, Action<IEndpointConventionBuilder>? conventions, CancellationToken stopping)
+        : base("HTTP")
     {
         _context = context;
         _collector = new MetricCollector(context.Store.Datacenter, context.Options.MaxSeriesPerMetric);
-        _metrics = new RequestMetrics(context, () => Volatile.Read(ref _inFlight));
+        _metrics = new RequestMetrics(context, CountInFlight);
         _entrance = new Entrance(context, _metrics.Meter);
         Router = new EndpointRouter(Map, host);
 
@@ -110,70 +110,45 @@ internal sealed partial class StoreFacade : IDisposable
         }
     }
 
-    private async Task ServeAsync(Exchange exchange)
-    {
-        Interlocked.Increment(ref _inFlight);
-        var connection = exchange.Http.Features.Get<ConnectionEntry>();
-        connection?.Begin();
-        try
-        {
-            ExchangeTracing.Begin(exchange);
-            if (_context.Cors?.Apply(exchange.Http) == true)
-            {
-                await UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);
-                Reply.Start(exchange, StatusCodes.Status204NoContent);
-            }
-            else
-            {
-                await (exchange.Route.IsGuarded && _context.Requests.IsFull ? RefuseAsync(exchange) : AnswerAsync(exchange));
-            }
+    protected override string NameOf(Exchange exchange) => exchange.Route.Template;
 
-            await UnreadBody.FinishAsync(exchange);
-        }
-        catch (Exception e) when (e is OperationCanceledException or IOException && exchange.IsAbandoned)
+    protected override void BeginTrace(Exchange exchange) => ExchangeTracing.Begin(exchange);
+
+    protected override void Count(Exchange exchange, int status) => _metrics.Answered(exchange, status);
+
+    protected override async ValueTask<bool> EnterAsync(Exchange exchange)
+    {
+        if (_context.Cors?.Apply(exchange.Http) == true)
         {
-            // The client disconnected, so no response is needed. A write in progress continues.
+            await UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);
+            Reply.Start(exchange, StatusCodes.Status204NoContent);
+            return false;
         }
-        finally
+
+        if (exchange.Route.IsGuarded && _context.Requests.IsFull)
         {
-            exchange.Leave();
-            exchange.Body.Release();
-            connection?.End();
-            _metrics.Answered(exchange);
-            HttpSpans.End(exchange.Trace, exchange.Http);
-            Interlocked.Decrement(ref _inFlight);
+            _context.Requests.CountRefused();
+            await RefuseAsync(exchange, Problem.Throttled(RequestGate.Refusal));
+            return false;
         }
+
+        await _entrance.EnterAsync(exchange);
+        return true;
     }
 
-    private Task RefuseAsync(Exchange exchange)
+    protected override Task FailAsync(Exchange exchange, Exception exception)
     {
-        _context.Requests.CountRefused();
-        return FailAsync(exchange, Problem.Throttled(RequestGate.Refusal));
-    }
-
-    private static Task FailAsync(Exchange exchange, Problem problem) =>
-        EventStreamRetry.Applies(exchange, problem) ? EventStreamRetry.SendAsync(exchange, problem) : Reply.ProblemAsync(exchange, problem);
-
-    private async Task AnswerAsync(Exchange exchange)
-    {
-        Problem problem;
-        try
+        if (exchange.Response.HasStarted)
         {
-            await _entrance.EnterAsync(exchange);
-            await CheckAndHandleAsync(exchange);
-            return;
-        }
-        catch (Exception e) when (!exchange.Response.HasStarted && (!exchange.IsAbandoned || e is ProblemException or MalformedJsonException))
-        {
-            // The outermost handler: every exception gets the response that promises least about the outcome.
-            problem = ProblemOf(exchange, e);
+            // The server logs the exception, and breaks the response off after the bytes that were written.
+            return Task.FromException(exception);
         }
 
         exchange.Response.Clear();
-        await FailAsync(exchange, problem);
+        return RefuseAsync(exchange, ProblemOf(exchange, exception));
     }
 
-    private Task CheckAndHandleAsync(Exchange exchange)
+    protected override Task RunAsync(Exchange exchange)
     {
         var problem = exchange.Route.IsGuarded
             ? RequestHeaders.RefuseOtherSites(exchange) ?? RequestHeaders.ReadTimeout(exchange) ?? UnusedHeaders.Refuse(exchange)
@@ -227,13 +202,13 @@ internal sealed partial class StoreFacade : IDisposable
             case OperationCanceledException when !exchange.IsProposed:
                 return new Problem(ProblemTypes.Unavailable, "The request was cancelled before it was served. Retry it.");
             default:
-                LogFault(_context.Log, exception, exchange.Route.Template, exchange.Http.TraceIdentifier);
+                ReportFault(exchange, exception);
                 return exchange.IsProposed
                     ? ProblemDetails.FateUnknown()
                     : new Problem(ProblemTypes.Internal, "The server failed. Search its log for this requestId.");
         }
     }
 
-    [LoggerMessage(EventId = 5001, Level = LogLevel.Error, Message = "A request to {Route} failed because of an internal error. Trace {TraceId}.")]
-    private static partial void LogFault(ILogger logger, Exception exception, string route, string traceId);
+    private static Task RefuseAsync(Exchange exchange, Problem problem) =>
+        EventStreamRetry.Applies(exchange, problem) ? EventStreamRetry.SendAsync(exchange, problem) : Reply.ProblemAsync(exchange, problem);
 }

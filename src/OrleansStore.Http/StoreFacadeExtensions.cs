@@ -22,7 +22,7 @@ public static class StoreFacadeExtensions
 
     /// <summary>
     /// Configures the server for the facade. It removes the <c>Server</c> header, allows request lines long enough for every key and range, and leaves body
-    /// limits to the facade. Connections are counted and closed gracefully. Other limits are unchanged.
+    /// limits and slow readers to the facade. Connections are counted and closed gracefully. Other limits are unchanged.
     /// </summary>
     /// <remarks>Call this before adding endpoints. It replaces any earlier call of <see cref="KestrelServerOptions.ConfigureEndpointDefaults"/>.</remarks>
     /// <param name="server">The options of the server.</param>
@@ -36,8 +36,11 @@ public static class StoreFacadeExtensions
 
         // The request deadline already covers the body. A slow or briefly stalled connection is not a client error.
         server.Limits.MinRequestBodyDataRate = null;
+
+        // Long responses have their own timeout. The server's grace period of 5 s would cut off a steady reader whose system acknowledges in large steps.
+        server.Limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromMinutes(5));
         server.Limits.MaxRequestLineSize = Math.Max(server.Limits.MaxRequestLineSize, MaxRequestLineBytes);
-        server.ConfigureEndpointDefaults(endpoint => endpoint.Use(next => connection => connections.ServeAsync(connection, next)));
+        server.ConfigureEndpointDefaults(endpoint => endpoint.Use(next => connection => connections.ServeAsync(SendBuffer.Limit(connection), next)));
     }
 
     /// <summary>

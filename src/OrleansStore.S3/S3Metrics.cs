@@ -9,23 +9,20 @@ internal sealed class S3Metrics : IDisposable
 {
     private readonly Counter<long> _requests;
     private readonly Histogram<double> _durations;
-    private readonly UpDownCounter<long> _inFlight;
     private readonly Counter<long> _received;
     private readonly Counter<long> _sent;
 
-    public S3Metrics(string datacenter)
+    public S3Metrics(string datacenter, Func<long> inFlight)
     {
         Meter = new Meter("OrleansStore.S3", version: null, tags: [new("datacenter", datacenter)]);
         _requests = Meter.CreateCounter<long>("orleansstore.s3.requests", "{request}", "S3 requests answered, by operation and status.");
         _durations = Meter.CreateHistogram<double>("orleansstore.s3.request.duration", "s", "Time from the request headers to the end of the response.");
-        _inFlight = Meter.CreateUpDownCounter<long>("orleansstore.s3.in_flight", "{request}", "S3 requests in progress.");
+        Meter.CreateObservableUpDownCounter("orleansstore.s3.in_flight", inFlight, "{request}", "S3 requests in progress.");
         _received = Meter.CreateCounter<long>("orleansstore.s3.received", "By", "Bytes of request bodies.");
         _sent = Meter.CreateCounter<long>("orleansstore.s3.sent", "By", "Bytes of objects sent.");
     }
 
     public Meter Meter { get; }
-
-    public void Begin() => _inFlight.Add(1);
 
     /// <param name="operation">The name of the operation.</param>
     /// <param name="status">The HTTP status.</param>
@@ -34,7 +31,6 @@ internal sealed class S3Metrics : IDisposable
     public void End(string operation, int status, TimeSpan elapsed, S3Exchange? exchange)
     {
         var label = new KeyValuePair<string, object?>("operation", operation);
-        _inFlight.Add(-1);
         _requests.Add(1, label, new("status", status.ToString(CultureInfo.InvariantCulture)));
         _durations.Record(elapsed.TotalSeconds, label);
         _received.Add(exchange?.ReceivedBytes ?? 0);

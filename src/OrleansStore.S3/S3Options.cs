@@ -5,7 +5,7 @@ namespace OrleansStore.S3;
 
 /// <summary>The settings of one S3 front.</summary>
 /// <param name="RootKey">The key that has all rights; null if only the keys of users are accepted.</param>
-/// <param name="Limits">The limits of the HTTP API. Those on concurrent requests and on failed authentications also apply to S3, counted separately.</param>
+/// <param name="Limits">The limits of all fronts.</param>
 internal sealed record S3Options(S3RootKey? RootKey, HttpFacadeOptions Limits)
 {
     /// <summary>How long a request to the store may make no progress. It covers an election, and is below the read timeouts of the common clients.</summary>

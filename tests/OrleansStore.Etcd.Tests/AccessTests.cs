@@ -97,6 +97,35 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
     }
 
     [Fact]
+    public async Task Watch_EndsAlone_WhenItsRightIsTakenAway()
+    {
+        var (user, token) = await CreateUserAsync();
+        using var etcd = new Connection(store.Endpoint, $"{user}/", token.Token);
+        using var stream = etcd.Watch();
+        var (lost, kept) = (await stream.CreateAsync(new() { Key = etcd.Key("lost") }), await stream.CreateAsync(new() { Key = etcd.Key("kept") }));
+
+        await store.Administrator.Access.PutRoleAsync(new(user) { Rules = [new("etcd", etcd.Key("kept").ToByteArray(), KeyRights.Read | KeyRights.Write)] });
+        var end = await stream.NextAsync();
+        await etcd.PutAsync("kept");
+
+        Assert.Equal((lost.WatchId, true), (end.WatchId, end.Canceled));
+        Assert.EndsWith("permission denied", end.CancelReason, StringComparison.Ordinal);
+        Assert.Equal(kept.WatchId, (await stream.NextAsync()).WatchId);
+    }
+
+    [Fact]
+    public async Task FailureLimit_IsSharedBetweenFronts()
+    {
+        var shared = new Http.Fronts.SharedLimits(new() { MaxAuthenticationFailures = 1 }, new StoppedClock());
+        var options = EtcdStore.OptionsFor("etcd") with { Limits = new() { Shared = shared } };
+        using var first = new Connection(new Uri((await store.ServeAsync(options)).Urls.First()), token: "wrong");
+        using var second = new Connection(new Uri((await store.ServeAsync(options)).Urls.First()), token: "wrong");
+
+        await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", first.GetAsync("a"));
+        await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", second.GetAsync("a"));
+    }
+
+    [Fact]
     public async Task ClientCertificate_NamesTheUser_OverGrpcAndJson()
     {
         using var folder = new TestFolder();
@@ -133,5 +162,10 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
         await access.PutRoleAsync(new(name) { Rules = [new("etcd", Encoding.UTF8.GetBytes($"{name}/"), KeyRights.Read | KeyRights.Write)] });
         await access.PutUserAsync(name, [name]);
         return (name, await access.CreateCredentialAsync(name));
+    }
+
+    private sealed class StoppedClock : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
     }
 }

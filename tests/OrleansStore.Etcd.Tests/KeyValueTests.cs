@@ -105,17 +105,6 @@ public sealed class KeyValueTests(EtcdStore store) : IDisposable
     }
 
     [Fact]
-    public async Task Deletion_WhosePreviousRecordsAreTooLarge_IsRefused_AndDeletesNothing()
-    {
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(i => _etcd.PutAsync($"{i}", new string('v', 1_000_000))));
-
-        var deletion = _etcd.Keys.DeleteRangeAsync(new() { Key = _etcd.Start, RangeEnd = _etcd.End, PrevKv = true });
-
-        await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: the response is too large", deletion.ResponseAsync);
-        Assert.Equal(4, (await _etcd.ListAsync()).Kvs.Count);
-    }
-
-    [Fact]
     public async Task UnsupportedMethods_AreUnimplemented()
     {
         var (maintenance, cluster) = (new Maintenance.MaintenanceClient(_etcd.Channel), new Cluster.ClusterClient(_etcd.Channel));

@@ -99,11 +99,11 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
     [Fact]
     public async Task Outbox_JoinsTheQueuedEventsOfAWatch_ButNotAcrossOtherResponses()
     {
-        var outbox = new WatchOutbox();
+        using var outbox = new WatchOutbox(new(new(1 << 20, TimeProvider.System)));
         foreach (var (id, revision, events) in new[] { (1, 1, 1), (1, 2, 2), (-1, 2, 0), (1, 3, 1), (2, 3, 1) })
         {
             var changes = Enumerable.Repeat(new Protocol.Event(), events);
-            await outbox.AddAsync(new() { WatchId = id, Header = new() { Revision = revision }, Events = { changes } }, mayFragment: false, default);
+            await outbox.AddAsync(new() { WatchId = id, Header = new() { Revision = revision }, Events = { changes } }, default);
         }
 
         outbox.Fail(new TimeoutException());

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Http;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
+using OrleansStore.Http.Fronts;
 
 namespace OrleansStore.Consul.Calls;
 
@@ -29,8 +30,8 @@ internal static class Answers
     public static async Task SendJsonAsync<T>(this ConsulCall call, T value, int status = StatusCodes.Status200OK)
     {
         await StartAsync(call.Exchange, status, "application/json");
-        await JsonSerializer.SerializeAsync(
-            call.Exchange.Response.BodyWriter, value, call.Query.Has("pretty") ? Pretty : JsonSerializerOptions.Default, call.Aborted);
+        var output = new PacedOutput(call.Exchange.Http, call.Exchange.Facade.Answers).AsPipeWriter();
+        await JsonSerializer.SerializeAsync(output, value, call.Query.Has("pretty") ? Pretty : JsonSerializerOptions.Default, call.Aborted);
     }
 
     public static Task SendEmptyAsync(this ConsulCall call, int status = StatusCodes.Status200OK) => SendBytesAsync(call.Exchange, status, default);
@@ -46,23 +47,10 @@ internal static class Answers
     }
 
     /// <summary>Sends an answer that holds records, and counts them against the memory for answers until the client has read them.</summary>
-    public static async Task HoldAsync(this ConsulCall call, IEnumerable<StoreRecord> records, Func<Task> send)
+    public static Task HoldAsync(this ConsulCall call, IEnumerable<StoreRecord> records, Func<Task> send)
     {
-        var (budget, bytes) = (call.Exchange.Facade.Answers, records.Sum(static record => (long)record.Key.Bytes.Length + record.Value.Length));
-        var held = bytes > PacedOutput.PieceBytes ? bytes : 0;
-        if (held > 0 && budget.Take(held, held) == 0)
-        {
-            throw new ConsulException(StatusCodes.Status429TooManyRequests, AnswerBudget.Refusal);
-        }
-
-        try
-        {
-            await send();
-        }
-        finally
-        {
-            budget.Return(held);
-        }
+        call.Exchange.Answer.Cover(BudgetedReads.SizeOf(records), mayRefuse: !call.Exchange.IsProposed);
+        return send();
     }
 
     private static async ValueTask StartAsync(Exchange exchange, int status, string? contentType)

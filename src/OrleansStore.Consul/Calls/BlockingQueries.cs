@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Discovery.Model;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Problems;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
@@ -32,18 +33,18 @@ internal static class BlockingQueries
     /// <summary>Reads all records of a range at one revision, which is the index.</summary>
     public static async ValueTask<ImmutableArray<StoreRecord>> ReadRangeAsync(this ConsulCall call, KeyRange range, bool includeValues)
     {
-        var (consistency, maxBytes) = (call.Query.Consistency, call.Exchange.Facade.Options.MaxBufferedAnswerBytes);
-        var request = new ReadRangeRequest(range) { IncludeValues = includeValues, Consistency = consistency, MaxBytes = maxBytes };
+        var (consistency, maxBytes) = (call.Query.Consistency, call.Exchange.Facade.Answers.LargestAnswerBytes);
+        ReadRangeRequest Within(long bytes) => new(range) { IncludeValues = includeValues, Consistency = consistency, MaxMemoryBytes = bytes };
         RangeReply read;
         if (call.Query.Index == Revision.None)
         {
-            read = Served(await call.ExecuteAsync(request, isWrite: false));
+            read = Served(await BudgetedReads.ReadRangeAsync(call.Exchange, int.MaxValue, bytes => call.ExecuteAsync(Within(bytes), isWrite: false)));
         }
         else
         {
             var now = Served(await call.ExecuteAsync(new ReadRangeRequest(range) { Limit = 0, Consistency = consistency }, isWrite: false));
             await WaitAsync(call, range, StartOfWait(call, now.Revision));
-            read = Served(await ReadAgainAsync(call, request));
+            read = Served(await BudgetedReads.ReadRangeAsync(call.Exchange, int.MaxValue, bytes => ReadAgainAsync(call, Within(bytes))));
         }
 
         call.SetIndex(read.Revision.Value);

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Consul.Calls;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Problems;
 using OrleansStore.Service.Requests;
 
@@ -44,7 +45,10 @@ internal static class TransactionHandler
     /// <exception cref="ProblemException">The store did not decide it.</exception>
     public static async ValueTask<WriteResult> CommitAsync(ConsulCall call, OrderedStep[] steps, bool isWrite)
     {
-        var result = (await call.ExecuteAsync(new OrderedRequest(new OrderedTransaction([.. steps])), isWrite)).Result;
+        var transaction = new OrderedTransaction([.. steps]);
+        await BudgetedReads.AdmitAsync(call.Exchange, transaction);
+        var result = (await call.ExecuteAsync(new OrderedRequest(transaction), isWrite)).Result;
+        BudgetedReads.Hold(call.Exchange, transaction, result);
         return result is { Status: WriteStatus.Applied or WriteStatus.PreconditionFailed, Ordered: not null }
             ? result
             : throw new ProblemException(ProblemDetails.Of(result, call.Exchange.Facade.Store.Shortage));

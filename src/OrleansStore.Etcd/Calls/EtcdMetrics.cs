@@ -8,7 +8,6 @@ internal sealed class EtcdMetrics : IDisposable
 {
     private readonly Counter<long> _requests;
     private readonly Histogram<double> _durations;
-    private long _inFlight;
     private long _watches;
 
     public EtcdMetrics(string datacenter)
@@ -16,13 +15,13 @@ internal sealed class EtcdMetrics : IDisposable
         Meter = new Meter("OrleansStore.Etcd", version: null, tags: [new("datacenter", datacenter)]);
         _requests = Meter.CreateCounter<long>("orleansstore.etcd.requests", "{request}", "Calls of etcd clients that have ended, by method and gRPC code.");
         _durations = Meter.CreateHistogram<double>("orleansstore.etcd.request.duration", "s", "The duration of calls, except streams, locks and campaigns.");
-        Meter.CreateObservableUpDownCounter("orleansstore.etcd.in_flight", () => Volatile.Read(ref _inFlight), "{request}", "Calls and streams in progress.");
         Meter.CreateObservableUpDownCounter("orleansstore.etcd.watches", () => Volatile.Read(ref _watches), "{watch}", "Open watches of etcd clients.");
     }
 
     public Meter Meter { get; }
 
-    public void Begin() => Interlocked.Increment(ref _inFlight);
+    public void ObserveInFlight(Func<long> count) =>
+        Meter.CreateObservableUpDownCounter("orleansstore.etcd.in_flight", count, "{request}", "Calls and streams in progress.");
 
     /// <param name="method">The name of the method.</param>
     /// <param name="code">How the call ended.</param>
@@ -30,7 +29,6 @@ internal sealed class EtcdMetrics : IDisposable
     public void End(string method, StatusCode code, TimeSpan? elapsed)
     {
         var label = new KeyValuePair<string, object?>("method", method);
-        Interlocked.Decrement(ref _inFlight);
         _requests.Add(1, label, new("code", Enum.GetName(code)));
         if (elapsed is { } duration)
         {

@@ -4,7 +4,7 @@ namespace OrleansStore.Etcd.Calls;
 
 /// <summary>The settings of one etcd front.</summary>
 /// <param name="Keyspace">The name of the keyspace that it serves.</param>
-/// <param name="Limits">The limits of the HTTP API. Those on concurrent requests and on failed authentications also apply here, counted separately.</param>
+/// <param name="Limits">The limits of all fronts.</param>
 internal sealed record EtcdOptions(string Keyspace, HttpFacadeOptions Limits)
 {
     /// <summary>The timeout of a request to the store, unless the caller's deadline is earlier. It is etcd's, and covers an election.</summary>

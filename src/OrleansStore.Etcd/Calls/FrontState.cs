@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.Extensions.Logging;
+using OrleansStore.Http;
 using OrleansStore.Http.Authentication;
 using OrleansStore.Service;
 using OrleansStore.Service.Fronts;
@@ -18,17 +20,21 @@ internal sealed class FrontState : IDisposable
     /// <param name="store">The service of the default keyspace; not owned.</param>
     /// <param name="options">The settings.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="logger">The logger for internal errors.</param>
     /// <param name="stopping">Is set when the server begins to stop.</param>
-    public FrontState(IStoreService store, EtcdOptions options, TimeProvider time, CancellationToken stopping)
+    public FrontState(IStoreService store, EtcdOptions options, TimeProvider time, ILogger logger, CancellationToken stopping)
     {
         (Store, Options, Time, Stopping) = (store, options, time, stopping);
+        Facade = new FacadeContext(store, options.Limits, time, logger);
         Keyspace = new FrontKeyspace(store, options.Keyspace, time);
         Metrics = new EtcdMetrics(store.Datacenter);
-        Authenticator = new FrontAuthenticator(store, options.Limits, ProtocolName, Metrics.Meter, time);
+        Authenticator = new FrontAuthenticator(Facade, ProtocolName, Metrics.Meter);
         MemberId = IdOf(store.Datacenter);
     }
 
     public IStoreService Store { get; }
+
+    public FacadeContext Facade { get; }
 
     public EtcdOptions Options { get; }
 
@@ -50,9 +56,5 @@ internal sealed class FrontState : IDisposable
     /// <summary>Returns a stable id for a name, such as that of a datacenter. It is never 0.</summary>
     public static ulong IdOf(string name) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) | 1;
 
-    public void Dispose()
-    {
-        Authenticator.Dispose();
-        Metrics.Dispose();
-    }
+    public void Dispose() => Metrics.Dispose();
 }

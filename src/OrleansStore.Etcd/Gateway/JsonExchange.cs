@@ -6,36 +6,26 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Http;
+using OrleansStore.Http.Budgets;
+using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Etcd.Gateway;
 
 /// <summary>Reads the requests and writes the responses of the JSON gateway.</summary>
 internal static class JsonExchange
 {
-    // The largest message in base64, with room for the names of many steps.
-    private const int MaxBodyBytes = 3 * 1024 * 1024;
+    /// <summary>The largest message in base64, with room for the names of many steps.</summary>
+    public const int MaxBodyBytes = 3 * 1024 * 1024;
 
-    // The requests of watches and keep-alives have no values.
-    private const int MaxStreamedBytes = 64 * 1024;
+    // The largest transaction, with all members of all steps, has fewer tokens.
+    private const int MaxTokens = 64 * 1024;
+
+    // Some clients parse each chunk of a stream. A response with up to this many bytes in Protocol Buffers is therefore sent as one chunk.
+    private const int MaxChunkBytes = 4 * 1024 * 1024;
 
     // Each nested transaction has three levels. Protocol Buffers allows as many of them.
     private const int MaxDepth = 150;
-
-    /// <summary>Reads the body as one message. An empty body is an empty message.</summary>
-    public static async ValueTask<T> ReadAsync<T>(HttpContext http)
-        where T : IMessage, new()
-    {
-        var reader = http.Request.BodyReader;
-        var read = await reader.ReadAtLeastAsync(MaxBodyBytes + 1, http.RequestAborted);
-        try
-        {
-            return read.Buffer.Length > MaxBodyBytes ? throw EtcdErrors.RequestTooLarge() : read.Buffer.IsEmpty ? new T() : Parse<T>(read.Buffer);
-        }
-        finally
-        {
-            reader.AdvanceTo(read.Buffer.End);
-        }
-    }
 
     /// <summary>Reads the body as a sequence of messages, and returns each as soon as it has arrived.</summary>
     public static async IAsyncEnumerable<T> ReadAllAsync<T>(HttpContext http, [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -63,16 +53,35 @@ internal static class JsonExchange
         }
     }
 
-    public static Task SendAsync(HttpContext http, IMessage response) => SendAsync(http, isLine: false, writer => MessageJson.Write(writer, response));
-
-    /// <summary>Sends one response of a stream as one line, in one chunk. Some clients parse each chunk.</summary>
-    public static Task SendResultAsync(HttpContext http, IMessage response) => SendAsync(http, isLine: true, writer =>
+    /// <summary>Sends a response. In a stream, it is one line.</summary>
+    /// <param name="exchange">The request.</param>
+    /// <param name="response">The response.</param>
+    /// <param name="size">Its size in Protocol Buffers.</param>
+    /// <param name="isStream">Whether the method streams its responses.</param>
+    public static async Task SendAsync(Exchange exchange, IMessage response, int size, bool isStream)
     {
-        writer.WriteStartObject();
-        writer.WritePropertyName("result");
-        MessageJson.Write(writer, response);
-        writer.WriteEndObject();
-    });
+        if (size <= (isStream ? MaxChunkBytes : PacedOutput.PieceBytes))
+        {
+            await new PacedOutput(exchange.Http, exchange.Facade.Answers).WriteChunkAsync(Format(exchange.Http, isStream, size, writer =>
+            {
+                BeginResult(writer, isStream);
+                MessageJson.Write(writer, response);
+                EndResult(writer, isStream);
+            }));
+            return;
+        }
+
+        if (!exchange.Response.HasStarted)
+        {
+            exchange.Response.ContentType = "application/json";
+        }
+
+        var stream = new JsonStream(exchange);
+        BeginResult(stream.Writer, isStream);
+        await MessageJson.WriteAsync(stream, response);
+        EndResult(stream.Writer, isStream);
+        await stream.CompleteAsync();
+    }
 
     /// <param name="http">The request.</param>
     /// <param name="error">The error.</param>
@@ -85,7 +94,7 @@ internal static class JsonExchange
             http.Response.StatusCode = status;
         }
 
-        return SendAsync(http, isStream, writer =>
+        var text = Format(http, isStream, error.Detail.Length, writer =>
         {
             writer.WriteStartObject();
             if (isStream)
@@ -106,12 +115,30 @@ internal static class JsonExchange
 
             writer.WriteEndObject();
         });
+        return http.Response.BodyWriter.WriteAsync(text, http.RequestAborted).AsTask();
     }
 
-    private static async Task SendAsync(HttpContext http, bool isLine, Action<Utf8JsonWriter> write)
+    private static void BeginResult(Utf8JsonWriter writer, bool isStream)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        await using (var writer = new Utf8JsonWriter(buffer))
+        if (isStream)
+        {
+            writer.WriteStartObject();
+            writer.WritePropertyName("result");
+        }
+    }
+
+    private static void EndResult(Utf8JsonWriter writer, bool isStream)
+    {
+        if (isStream)
+        {
+            writer.WriteEndObject();
+        }
+    }
+
+    private static ReadOnlyMemory<byte> Format(HttpContext http, bool isLine, int size, Action<Utf8JsonWriter> write)
+    {
+        var buffer = new ArrayBufferWriter<byte>((size / 2 * 3) + 512);
+        using (var writer = new Utf8JsonWriter(buffer))
         {
             write(writer);
         }
@@ -122,7 +149,7 @@ internal static class JsonExchange
             (http.Response.ContentType, http.Response.ContentLength) = ("application/json", isLine ? null : buffer.WrittenCount);
         }
 
-        await http.Response.Body.WriteAsync(buffer.WrittenMemory, http.RequestAborted);
+        return buffer.WrittenMemory;
     }
 
     /// <returns>The first message, which is removed from the bytes; null if it is incomplete, or if there are no more.</returns>
@@ -131,13 +158,13 @@ internal static class JsonExchange
     {
         var blanks = new SequenceReader<byte>(bytes);
         bytes = bytes.Slice(blanks.AdvancePastAny(" \t\r\n"u8));
-        var window = bytes.Slice(0, Math.Min(bytes.Length, MaxStreamedBytes));
+        var window = bytes.Slice(0, Math.Min(bytes.Length, EtcdLimits.MaxStreamedBytes));
         try
         {
             var reader = new Utf8JsonReader(window, isFinalBlock: false, default);
             if (!reader.Read() || !reader.TrySkip())
             {
-                return window.Length == MaxStreamedBytes ? throw EtcdErrors.RequestTooLarge()
+                return window.Length == EtcdLimits.MaxStreamedBytes ? throw EtcdErrors.RequestTooLarge()
                     : isFinal && !window.IsEmpty ? throw EtcdErrors.Invalid("The body ends within a message.")
                     : default;
             }
@@ -151,11 +178,13 @@ internal static class JsonExchange
         }
     }
 
-    private static T Parse<T>(ReadOnlySequence<byte> bytes)
+    /// <summary>Parses one message.</summary>
+    public static T Parse<T>(ReadOnlySequence<byte> bytes)
         where T : IMessage, new()
     {
         try
         {
+            RequireFewTokens(bytes);
             using var document = JsonDocument.Parse(bytes, new JsonDocumentOptions { MaxDepth = MaxDepth });
             var message = new T();
             MessageJson.Read(document.RootElement, message);
@@ -165,6 +194,19 @@ internal static class JsonExchange
         {
             // The second kind reports an escape that is not valid Unicode.
             throw EtcdErrors.Invalid(malformed.Message);
+        }
+    }
+
+    // A document and its messages take many times the memory of their text.
+    private static void RequireFewTokens(ReadOnlySequence<byte> bytes)
+    {
+        var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = MaxDepth });
+        for (var (tokens, objects) = (0, 0); reader.Read();)
+        {
+            if (++tokens > MaxTokens || (reader.TokenType == JsonTokenType.StartObject && ++objects > EtcdLimits.MaxNestedMessages))
+            {
+                throw EtcdErrors.TooManySteps();
+            }
         }
     }
 

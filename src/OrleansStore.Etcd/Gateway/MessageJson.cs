@@ -4,6 +4,7 @@ using System.Numerics;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Etcd.Gateway;
 
@@ -46,14 +47,8 @@ internal static class MessageJson
     public static void Write(Utf8JsonWriter writer, IMessage message)
     {
         writer.WriteStartObject();
-        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
+        foreach (var (field, value) in FieldsOf(message))
         {
-            var value = field.Accessor.GetValue(message);
-            if (field.HasPresence ? !field.Accessor.HasValue(message) : IsDefault(value))
-            {
-                continue;
-            }
-
             writer.WritePropertyName(field.Name);
             if (value is not IList items)
             {
@@ -71,6 +66,62 @@ internal static class MessageJson
         }
 
         writer.WriteEndObject();
+    }
+
+    /// <summary>Writes the same text as <see cref="Write"/>, and sends it piece by piece.</summary>
+    public static async ValueTask WriteAsync(JsonStream stream, IMessage message)
+    {
+        var writer = stream.Writer;
+        writer.WriteStartObject();
+        foreach (var (field, value) in FieldsOf(message))
+        {
+            if (value is ByteString bytes)
+            {
+                await stream.WriteBase64Async(field.Name, bytes.Memory);
+            }
+            else if (value is IList items)
+            {
+                writer.WriteStartArray(field.Name);
+                foreach (var item in items)
+                {
+                    await WriteValueAsync(stream, item, field);
+                    await (stream.IsFull ? stream.FlushAsync() : default);
+                }
+
+                writer.WriteEndArray();
+            }
+            else
+            {
+                writer.WritePropertyName(field.Name);
+                await WriteValueAsync(stream, value, field);
+            }
+        }
+
+        writer.WriteEndObject();
+    }
+
+    /// <summary>Returns the fields that are encoded, with their values.</summary>
+    public static IEnumerable<(FieldDescriptor Field, object Value)> FieldsOf(IMessage message)
+    {
+        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
+        {
+            var value = field.Accessor.GetValue(message);
+            if (field.HasPresence ? field.Accessor.HasValue(message) : !IsDefault(value))
+            {
+                yield return (field, value);
+            }
+        }
+    }
+
+    private static ValueTask WriteValueAsync(JsonStream stream, object value, FieldDescriptor field)
+    {
+        if (value is IMessage inner)
+        {
+            return WriteAsync(stream, inner);
+        }
+
+        WriteValue(stream.Writer, value, field);
+        return default;
     }
 
     private static object ReadValue(JsonElement json, FieldDescriptor field)

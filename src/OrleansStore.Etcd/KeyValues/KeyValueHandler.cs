@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Etcd.KeyValues;
@@ -29,7 +30,15 @@ internal static class KeyValueHandler
     public static async ValueTask<DeleteRangeResponse> DeleteAsync(EtcdCall call, DeleteRangeRequest request)
     {
         var result = await PerformAsync(call, request, Steps.Of(request));
-        return Responses.OfDelete(RequireApplied(result), call.Header(result.Revision));
+        if (!IsTooLarge(result))
+        {
+            return Responses.OfDelete(RequireApplied(result), call.Header(result.Revision));
+        }
+
+        var whole = await PerformLargeAsync(call, new TxnRequest { Success = { new RequestOp { RequestDeleteRange = request } } });
+        var response = whole.Responses[0].ResponseDeleteRange;
+        response.Header = whole.Header;
+        return response;
     }
 
     public static async ValueTask<TxnResponse> TxnAsync(EtcdCall call, TxnRequest request)
@@ -37,7 +46,9 @@ internal static class KeyValueHandler
         var step = Steps.Of(request, EtcdLimits.MaxSteps);
         DuplicateKeys.Refuse(request);
         var result = await PerformAsync(call, request, step);
-        return Responses.OfTxn(request, RequireApplied(result), result, call.Header(result.Revision));
+        return IsTooLarge(result)
+            ? await PerformLargeAsync(call, request)
+            : Responses.OfTxn(request, RequireApplied(result), result, call.Header(result.Revision));
     }
 
     public static async ValueTask<CompactionResponse> CompactAsync(EtcdCall call, CompactionRequest request)
@@ -57,9 +68,26 @@ internal static class KeyValueHandler
             throw EtcdErrors.RequestTooLarge();
         }
 
-        var result = (await call.ExecuteAsync(new OrderedRequest(TransactionOf(step)))).Result;
+        var transaction = TransactionOf(step);
+        await BudgetedReads.AdmitAsync(call.Exchange, transaction);
+        if (!transaction.IsReadOnly)
+        {
+            call.Exchange.MarkProposed();
+        }
+
+        var result = (await call.ExecuteAsync(new OrderedRequest(transaction))).Result;
+        BudgetedReads.Hold(call.Exchange, transaction, result);
         return result.Ordered is null ? throw EtcdErrors.Of(result.Status) : result;
     }
+
+    private static bool IsTooLarge(WriteResult result) =>
+        result.Status != WriteStatus.Applied && result.Ordered!.Failures().All(static step => step.Outcome == StepOutcome.TooLarge);
+
+    private static Task<TxnResponse> PerformLargeAsync(EtcdCall call, TxnRequest request) => new LargeResults(call).RunAsync(request, async bare =>
+    {
+        var result = await PerformAsync(call, request, Steps.Of(bare, EtcdLimits.MaxSteps));
+        return (Responses.OfTxn(bare, RequireApplied(result), result, call.Header(result.Revision)), result.Ordered!.HasChanged);
+    });
 
     private static OrderedTransaction TransactionOf(OrderedStep step)
     {
@@ -96,6 +124,6 @@ internal static class KeyValueHandler
         StepOutcome.Compacted => EtcdErrors.Compacted(),
         StepOutcome.FutureRevision => EtcdErrors.FutureRevision(),
         _ => EtcdErrors.ResponseTooLarge(
-            $"a write or a transaction returns at most {OrderedTransaction.MaxResultBytes} bytes. Nothing was changed. Read the keys with Range"),
+            $"the request examines more than {OrderedTransaction.MaxVisitedRecords} keys, or its lease has too many. Nothing was changed"),
     };
 }

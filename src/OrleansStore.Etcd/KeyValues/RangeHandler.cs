@@ -1,16 +1,17 @@
 using System.Runtime.CompilerServices;
+using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing.Scans;
 using static OrleansStore.Etcd.Protocol.RangeRequest.Types;
 
 namespace OrleansStore.Etcd.KeyValues;
 
-/// <summary>Serves <c>Range</c>. Unlike a read in a transaction, it can return many pages, and can be served without a majority.</summary>
+/// <summary>Serves <c>Range</c>. Unlike a read in a transaction, it can be served without a majority.</summary>
 internal static class RangeHandler
 {
-    private const long MaxBytes = 256 * 1024 * 1024;
-
     private static readonly Comparer<ReadOnlyMemory<byte>> ByteOrder =
         Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
 
@@ -40,37 +41,47 @@ internal static class RangeHandler
 
     private static async ValueTask<RangeResponse> ReadRangeAsync(EtcdCall call, RangeRequest request, ReadConsistency consistency)
     {
-        var (range, query, isPlain) = (Translation.RangeOf(request.Key, request.RangeEnd), Steps.QueryOf(request), IsPlain(request));
-        var limit = query.Limit is > 0 and < int.MaxValue ? (int)query.Limit : int.MaxValue;
-        var read = new ReadRangeRequest(range)
+        var limit = RecordsNeededFor(request);
+        var reply = await BudgetedReads.ReadRangeAsync(call.Exchange, limit, bytes => ReadAsync(call, request, limit, bytes, consistency));
+
+        // A client that asked for all records would take the first part for the whole.
+        return reply.More && limit == int.MaxValue
+            ? throw TooLarge(call)
+            : Select(request, reply.Records, new RangeResponse { Header = call.Header(reply.CurrentRevision), Count = reply.Count });
+    }
+
+    public static RpcException TooLarge(EtcdCall call) => EtcdErrors.ResponseTooLarge(
+        $"its records may take {call.Front.Facade.Answers.LargestAnswerBytes} bytes of memory. Read them in pages, with a limit and no sorting or filters");
+
+    /// <summary>Returns how many records from the start of the range decide the response.</summary>
+    public static int RecordsNeededFor(RangeRequest request) => request.CountOnly ? 0 : IsPlain(request) ? LimitOf(request) : int.MaxValue;
+
+    /// <summary>Reads the first records of the range, unfiltered and in key order. The caller has reserved the memory.</summary>
+    public static async ValueTask<RangeReply> ReadAsync(EtcdCall call, RangeRequest request, int limit, long memoryBytes, ReadConsistency consistency)
+    {
+        var (range, query) = (Translation.RangeOf(request.Key, request.RangeEnd), Steps.QueryOf(request));
+        var reply = await call.ExecuteAsync(new ReadRangeRequest(range)
         {
-            Limit = query.CountOnly ? 0 : isPlain ? limit : int.MaxValue,
+            Limit = limit,
             At = query.AtRevision,
             IncludeValues = !query.KeysOnly || query.OrderBy == RangeOrder.Value,
             Consistency = consistency,
-            MaxBytes = MaxBytes,
-        };
-        var reply = await call.ExecuteAsync(read);
-        if (reply.Status != ReadStatus.Found)
-        {
-            throw EtcdErrors.Of(reply.Status);
-        }
-
-        // A client that asked for all records would take the first part for the whole.
-        if (reply.More && read.Limit == int.MaxValue)
-        {
-            throw EtcdErrors.ResponseTooLarge($"a range has at most {MaxBytes} bytes. Read it in pages, with a limit and without sorting or filters");
-        }
-
-        IReadOnlyList<StoreRecord> records = isPlain ? reply.Records : [.. Sort(reply.Records.Where(record => Passes(record, query)), query)];
-        return new RangeResponse
-        {
-            Header = call.Header(reply.CurrentRevision),
-            Kvs = { records.Take(limit).Select(record => Translation.KeyValueOf(record, withValue: !query.KeysOnly)) },
-            More = !query.CountOnly && (reply.More || records.Count > limit),
-            Count = reply.Count,
-        };
+            MaxMemoryBytes = memoryBytes,
+        });
+        return reply.Status == ReadStatus.Found ? reply : throw EtcdErrors.Of(reply.Status);
     }
+
+    /// <summary>Filters, sorts and limits records, and adds them to a response that has the count of the range.</summary>
+    public static RangeResponse Select(RangeRequest request, IReadOnlyList<StoreRecord> read, RangeResponse response)
+    {
+        var (query, limit) = (Steps.QueryOf(request), LimitOf(request));
+        var records = IsPlain(request) ? read : [.. Sort(read.Where(record => Passes(record, query)), query)];
+        response.Kvs.Add(records.Take(limit).Select(record => Translation.KeyValueOf(record, withValue: !query.KeysOnly)));
+        response.More = !query.CountOnly && (read.Count < response.Count || records.Count > limit);
+        return response;
+    }
+
+    private static int LimitOf(RangeRequest request) => request.Limit is > 0 and < int.MaxValue ? (int)request.Limit : int.MaxValue;
 
     /// <summary>Whether the request takes the records as the store returns them: unfiltered and in key order.</summary>
     private static bool IsPlain(RangeRequest request) =>

@@ -41,6 +41,8 @@ internal static class EtcdErrors
 
     public static RpcException NoLeader() => Of(StatusCode.Unavailable, NoLeaderText);
 
+    public static RpcException Cancelled() => Of(StatusCode.Cancelled, "context canceled");
+
     public static RpcException Stopping() => Of(StatusCode.Unavailable, "etcdserver: server stopped");
 
     /// <param name="advice">The limit, and how to stay below it.</param>
@@ -89,7 +91,7 @@ internal static class EtcdErrors
         _ => Of(StatusCode.Unavailable, refusal.Message),
     };
 
-    private static RpcException TooManyRequests() => Of(StatusCode.ResourceExhausted, "etcdserver: too many requests");
+    public static RpcException TooManyRequests() => Of(StatusCode.ResourceExhausted, "etcdserver: too many requests");
 
     private static RpcException NoSpace() => Of(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
 

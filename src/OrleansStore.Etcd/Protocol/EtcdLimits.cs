@@ -14,6 +14,12 @@ internal static class EtcdLimits
     /// <summary>The largest message that is read. It is above <see cref="MaxWriteBytes"/>, so that a request just above that gets etcd's own error.</summary>
     public const int MaxMessageBytes = 2 * 1024 * 1024;
 
+    /// <summary>The largest request in a stream. Those of watches and keep-alives have no values.</summary>
+    public const int MaxStreamedBytes = 64 * 1024;
+
+    /// <summary>The most messages that a request may contain. The largest transaction has fewer. It is checked before they are built.</summary>
+    public const int MaxNestedMessages = 4096;
+
     /// <summary>The most comparisons of a transaction, and the most steps of each branch.</summary>
     public const int MaxSteps = 128;
 

@@ -40,6 +40,10 @@ internal sealed class OpenWatch(EtcdCall call, long id, WatchCreateRequest reque
         _end.Dispose();
     }
 
+    private static long MemoryOf(RecordChange change) =>
+        ReadRangeRequest.RecordOverheadBytes + change.Key.Bytes.Length + (change.Record?.Value.Length ?? 0)
+        + (change.Previous is { } previous ? ReadRangeRequest.MemoryOf(previous) : 0);
+
     private static Event EventOf(RecordChange change) => new()
     {
         Type = change.Record is null ? Event.Types.EventType.Delete : Event.Types.EventType.Put,
@@ -60,10 +64,7 @@ internal sealed class OpenWatch(EtcdCall call, long id, WatchCreateRequest reque
                 IncludePrevious = request.PrevKv,
                 Progress = _progress,
             };
-            await foreach (var next in call.Store.StreamAsync(watch, call.Context, _end.Token))
-            {
-                await ForwardAsync(next);
-            }
+            await ForwardAllAsync(watch);
         }
         catch (OperationCanceledException) when (_end.IsCancellationRequested)
         {
@@ -83,6 +84,30 @@ internal sealed class OpenWatch(EtcdCall call, long id, WatchCreateRequest reque
         }
     }
 
+    private async Task ForwardAllAsync(WatchRequest watch)
+    {
+        try
+        {
+            await foreach (var next in call.Store.StreamAsync(watch, call.Context, _end.Token))
+            {
+                await ForwardAsync(next);
+            }
+        }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.Forbidden && _created.Task.IsCompleted)
+        {
+            // The caller has lost the right for this range. The other watches of the stream go on.
+            await EndAsync(new WatchResponse { Header = call.Header(barrier.Highest), WatchId = id, CancelReason = call.CancelReasonOf(refusal) });
+        }
+    }
+
+    private async ValueTask EndAsync(WatchResponse last)
+    {
+        last.Canceled = true;
+        await QueueAsync(last);
+        _hasEnded = true;
+        barrier.Leave(id);
+    }
+
     private async ValueTask ForwardAsync(WatchEvent next)
     {
         var response = new WatchResponse { Header = call.Header(next.Revision), WatchId = id };
@@ -95,19 +120,18 @@ internal sealed class OpenWatch(EtcdCall call, long id, WatchCreateRequest reque
                 _created.SetResult();
                 break;
             case WatchEventKind.Change:
-                response.Events.Add(next.Changes!.Changes.Where(IsWanted).Select(EventOf));
+                var changes = next.Changes!.Changes.Where(IsWanted);
+                var bytes = changes.Sum(MemoryOf);
                 await barrier.PassAsync(id, next.Revision, isComplete: false, _end.Token);
-                await (response.Events.Count > 0 ? QueueAsync(response) : default);
+                await (bytes > 0 ? outbox.AddAsync(response, changes.Select(EventOf), bytes, request.Fragment, _end.Token) : default);
                 break;
             case WatchEventKind.Progress:
                 await barrier.PassAsync(id, next.Revision, isComplete: true, _end.Token);
                 await (!next.IsRequested && HasStartedAt(next.Revision) ? QueueAsync(response) : default);
                 break;
             case WatchEventKind.Compacted:
-                (response.Canceled, response.CompactRevision) = (true, Math.Max(Translation.NumberOf(next.Oldest), 1));
-                await QueueAsync(response);
-                _hasEnded = true;
-                barrier.Leave(id);
+                response.CompactRevision = Math.Max(Translation.NumberOf(next.Oldest), 1);
+                await EndAsync(response);
                 break;
             default:
                 // A cancelled watch is final for a client, but it resumes all watches of a failed stream.
@@ -117,5 +141,5 @@ internal sealed class OpenWatch(EtcdCall call, long id, WatchCreateRequest reque
 
     private bool IsWanted(RecordChange change) => !request.Filters.Contains(change.Record is null ? FilterType.Nodelete : FilterType.Noput);
 
-    private ValueTask QueueAsync(WatchResponse response) => outbox.AddAsync(response, request.Fragment, _end.Token);
+    private ValueTask QueueAsync(WatchResponse response) => outbox.AddAsync(response, _end.Token);
 }

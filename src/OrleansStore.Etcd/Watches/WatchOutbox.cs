@@ -1,24 +1,57 @@
 using System.Threading.Channels;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Http.Budgets;
 
 namespace OrleansStore.Etcd.Watches;
 
 /// <summary>The one queue of a stream's responses, so that progress never overtakes events. It joins small responses and splits large ones.</summary>
 /// <remarks>A full queue makes the watches wait. They then fall behind in the history, which they share, instead of buffering events.</remarks>
-internal sealed class WatchOutbox
+/// <param name="memory">The share of the stream in the budget for responses.</param>
+internal sealed class WatchOutbox(AnswerLease memory) : IDisposable
 {
     private const int Capacity = 256;
 
-    // Well below the 4 MiB that gRPC clients accept by default.
-    private const int MaxJoinedBytes = 1024 * 1024;
+    private const int MaxJoinedBytes = 128 * 1024;
 
-    private readonly Channel<(WatchResponse Response, bool MayFragment)> _queue =
-        Channel.CreateBounded<(WatchResponse, bool)>(new BoundedChannelOptions(Capacity) { SingleReader = true });
+    // Beyond this, a stream queues one response at a time, within the budget. So a stalled client cannot take the budget, however many watches it has.
+    private const int MaxUncountedBytes = 128 * 1024;
 
-    /// <summary>Queues a response, which then belongs to the outbox.</summary>
+    private readonly Channel<Entry> _queue = Channel.CreateBounded<Entry>(new BoundedChannelOptions(Capacity) { SingleReader = true });
+
+    // Its holder owns the share of the budget.
+    private readonly SemaphoreSlim _turn = new(1);
+    private long _uncountedBytes;
+
+    /// <summary>Queues a small response, which then belongs to the outbox.</summary>
     /// <exception cref="ChannelClosedException">The stream has failed.</exception>
-    public ValueTask AddAsync(WatchResponse response, bool mayFragment, CancellationToken cancellationToken) =>
-        _queue.Writer.WriteAsync((response, mayFragment), cancellationToken);
+    public ValueTask AddAsync(WatchResponse response, CancellationToken cancellationToken) => _queue.Writer.WriteAsync(new(response), cancellationToken);
+
+    /// <summary>Waits for memory, and only then enumerates the events into the response and queues it.</summary>
+    /// <exception cref="ChannelClosedException">The stream has failed.</exception>
+    public async ValueTask AddAsync(WatchResponse response, IEnumerable<Event> events, long bytes, bool mayFragment, CancellationToken cancellationToken)
+    {
+        var entry = new Entry(response, mayFragment, bytes);
+        if (Interlocked.Add(ref _uncountedBytes, bytes) > MaxUncountedBytes)
+        {
+            Release(entry);
+            await _turn.WaitAsync(cancellationToken);
+            entry = entry with { HasTurn = true };
+        }
+
+        try
+        {
+            await (entry.HasTurn ? memory.ReserveAsync(bytes, cancellationToken) : default);
+            response.Events.Add(events);
+            await _queue.Writer.WriteAsync(entry, cancellationToken);
+        }
+        catch
+        {
+            Release(entry);
+            throw;
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
 
     /// <summary>Ends the stream with an error, after the responses that are queued.</summary>
     public void Fail(Exception error) => _queue.Writer.TryComplete(error);
@@ -26,13 +59,18 @@ internal sealed class WatchOutbox
     /// <summary>Sends the responses until the stream fails or is cancelled.</summary>
     public async Task SendAllAsync(Func<WatchResponse, Task> send, CancellationToken cancellationToken)
     {
-        await foreach (var (response, mayFragment) in _queue.Reader.ReadAllAsync(cancellationToken))
+        await foreach (var entry in _queue.Reader.ReadAllAsync(cancellationToken))
         {
+            var response = entry.Response;
             var bytes = JoinFollowing(response);
-            foreach (var part in mayFragment && bytes > EtcdLimits.MaxWriteBytes ? Split(response) : [response])
+            foreach (var part in entry.MayFragment && bytes > EtcdLimits.MaxWriteBytes ? Split(response) : [response])
             {
                 await send(part);
             }
+
+            // The watch may still refer to the response.
+            response.Events.Clear();
+            Release(entry);
         }
     }
 
@@ -62,13 +100,29 @@ internal sealed class WatchOutbox
     {
         var bytes = response.CalculateSize();
         while (response.Events.Count > 0 && _queue.Reader.TryPeek(out var next) && next.Response is { Events.Count: > 0 } following
-            && following.WatchId == response.WatchId && bytes + following.CalculateSize() is var joined and <= MaxJoinedBytes)
+            && !next.HasTurn && following.WatchId == response.WatchId && bytes + following.CalculateSize() is var joined and <= MaxJoinedBytes)
         {
             _queue.Reader.TryRead(out _);
+            Release(next);
             response.Events.Add(following.Events);
             (response.Header, bytes) = (following.Header, joined);
         }
 
         return bytes;
     }
+
+    private void Release(Entry entry)
+    {
+        if (entry.HasTurn)
+        {
+            memory.Release();
+            _turn.Release();
+        }
+        else
+        {
+            Interlocked.Add(ref _uncountedBytes, -entry.Bytes);
+        }
+    }
+
+    private readonly record struct Entry(WatchResponse Response, bool MayFragment = false, long Bytes = 0, bool HasTurn = false);
 }

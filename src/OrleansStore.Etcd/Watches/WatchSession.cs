@@ -14,22 +14,23 @@ internal sealed class WatchSession
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
     private readonly EtcdCall _call;
-    private readonly WatchOutbox _outbox = new();
+    private readonly WatchOutbox _outbox;
     private readonly ProgressBarrier _barrier = new();
     private readonly Dictionary<long, OpenWatch> _watches = [];
     private long _nextId;
     private int _sweepCount = LeastSweepCount;
 
-    private WatchSession(EtcdCall call) => _call = call;
+    private WatchSession(EtcdCall call, WatchOutbox outbox) => (_call, _outbox) = (call, outbox);
 
     /// <summary>Serves a stream until the client leaves or the stream fails. The watches go on after the client has closed its direction.</summary>
     public static async Task RunAsync(EtcdCall call, MessageStream<Protocol.WatchRequest, WatchResponse> stream)
     {
-        var session = new WatchSession(call);
+        using var outbox = new WatchOutbox(call.Exchange.Answer);
+        var session = new WatchSession(call, outbox);
         try
         {
             await StreamLoops.RunAsync(
-                ended => session.ServeAsync(stream.Requests, ended), ended => session._outbox.SendAllAsync(stream.SendAsync, ended), call.Ended);
+                ended => session.ServeAsync(stream.Requests, ended), ended => outbox.SendAllAsync(stream.SendAsync, ended), call.Ended);
         }
         finally
         {
@@ -87,10 +88,7 @@ internal sealed class WatchSession
         catch (StoreException refusal) when (refusal.Code is ErrorCode.Forbidden or ErrorCode.Unauthenticated or ErrorCode.Throttled)
         {
             await RemoveAsync(id);
-
-            // Go's client recognizes these errors by the text that its gRPC library gives them.
-            var error = _call.ErrorOf(refusal).Status;
-            return $"rpc error: code = {error.StatusCode} desc = {error.Detail}";
+            return _call.CancelReasonOf(refusal);
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.Unavailable)
         {
@@ -175,5 +173,5 @@ internal sealed class WatchSession
         return watch;
     }
 
-    private ValueTask QueueAsync(WatchResponse response, CancellationToken ended) => _outbox.AddAsync(response, mayFragment: false, ended);
+    private ValueTask QueueAsync(WatchResponse response, CancellationToken ended) => _outbox.AddAsync(response, ended);
 }

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using System.Threading.RateLimiting;
 
 namespace OrleansStore.Http.Authentication;
 
@@ -11,7 +10,7 @@ namespace OrleansStore.Http.Authentication;
 /// </remarks>
 /// <param name="burst">The failures that an address may have at once. After that, it may have one for each <see cref="Period"/>.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FailureLimiter(int burst, TimeProvider time) : IDisposable
+internal sealed class FailureLimiter(int burst, TimeProvider time)
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -29,8 +28,6 @@ internal sealed class FailureLimiter(int burst, TimeProvider time) : IDisposable
         return (Volatile.Read(ref slot) ?? Create(ref slot)).TryCount(time);
     }
 
-    public void Dispose() => Array.ForEach(_slots, static slot => slot?.Dispose());
-
     // An IPv6 host usually controls a whole /64. The hash is seeded for each process, so a client cannot choose its slot.
     private static int IndexOf(IPAddress? address)
     {
@@ -45,30 +42,33 @@ internal sealed class FailureLimiter(int burst, TimeProvider time) : IDisposable
 
     private Slot Create(ref Slot? slot) => LazyInitializer.EnsureInitialized(ref slot, () => new Slot(burst));
 
-    private sealed class Slot(int burst) : IDisposable
+    private sealed class Slot(int burst)
     {
         private const long Never = long.MinValue;
 
-        // It is replenished when it is used, so that it needs no timer.
-        private readonly TokenBucketRateLimiter _bucket =
-            new(new() { TokenLimit = burst, TokensPerPeriod = 1, ReplenishmentPeriod = Period, AutoReplenishment = false });
+        private readonly Lock _lock = new();
 
+        // Each failure moves this time one period ahead.
+        private TimeSpan _forgivenAt = TimeSpan.MinValue;
         private long _exceededAt = Never;
 
         public bool IsLimited(TimeProvider time) => Volatile.Read(ref _exceededAt) is var exceeded and not Never && time.GetElapsedTime(exceeded) < Period;
 
         public bool TryCount(TimeProvider time)
         {
-            _bucket.TryReplenish();
-            using var lease = _bucket.AttemptAcquire();
-            if (!lease.IsAcquired)
+            lock (_lock)
             {
-                Volatile.Write(ref _exceededAt, time.GetTimestamp());
+                var now = time.GetElapsedTime(0);
+                var next = (_forgivenAt > now ? _forgivenAt : now) + Period;
+                if (next - now > burst * Period)
+                {
+                    Volatile.Write(ref _exceededAt, time.GetTimestamp());
+                    return false;
+                }
+
+                _forgivenAt = next;
+                return true;
             }
-
-            return lease.IsAcquired;
         }
-
-        public void Dispose() => _bucket.Dispose();
     }
 }

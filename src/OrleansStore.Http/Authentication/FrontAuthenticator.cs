@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Listening;
-using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Requests;
 
@@ -9,23 +8,21 @@ namespace OrleansStore.Http.Authentication;
 
 /// <summary>Finds the caller for a front whose protocol carries a token in its own way. The mode decides what a caller with a bad credential may do.</summary>
 /// <remarks>A bad token never falls back to the client certificate, as in <see cref="RequestAuthenticator"/>. Safe for concurrent use.</remarks>
-internal sealed class FrontAuthenticator : IDisposable
+internal sealed class FrontAuthenticator
 {
     private readonly AccessControl _access;
     private readonly FailureLimiter _limiter;
     private readonly CertificateLogins _certificates;
     private readonly Counter<long> _failures;
 
-    /// <param name="store">The store; not owned.</param>
-    /// <param name="limits">The limit on failed authentications.</param>
+    /// <param name="facade">The store, the clock and the limit on failed authentications.</param>
     /// <param name="protocol">The name of the front in metrics.</param>
     /// <param name="meter">The meter of the front; not owned.</param>
-    /// <param name="time">The clock.</param>
-    public FrontAuthenticator(IStoreService store, HttpFacadeOptions limits, string protocol, Meter meter, TimeProvider time)
+    public FrontAuthenticator(FacadeContext facade, string protocol, Meter meter)
     {
-        _access = store.FindAccessControl() ?? throw new ArgumentException("A front needs a store with access control.", nameof(store));
-        _limiter = new FailureLimiter(limits.MaxAuthenticationFailures, time);
-        _certificates = new CertificateLogins(_access.Authenticator, time);
+        _access = facade.Store.FindAccessControl() ?? throw new ArgumentException("A front needs a store with access control.", nameof(facade));
+        _limiter = facade.Failures;
+        _certificates = new CertificateLogins(_access.Authenticator, facade.Time);
         _failures = meter.CreateCounter<long>($"orleansstore.{protocol}.authentication.failures", "{request}", "Requests whose credential was not accepted.");
     }
 
@@ -40,8 +37,6 @@ internal sealed class FrontAuthenticator : IDisposable
         var certificate = string.IsNullOrEmpty(token) ? http.Features.Get<PresentedCertificate>() : null;
         return certificate is null && string.IsNullOrEmpty(token) ? new(_access.Authenticator.Anonymous) : IdentifyAsync(http, token, certificate);
     }
-
-    public void Dispose() => _limiter.Dispose();
 
     private async ValueTask<Caller> IdentifyAsync(HttpContext http, string? token, PresentedCertificate? certificate)
     {

@@ -33,7 +33,7 @@ internal sealed class RequestAuthenticator : IDisposable
     public RequestAuthenticator(FacadeContext facade, AccessControl access, Meter meter)
     {
         _access = access;
-        _limiter = new FailureLimiter(facade.Options.MaxAuthenticationFailures, facade.Time);
+        _limiter = facade.Failures;
         _certificates = new CertificateLogins(access.Authenticator, facade.Time);
         _openId = facade.Options.OpenId is { } issuer ? new OpenIdLogins(issuer, access.Authenticator, facade.Time, facade.Log) : null;
         _failures = meter.CreateCounter<long>(
@@ -49,11 +49,7 @@ internal sealed class RequestAuthenticator : IDisposable
         return mayHaveCredential ? IdentifyAsync(exchange) : default;
     }
 
-    public void Dispose()
-    {
-        _limiter.Dispose();
-        _openId?.Dispose();
-    }
+    public void Dispose() => _openId?.Dispose();
 
     private async ValueTask IdentifyAsync(Exchange exchange)
     {

@@ -16,8 +16,9 @@ internal static class BodyReader
     /// <summary>Reads the whole body.</summary>
     /// <param name="exchange">The request.</param>
     /// <param name="maxBytes">The longest body allowed.</param>
+    /// <param name="timeout">How long the body may take, if that is not the rest of the timeout of the request.</param>
     /// <returns>The bytes, or the problem that prevented reading them. The caller owns the array.</returns>
-    public static ValueTask<BodyResult> ReadAsync(Exchange exchange, int maxBytes)
+    public static ValueTask<BodyResult> ReadAsync(Exchange exchange, int maxBytes, TimeSpan? timeout = null)
     {
         var declared = exchange.Http.Request.ContentLength;
         if (declared == 0 || !UnreadBody.CanExist(exchange))
@@ -28,14 +29,14 @@ internal static class BodyReader
 
         return declared > maxBytes
             ? new ValueTask<BodyResult>(new BodyResult([], Problem.ValueTooLarge(maxBytes)))
-            : ReadAsync(exchange, (int?)declared, maxBytes);
+            : ReadAsync(exchange, (int?)declared, maxBytes, timeout ?? exchange.Remaining);
     }
 
     // If the length is known, reading stops at the last byte. Otherwise it stops at the end of the body or when the limit is exceeded.
-    private static async ValueTask<BodyResult> ReadAsync(Exchange exchange, int? declared, int maxBytes)
+    private static async ValueTask<BodyResult> ReadAsync(Exchange exchange, int? declared, int maxBytes, TimeSpan timeout)
     {
         using var buffer = new BodyBuffer(exchange.Body, declared ?? maxBytes);
-        using var reader = new TimedReader(exchange.Http.Request.BodyReader, exchange.Body, exchange.Remaining, exchange.Facade.Time);
+        using var reader = new TimedReader(exchange.Http.Request.BodyReader, exchange.Body, timeout, exchange.Facade.Time);
         while (true)
         {
             if (await reader.ReadAsync() is not { } result)

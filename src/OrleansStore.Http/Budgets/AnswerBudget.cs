@@ -1,10 +1,11 @@
 namespace OrleansStore.Http.Budgets;
 
-/// <summary>The memory budget, in bytes, for values and pages that clients have not read yet. Safe for concurrent use.</summary>
+/// <summary>The memory budget, in bytes, for the responses and watch events that clients have not read yet. Safe for concurrent use.</summary>
 /// <remarks>
 /// <para>If a request needs more than is free, pages that are being read slowly are ended early first. Their clients continue with the cursor, and meanwhile
 /// use only the server's output buffer. If that is not enough, the request gets a shorter page, down to a useful minimum, or is refused.</para>
 /// <para>A value cannot end early, so a slow client keeps its reservation until it has read the value. The next request is refused instead.</para>
+/// <para>Whole ranges and watch events wait for their memory. They get only three quarters of the budget, so the rest stays free for other requests.</para>
 /// </remarks>
 /// <param name="capacity">The bound, in bytes.</param>
 /// <param name="time">Measures how long pages take.</param>
@@ -20,6 +21,10 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
 
     // The oldest first.
     private readonly LinkedList<PendingPage> _pages = [];
+
+    // One queue for each power of two, so that a large response does not hold up smaller ones.
+    private readonly LinkedList<Waiter>[] _queues = [.. Enumerable.Range(0, 64).Select(static _ => new LinkedList<Waiter>())];
+    private int _waiting;
     private long _used;
     private long _shortened;
     private long _refused;
@@ -27,8 +32,22 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
 
     public TimeProvider Time => time;
 
+    /// <summary>The lock of the budget. Pages use it too, because they and the budget call each other.</summary>
+    public Lock Gate => _lock;
+
     /// <summary>How long a client may stop reading a response before it is disconnected.</summary>
     public TimeSpan StallTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
+    public long Capacity => capacity;
+
+    /// <summary>The most memory that the records of one response may have.</summary>
+    public long LargestAnswerBytes { get; init; }
+
+    /// <summary>Whether the results of writes, which cannot be refused, have taken more than the budget.</summary>
+    public bool IsOverdrawn => Used > capacity;
+
+    /// <summary>The number of responses and events that wait for memory.</summary>
+    public long Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>The bytes held now.</summary>
     public long Used => Volatile.Read(ref _used);
@@ -41,6 +60,8 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
 
     /// <summary>The number of clients that were disconnected because they stopped reading.</summary>
     public long Stalled => Volatile.Read(ref _stalled);
+
+    public static StoreException Throttled() => new(ErrorCode.Throttled, Refusal, isTransient: true);
 
     /// <summary>Reserves memory for a response.</summary>
     /// <param name="least">The smallest useful number of bytes; above 0.</param>
@@ -61,7 +82,7 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
             var taken = Math.Min(wanted, free >= capacity / 4 * 3 ? free : Math.Max(free / 2, least));
             if (taken < least || taken > free)
             {
-                _refused++;
+                CountRefused();
                 return 0;
             }
 
@@ -70,8 +91,44 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
         }
     }
 
+    /// <summary>Waits for memory, which must be released with <see cref="Return"/>. Nothing is reserved if the wait is cancelled.</summary>
+    /// <param name="bytes">At most half of the capacity.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task TakeAsync(long bytes, CancellationToken cancellationToken)
+    {
+        LinkedListNode<Waiter> place;
+        lock (_lock)
+        {
+            while (!HasRoomForWaiter(bytes) && TryShorten())
+            {
+            }
+
+            place = _queues[long.Log2(bytes)].AddLast(new Waiter(bytes));
+            Interlocked.Increment(ref _waiting);
+            AdmitWaiters();
+        }
+
+        await using (cancellationToken.Register(() => Cancel(place, cancellationToken)))
+        {
+            await place.Value.Task;
+        }
+    }
+
     /// <summary>Releases memory. A negative number reserves memory without a check, for a record that is larger than its page.</summary>
-    public void Return(long bytes) => Interlocked.Add(ref _used, -bytes);
+    public void Return(long bytes)
+    {
+        Interlocked.Add(ref _used, -bytes);
+        if (bytes > 0 && Waiting > 0)
+        {
+            lock (_lock)
+            {
+                AdmitWaiters();
+            }
+        }
+    }
+
+    /// <summary>Counts a request that got no memory.</summary>
+    public void CountRefused() => Interlocked.Increment(ref _refused);
 
     /// <summary>Counts a caller that was cut off.</summary>
     public void CountStalled() => Interlocked.Increment(ref _stalled);
@@ -111,5 +168,40 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
         }
 
         return true;
+    }
+
+    private bool HasRoomForWaiter(long bytes) => Used + bytes <= capacity / 4 * 3;
+
+    private void AdmitWaiters()
+    {
+        foreach (var queue in _queues)
+        {
+            while (queue.First is { Value: var waiter } && HasRoomForWaiter(waiter.Bytes))
+            {
+                queue.RemoveFirst();
+                Interlocked.Decrement(ref _waiting);
+                Interlocked.Add(ref _used, waiter.Bytes);
+                waiter.SetResult();
+            }
+        }
+    }
+
+    private void Cancel(LinkedListNode<Waiter> place, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (place.List is { } queue)
+            {
+                queue.Remove(place);
+                Interlocked.Decrement(ref _waiting);
+                place.Value.SetCanceled(cancellationToken);
+                AdmitWaiters();
+            }
+        }
+    }
+
+    private sealed class Waiter(long bytes) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public long Bytes => bytes;
     }
 }

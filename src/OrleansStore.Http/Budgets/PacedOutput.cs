@@ -17,6 +17,12 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
 
     public PipeWriter Writer { get; } = http.Response.BodyWriter;
 
+    /// <summary>How long one flush may take.</summary>
+    public TimeSpan StallTimeout { get; init; } = budget.StallTimeout;
+
+    /// <summary>Returns a writer for a serializer, whose flushes have the same timeout.</summary>
+    public PipeWriter AsPipeWriter() => new TimedWriter(this);
+
     /// <summary>Sends bytes of any length.</summary>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
     {
@@ -29,9 +35,13 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
 
     /// <summary>Sends the written bytes, and waits if the client reads slowly.</summary>
     /// <exception cref="OperationCanceledException">The caller went away, or was cut off.</exception>
-    public ValueTask FlushAsync()
+    public ValueTask FlushAsync() => CompleteAsync(Writer.FlushAsync(http.RequestAborted));
+
+    /// <summary>Sends bytes as one chunk of HTTP/1.1. The server copies them at once.</summary>
+    public ValueTask WriteChunkAsync(ReadOnlyMemory<byte> bytes) => CompleteAsync(Writer.WriteAsync(bytes, http.RequestAborted));
+
+    private ValueTask CompleteAsync(ValueTask<FlushResult> flush)
     {
-        var flush = Writer.FlushAsync(http.RequestAborted);
         if (!flush.IsCompletedSuccessfully)
         {
             return AwaitAsync(flush);
@@ -44,7 +54,7 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
     // Await the disposal of the timer. If it fired late, it would abort the next request on the connection.
     private async ValueTask AwaitAsync(ValueTask<FlushResult> flush)
     {
-        await using (budget.Time.CreateTimer(_ => Disconnect(), null, budget.StallTimeout, Timeout.InfiniteTimeSpan))
+        await using (budget.Time.CreateTimer(_ => Disconnect(), null, StallTimeout, Timeout.InfiniteTimeSpan))
         {
             await flush;
         }
@@ -56,5 +66,28 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
     {
         budget.CountStalled();
         http.Abort();
+    }
+
+    private sealed class TimedWriter(PacedOutput output) : PipeWriter
+    {
+        public override bool CanGetUnflushedBytes => output.Writer.CanGetUnflushedBytes;
+
+        public override long UnflushedBytes => output.Writer.UnflushedBytes;
+
+        public override void Advance(int bytes) => output.Writer.Advance(bytes);
+
+        public override Memory<byte> GetMemory(int sizeHint = 0) => output.Writer.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => output.Writer.GetSpan(sizeHint);
+
+        public override void CancelPendingFlush() => output.Writer.CancelPendingFlush();
+
+        public override void Complete(Exception? exception = null) => output.Writer.Complete(exception);
+
+        public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+        {
+            await output.FlushAsync();
+            return default;
+        }
     }
 }

@@ -10,7 +10,7 @@ internal sealed class PendingPage : IDisposable
 {
     private readonly AnswerBudget _budget;
     private readonly LinkedListNode<PendingPage> _place;
-    private readonly Lock _lock = new();
+    private readonly Lock _lock;
 
     // Invariant: the records in [_taken, _end) are still to be sent. All others are null, except the one that is being sent.
     private readonly StoreRecord?[] _records;
@@ -24,7 +24,7 @@ internal sealed class PendingPage : IDisposable
     /// <param name="now">The time by the budget's clock.</param>
     public PendingPage(AnswerBudget budget, ScanReply page, long reserved, long now)
     {
-        _budget = budget;
+        (_budget, _lock) = (budget, budget.Gate);
         _records = [.. page.Records];
         _end = _records.Length;
         Next = page.Next;

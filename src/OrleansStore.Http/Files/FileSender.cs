@@ -19,35 +19,31 @@ internal static partial class FileSender
         var aborted = exchange.Http.RequestAborted;
         await using var pieces = file.ReadAsync(offset, exchange.IsHead ? 0 : length, aborted).GetAsyncEnumerator(aborted);
         var hasBytes = await pieces.MoveNextAsync();
-        var response = Reply.Start(exchange, status);
+        Reply.Start(exchange, status);
         if (!hasBytes)
         {
             return;
         }
 
-        var answers = exchange.Facade.Answers;
-        var isWide = length > WideWindowBytes && answers.Used + WideWindowBytes <= exchange.Facade.Options.MaxBufferedAnswerBytes / 4;
-        var reserved = isWide ? answers.Take(WideWindowBytes, WideWindowBytes) : 0;
         try
         {
-            await response.StartAsync(aborted);
-            await CopyAsync(pieces, new PacedOutput(exchange.Http, answers), (int)Math.Max(reserved, PacedOutput.PieceBytes));
+            await CopyAsync(exchange, pieces, length);
         }
         catch (StoreException failure)
         {
             LogCutOff(exchange.Facade.Log, failure.Code, exchange.Http.TraceIdentifier, failure.Message);
             exchange.Http.Abort();
         }
-        finally
-        {
-            answers.Return(reserved);
-        }
     }
 
-    /// <summary>Sends the current piece and all that follow it.</summary>
-    private static async Task CopyAsync(IAsyncEnumerator<ReadOnlyMemory<byte>> pieces, PacedOutput output, int windowBytes)
+    /// <summary>Starts the response, and sends the current piece and all that follow it.</summary>
+    public static async Task CopyAsync(Exchange exchange, IAsyncEnumerator<ReadOnlyMemory<byte>> pieces, long length)
     {
+        // A reader must take a wide window in each timeout. The second timeout covers the buffers between the server and the reader.
+        var output = new PacedOutput(exchange.Http, exchange.Facade.Answers) { StallTimeout = 2 * exchange.Facade.Options.StalledAnswerTimeout };
+        var windowBytes = length > WideWindowBytes && exchange.Answer.TryReserveSpare(WideWindowBytes) ? WideWindowBytes : PacedOutput.PieceBytes;
         var unsent = 0;
+        await exchange.Response.StartAsync(exchange.Http.RequestAborted);
         do
         {
             for (var rest = pieces.Current; !rest.IsEmpty;)

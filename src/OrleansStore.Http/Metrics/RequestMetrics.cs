@@ -11,8 +11,6 @@ internal sealed class RequestMetrics : IDisposable
 
     private const string OtherMethod = "OTHER";
 
-    // Recorded when the client has disconnected. This status is never sent.
-    private const int AbandonedStatus = 499;
     private const int StatusCount = 600;
 
     private readonly Meter _meter;
@@ -36,7 +34,9 @@ internal sealed class RequestMetrics : IDisposable
         _ = _meter.CreateObservableCounter(
             "orleansstore.http.body.given_up", () => bodies.Evicted, "{request}", "Slow uploads evicted to free memory for faster ones.");
         _ = _meter.CreateObservableUpDownCounter(
-            "orleansstore.http.answer", () => answers.Used, "By", "Bytes of values and pages that clients have not read yet.");
+            "orleansstore.http.answer", () => answers.Used, "By", "Bytes of responses and events that clients of any front have not read yet.");
+        _ = _meter.CreateObservableUpDownCounter(
+            "orleansstore.http.answer.waiting", () => answers.Waiting, "{request}", "Responses and watch events that wait for memory.");
         _ = _meter.CreateObservableCounter(
             "orleansstore.http.answer.refused", () => answers.Refused, "{request}", "Answers refused because there was no memory for them.");
         _ = _meter.CreateObservableCounter(
@@ -49,11 +49,10 @@ internal sealed class RequestMetrics : IDisposable
     public Meter Meter => _meter;
 
     /// <summary>Counts an answer.</summary>
-    public void Answered(Exchange exchange)
+    public void Answered(Exchange exchange, int status)
     {
         var route = new KeyValuePair<string, object?>("route", exchange.Route.Template);
         var method = new KeyValuePair<string, object?>("method", MethodOf(exchange.Method));
-        var status = exchange is { IsAbandoned: true, Response.HasStarted: false } ? AbandonedStatus : exchange.Response.StatusCode;
         _requests.Add(1, route, method, new("status", status is >= 0 and < StatusCount ? _statusTexts[status] : OtherMethod));
         _durations.Record(exchange.Elapsed.TotalSeconds, route, method);
     }

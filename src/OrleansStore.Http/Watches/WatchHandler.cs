@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
@@ -105,7 +103,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
         }
     }
 
-    private async Task PollAsync(Exchange exchange, IAsyncEnumerator<WatchEvent> events, TimeSpan wait, CancellationTokenSource end)
+    private static async Task PollAsync(Exchange exchange, IAsyncEnumerator<WatchEvent> events, TimeSpan wait, CancellationTokenSource end)
     {
         var token = events.Current.Token;
         var (page, last) = (new List<WatchEvent>(), (WatchEvent?)null);
@@ -145,30 +143,33 @@ internal sealed class WatchHandler(CancellationToken stopping)
 
         await (page.Count == 0 && last is { Detail: not null }
             ? Reply.ProblemAsync(exchange, ProblemOf(last))
-            : Reply.ValueAsync(exchange, StatusCodes.Status200OK, Texts.Json, WritePage(page, token)));
+            : SendPageAsync(exchange, page, token));
     }
 
     private static Problem ProblemOf(WatchEvent end) => end.Kind == WatchEventKind.Compacted
         ? new Problem(ProblemTypes.Compacted, end.Detail!) { Oldest = end.Oldest }
         : new Problem(ProblemTypes.Unavailable, end.Detail!);
 
-    private ReadOnlyMemory<byte> WritePage(List<WatchEvent> page, string? token)
+    private static async Task SendPageAsync(Exchange exchange, List<WatchEvent> page, string? token)
     {
-        var output = new ArrayBufferWriter<byte>(1024);
-        output.Write("{\"events\":["u8);
-        for (var i = 0; i < page.Count; i++)
+        await exchange.ReserveAnswerAsync(page.Sum(WatchJson.MemoryOf));
+        Reply.Start(exchange, StatusCodes.Status200OK).ContentType = Texts.Json;
+        if (exchange.IsHead)
         {
-            if (i > 0)
-            {
-                output.Write(","u8);
-            }
-
-            _json.WriteLine(output, page[i]);
+            return;
         }
 
-        output.Write("],\"next\":\""u8);
-        Encoding.ASCII.GetBytes(token ?? string.Empty, output);
-        output.Write("\"}\n"u8);
-        return output.WrittenMemory;
+        var stream = new JsonStream(exchange);
+        stream.Writer.WriteStartObject();
+        stream.Writer.WriteStartArray("events"u8);
+        foreach (var item in page)
+        {
+            await WatchJson.SendAsync(stream, item, withName: true);
+        }
+
+        stream.Writer.WriteEndArray();
+        stream.Writer.WriteString("next"u8, token ?? string.Empty);
+        stream.Writer.WriteEndObject();
+        await stream.CompleteAsync();
     }
 }

@@ -56,12 +56,7 @@ internal sealed class WatchJson
         using (var writer = new Utf8JsonWriter(output, JsonReply.WriterOptions))
         {
             writer.WriteStartObject();
-            writer.WriteString("event"u8, NameOf(item.Kind));
-            if (item.Token is { } token)
-            {
-                writer.WriteString("token"u8, token);
-            }
-
+            WriteName(writer, item);
             writer.Flush();
         }
 
@@ -73,6 +68,32 @@ internal sealed class WatchJson
         }
 
         output.Write(rest);
+    }
+
+    /// <summary>Returns the memory that an event takes while it is sent: its records, and their text.</summary>
+    public static long MemoryOf(WatchEvent item) => item.Changes is { } changes ? (3 * changes.CountBytes()) + (256L * changes.Changes.Length) : 0;
+
+    /// <summary>Sends a large event change by change, so that its text is never in memory as a whole.</summary>
+    /// <param name="stream">The response.</param>
+    /// <param name="item">An event that has changes.</param>
+    /// <param name="withName">Whether the object has the name and the token of the event.</param>
+    public static async ValueTask SendAsync(JsonStream stream, WatchEvent item, bool withName)
+    {
+        stream.Writer.WriteStartObject();
+        if (withName)
+        {
+            WriteName(stream.Writer, item);
+        }
+
+        BeginChanges(stream.Writer, item.Bucket, item.Changes!);
+        foreach (var change in item.Changes!.Changes)
+        {
+            WriteChange(stream.Writer, change);
+            await (stream.IsFull ? stream.FlushAsync() : default);
+        }
+
+        stream.Writer.WriteEndArray();
+        stream.Writer.WriteEndObject();
     }
 
     private static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write, int expectedBytes)
@@ -102,45 +123,64 @@ internal sealed class WatchJson
 
     private static void WriteChanges(Utf8JsonWriter writer, BucketId bucket, RevisionChanges changes)
     {
+        BeginChanges(writer, bucket, changes);
+        foreach (var change in changes.Changes)
+        {
+            WriteChange(writer, change);
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static void WriteName(Utf8JsonWriter writer, WatchEvent item)
+    {
+        writer.WriteString("event"u8, NameOf(item.Kind));
+        if (item.Token is { } token)
+        {
+            writer.WriteString("token"u8, token);
+        }
+    }
+
+    private static void BeginChanges(Utf8JsonWriter writer, BucketId bucket, RevisionChanges changes)
+    {
         writer.WriteNumber("bucket"u8, bucket.Packed);
         writer.WriteNumber("revision"u8, changes.Revision.Value);
         writer.WriteString("time"u8, changes.Time.ToString());
         writer.WriteStartArray("changes"u8);
-        foreach (var change in changes.Changes)
+    }
+
+    private static void WriteChange(Utf8JsonWriter writer, RecordChange change)
+    {
+        var type = change.Kind switch { RecordChangeKind.Put => "put", RecordChangeKind.Delete => "delete", _ => "expire" };
+        if (change.Key.Namespace == NamespaceId.Files)
         {
-            var type = change.Kind switch { RecordChangeKind.Put => "put", RecordChangeKind.Delete => "delete", _ => "expire" };
-            if (change.Key.Namespace == NamespaceId.Files)
-            {
-                var path = PercentEncoding.Encode(change.Key.Bytes.Span);
-                ContractJson.Write(writer, new FileChangeEntry(type, path, change.Revision, FileOf(change.Record), FileOf(change.Previous)));
-                continue;
-            }
+            var path = PercentEncoding.Encode(change.Key.Bytes.Span);
+            ContractJson.Write(writer, new FileChangeEntry(type, path, change.Revision, FileOf(change.Record), FileOf(change.Previous)));
+            return;
+        }
 
-            writer.WriteStartObject();
-            writer.WriteString("type"u8, type);
-            JsonText.WriteKey(writer, "key"u8, change.Key);
-            writer.WriteNumber("revision"u8, change.Revision.Value);
-            writer.WriteNumber("createRevision"u8, change.Record?.CreateRevision.Value ?? 0);
-            writer.WriteNumber("version"u8, change.Record?.Version ?? 0);
-            if (change.Record is { } record)
-            {
-                WriteRecord(writer, record);
-            }
+        writer.WriteStartObject();
+        writer.WriteString("type"u8, type);
+        JsonText.WriteKey(writer, "key"u8, change.Key);
+        writer.WriteNumber("revision"u8, change.Revision.Value);
+        writer.WriteNumber("createRevision"u8, change.Record?.CreateRevision.Value ?? 0);
+        writer.WriteNumber("version"u8, change.Record?.Version ?? 0);
+        if (change.Record is { } record)
+        {
+            WriteRecord(writer, record);
+        }
 
-            if (change.Previous is { } previous)
-            {
-                writer.WriteStartObject("previous"u8);
-                writer.WriteNumber("revision"u8, previous.ModifyRevision.Value);
-                writer.WriteNumber("createRevision"u8, previous.CreateRevision.Value);
-                writer.WriteNumber("version"u8, previous.Version);
-                WriteRecord(writer, previous);
-                writer.WriteEndObject();
-            }
-
+        if (change.Previous is { } previous)
+        {
+            writer.WriteStartObject("previous"u8);
+            writer.WriteNumber("revision"u8, previous.ModifyRevision.Value);
+            writer.WriteNumber("createRevision"u8, previous.CreateRevision.Value);
+            writer.WriteNumber("version"u8, previous.Version);
+            WriteRecord(writer, previous);
             writer.WriteEndObject();
         }
 
-        writer.WriteEndArray();
+        writer.WriteEndObject();
     }
 
     private static FileEntry? FileOf(StoreRecord? name) => name is null ? null : FileRecordLayout.Decode(name).ToEntry();

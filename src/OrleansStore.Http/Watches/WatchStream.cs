@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
+using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Watches;
 
@@ -13,9 +14,7 @@ namespace OrleansStore.Http.Watches;
 /// <param name="isLines">Whether each event is a line of JSON, and not a server-sent event.</param>
 internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLines)
 {
-    private const int RetriesPerKeepAlive = 10;
-
-    private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WaitingKeepAliveInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly PacedOutput _output = new(exchange.Http, exchange.Facade.Answers);
     private string? _token;
@@ -28,34 +27,8 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
     public async ValueTask SendAsync(WatchEvent item, CancellationToken cancellationToken)
     {
         _isQuiet = false;
-        var bytes = item.Changes?.CountBytes() ?? 0;
-        if (bytes <= PacedOutput.PieceBytes)
-        {
-            await WriteAsync(item);
-            return;
-        }
-
-        // A large event waits for memory from the budget, and holds it until the client has read the event.
-        var answers = exchange.Facade.Answers;
-        var reserved = Math.Min(3 * bytes, exchange.Facade.Options.MaxBufferedAnswerBytes / 2);
-        for (var tries = 1; answers.Take(reserved, reserved) == 0; tries++)
-        {
-            if (tries % RetriesPerKeepAlive == 0)
-            {
-                await KeepAliveAsync();
-            }
-
-            await Task.Delay(MemoryRetryDelay, exchange.Facade.Time, cancellationToken);
-        }
-
-        try
-        {
-            await WriteAsync(item);
-        }
-        finally
-        {
-            answers.Return(reserved);
-        }
+        var bytes = WatchJson.MemoryOf(item);
+        await (bytes <= 3 * AnswerLease.FreeBytes ? WriteAsync(item) : SendLargeAsync(item, bytes, cancellationToken));
     }
 
     /// <summary>Sends the last event of a watch that no datacenter can resume.</summary>
@@ -76,6 +49,43 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         }
 
         _isQuiet = !_isQuiet || RepeatsToken;
+    }
+
+    // A large event waits for memory from the budget, and holds it until the client has read the event.
+    private async ValueTask SendLargeAsync(WatchEvent item, long bytes, CancellationToken cancellationToken)
+    {
+        await ReserveAsync(bytes, cancellationToken);
+        _token = item.Token ?? _token;
+        if (!isLines)
+        {
+            BeginEvent(_output.Writer, item);
+        }
+
+        var stream = new JsonStream(exchange);
+        await WatchJson.SendAsync(stream, item, withName: isLines);
+        await stream.CompleteAsync();
+        _output.Writer.Write(isLines ? [] : "\n"u8);
+        await _output.FlushAsync();
+        exchange.Answer.Release();
+    }
+
+    private async ValueTask ReserveAsync(long bytes, CancellationToken cancellationToken)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var reserving = exchange.Answer.ReserveAsync(bytes, end.Token).AsTask();
+        try
+        {
+            while (!reserving.IsCompleted && await Task.WhenAny(reserving, Task.Delay(WaitingKeepAliveInterval, exchange.Facade.Time, end.Token)) != reserving)
+            {
+                await KeepAliveAsync();
+            }
+        }
+        finally
+        {
+            // The wait must end before the request does, or its memory would never be released.
+            await end.CancelAsync();
+            await reserving;
+        }
     }
 
     private ValueTask WriteAsync(WatchEvent change)
@@ -111,6 +121,14 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
             return output.WrittenMemory;
         }
 
+        BeginEvent(output, item);
+        output.Write(json.Write(item).Span);
+        output.Write("\n\n"u8);
+        return output.WrittenMemory;
+    }
+
+    private void BeginEvent(IBufferWriter<byte> output, WatchEvent item)
+    {
         if (item.Token is { } token)
         {
             output.Write("id: "u8);
@@ -126,8 +144,5 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         output.Write("event: "u8);
         Encoding.ASCII.GetBytes(WatchJson.NameOf(item.Kind), output);
         output.Write("\ndata: "u8);
-        output.Write(json.Write(item).Span);
-        output.Write("\n\n"u8);
-        return output.WrittenMemory;
     }
 }

@@ -14,7 +14,7 @@ namespace OrleansStore.S3.Authentication;
 /// Unlike the HTTP API, it refuses a bad credential in every mode, because the operator of an S3 server expects its keys to protect it. The mode decides only
 /// whether the rights of a user are checked. Safe for concurrent use.
 /// </remarks>
-internal sealed class S3Authenticator : IDisposable
+internal sealed class S3Authenticator
 {
     private static readonly TimeSpan TableRefreshInterval = TimeSpan.FromSeconds(1);
 
@@ -27,17 +27,16 @@ internal sealed class S3Authenticator : IDisposable
 
     /// <param name="store">The store; not owned.</param>
     /// <param name="rootKey">The key in the settings, if any.</param>
-    /// <param name="maxFailures">How many bad credentials an address may send at once.</param>
+    /// <param name="limiter">The limit on failed authentications.</param>
     /// <param name="meter">The meter of the front; not owned.</param>
-    /// <param name="time">The clock.</param>
-    public S3Authenticator(IStoreService store, S3RootKey? rootKey, int maxFailures, Meter meter, TimeProvider time)
+    public S3Authenticator(IStoreService store, S3RootKey? rootKey, FailureLimiter limiter, Meter meter)
     {
         _store = store;
         _access = store.FindAccessControl() ?? throw new ArgumentException("The S3 front needs a store with access control.", nameof(store));
         _root = rootKey is null
             ? null
             : (rootKey, Caller.Root(new AccessCredential(rootKey.Id, AccessUser.RootName, CredentialKind.S3Key) { Keyspace = rootKey.Keyspace }));
-        _limiter = new FailureLimiter(maxFailures, time);
+        _limiter = limiter;
         _failures = meter.CreateCounter<long>("orleansstore.s3.authentication.failures", "{request}", "Requests whose key was not accepted, by error code.");
     }
 
@@ -79,8 +78,6 @@ internal sealed class S3Authenticator : IDisposable
 
         throw await ReportAsync(http, operation, Caller.Rejected(failure.Message, caller?.Credential), failure);
     }
-
-    public void Dispose() => _limiter.Dispose();
 
     private async ValueTask<(Caller? Caller, string Secret)> FindUserAsync(string id, bool mayWait, CancellationToken cancellationToken)
     {

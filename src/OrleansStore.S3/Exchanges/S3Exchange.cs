@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Claims;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Signatures;
@@ -14,26 +15,31 @@ using OrleansStore.Service.Requests;
 namespace OrleansStore.S3.Exchanges;
 
 /// <summary>One authenticated request and its response.</summary>
-/// <param name="http">The server's view of the request.</param>
+/// <param name="request">The request, with its admission slot and its memory.</param>
 /// <param name="target">The bucket, key and query.</param>
 /// <param name="store">The keyspace of the caller's key.</param>
 /// <param name="context">The caller, and the timeout of each request to the store.</param>
 /// <param name="time">The clock.</param>
-internal sealed class S3Exchange(HttpContext http, S3Target target, IStoreService store, RequestContext context, TimeProvider time) : IAsyncDisposable
+internal sealed class S3Exchange(Exchange request, S3Target target, IStoreService store, RequestContext context, TimeProvider time) : IAsyncDisposable
 {
+    // The buffer of a document, its tree, and a response that repeats it take this multiple of its length.
+    private const int XmlMemoryFactor = 8;
+
     private VerifiedBody? _body;
 
-    public HttpContext Http => http;
+    public Exchange Request => request;
+
+    public HttpContext Http => request.Http;
 
     public S3Target Target => target;
 
     public ObjectName Name => target.Object;
 
-    public IHeaderDictionary Headers => http.Request.Headers;
+    public IHeaderDictionary Headers => Http.Request.Headers;
 
-    public HttpResponse Response => http.Response;
+    public HttpResponse Response => Http.Response;
 
-    public CancellationToken Aborted => http.RequestAborted;
+    public CancellationToken Aborted => Http.RequestAborted;
 
     public TimeProvider Time => time;
 
@@ -63,7 +69,12 @@ internal sealed class S3Exchange(HttpContext http, S3Target target, IStoreServic
         : OpenBody(claims);
 
     /// <summary>Reads and verifies a body of XML; null if it is empty.</summary>
-    public Task<XElement?> ReadXmlAsync(string root, BodyClaims claims) => S3Xml.ReadAsync(OpenBody(claims), root, Aborted);
+    public async Task<XElement?> ReadXmlAsync(string root, BodyClaims claims)
+    {
+        var length = claims.Length ?? (Headers.TransferEncoding.Count > 0 ? S3Xml.MaxDocumentBytes : 0);
+        await request.ReserveAnswerAsync(XmlMemoryFactor * Math.Min(length, S3Xml.MaxDocumentBytes));
+        return await S3Xml.ReadAsync(OpenBody(claims), root, Aborted);
+    }
 
     /// <summary>Creates the element that names the owner of something. Objects have no owners here, so it names the caller.</summary>
     public XElement Owner(string element = "Owner")
@@ -82,10 +93,10 @@ internal sealed class S3Exchange(HttpContext http, S3Target target, IStoreServic
         return S3Xml.Element("AccessControlPolicy", Owner(), S3Xml.Element("AccessControlList", grant));
     }
 
-    public Task AnswerAsync(XElement document) => XmlAnswer.SendAsync(http, StatusCodes.Status200OK, document);
+    public Task AnswerAsync(XElement document) => XmlAnswer.SendAsync(request, StatusCodes.Status200OK, document);
 
     public ValueTask DisposeAsync() => _body?.DisposeAsync() ?? default;
 
     private VerifiedBody OpenBody(BodyClaims claims) =>
-        _body = new VerifiedBody(BodyClaims.OpenPayload(Headers, new WireReader(http.Request.BodyReader, time), Chunks), claims);
+        _body = new VerifiedBody(BodyClaims.OpenPayload(Headers, new WireReader(Http.Request.BodyReader, time), Chunks), claims);
 }

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http;
+using OrleansStore.Http.Budgets;
 using OrleansStore.S3.Xml;
 
 namespace OrleansStore.S3.Exchanges;
@@ -13,9 +15,11 @@ internal static class XmlAnswer
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Sends a document. After <see cref="KeepAliveAsync"/> has started the response, the status stays 200, even for an error.</summary>
-    public static async Task SendAsync(HttpContext http, int status, XElement document)
+    public static async Task SendAsync(Exchange request, int status, XElement document)
     {
-        var (response, bytes) = (http.Response, S3Xml.Write(document));
+        var (http, response, bytes) = (request.Http, request.Response, S3Xml.Write(document));
+        request.Leave();
+        request.Answer.Cover(bytes.Length, mayRefuse: status == StatusCodes.Status200OK && HttpMethods.IsGet(request.Method));
         if (!response.HasStarted)
         {
             (response.StatusCode, response.ContentType, response.ContentLength) = (status, ContentType, S3Xml.Declaration.Length + bytes.Length);
@@ -27,7 +31,7 @@ internal static class XmlAnswer
             await StartAsync(http);
         }
 
-        await response.BodyWriter.WriteAsync(bytes, CancellationToken.None);
+        await new PacedOutput(http, request.Facade.Answers).WriteAsync(bytes);
     }
 
     /// <summary>Waits for work that may outlast the client's read timeout. As S3 does, it answers 200 early and then sends spaces.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using OrleansStore.Files.Contents;
-using OrleansStore.S3.Bodies;
+using OrleansStore.Http.Files;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 
@@ -11,21 +11,25 @@ namespace OrleansStore.S3.Objects;
 /// <summary>Returns an object, a range of it or one of its parts.</summary>
 internal static class ReadHandler
 {
-    private const int MaxWriteBytes = 128 * 1024;
-
     public static async Task GetAsync(S3Exchange exchange)
     {
         using var file = await exchange.OpenAsync(exchange.Name);
         var (offset, length) = await DescribeAsync(exchange, file);
 
+        // The store limits transfers by their memory, so a download holds no admission slot.
+        exchange.Request.Leave();
+
         // The response starts with the first verified piece, so an unreadable file still gets an error status.
-        await foreach (var piece in file.ReadAsync(offset, length, exchange.Aborted))
+        await using var pieces = file.ReadAsync(offset, length, exchange.Aborted).Select(Count).GetAsyncEnumerator(exchange.Aborted);
+        if (await pieces.MoveNextAsync())
         {
-            await exchange.Response.StartAsync(exchange.Aborted);
-            for (var start = 0; start < piece.Length; start += MaxWriteBytes)
-            {
-                await SendAsync(exchange, piece.Slice(start, Math.Min(MaxWriteBytes, piece.Length - start)));
-            }
+            await FileSender.CopyAsync(exchange.Request, pieces, length);
+        }
+
+        ReadOnlyMemory<byte> Count(ReadOnlyMemory<byte> piece)
+        {
+            exchange.SentBytes += piece.Length;
+            return piece;
         }
     }
 
@@ -101,23 +105,5 @@ internal static class ReadHandler
         return number <= sizes.Length
             ? (sizes.Take(number - 1).Sum(), sizes[number - 1])
             : throw S3Error.InvalidPart.With($"The object has no part {number}. Its last part is {sizes.Length}.");
-    }
-
-    private static async ValueTask SendAsync(S3Exchange exchange, ReadOnlyMemory<byte> bytes)
-    {
-        // One buffer for all bytes is cheaper to send than the server's blocks of 4 KiB.
-        var writer = exchange.Response.BodyWriter;
-        bytes.Span.CopyTo(writer.GetSpan(bytes.Length));
-        writer.Advance(bytes.Length);
-        exchange.SentBytes += bytes.Length;
-        var flushing = writer.FlushAsync(exchange.Aborted);
-        try
-        {
-            _ = flushing.IsCompleted ? await flushing : await flushing.AsTask().WaitAsync(WireReader.StallTimeout, exchange.Time);
-        }
-        catch (TimeoutException)
-        {
-            throw S3Error.RequestTimeout.With("The client has stopped reading.");
-        }
     }
 }

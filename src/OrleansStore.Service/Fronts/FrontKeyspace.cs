@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansStore.Service.Peers;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
@@ -15,6 +16,7 @@ namespace OrleansStore.Service.Fronts;
 internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvider time)
 {
     private static readonly TimeSpan PrepareTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
     // Kubernetes compacts by itself after 10 minutes at most, and the default 4 MiB would hold only one replaced value of the largest size.
@@ -39,6 +41,14 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     {
         var own = context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) };
         return (await opened.ReadAsync(Marker, consistency, own, cancellationToken)).Result.Revision;
+    }
+
+    /// <summary>Whether this datacenter is cut off from the leader of an opened keyspace. It sends a read only if it has no links to a majority.</summary>
+    public static async ValueTask<bool> LacksLeaderAsync(IStoreService opened, RequestContext context, CancellationToken cancellationToken)
+    {
+        var links = ((StoreRouter)opened).DefaultKeyspace.Status.Links();
+        return 2 * links.Count(static link => link.State != LinkState.Up) > links.Length
+            && await ReadRevisionAsync(opened, ReadConsistency.Linearizable, context with { Timeout = LeaderTimeout }, cancellationToken) == Revision.None;
     }
 
     /// <summary>Returns the bytes of the records of an opened keyspace. Every caller that may enter the keyspace may know them.</summary>

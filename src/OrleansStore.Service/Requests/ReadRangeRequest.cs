@@ -9,13 +9,19 @@ namespace OrleansStore.Service.Requests;
 /// <summary>Reads and counts a range of keys that share a bucket. It joins as many pages as it needs, all of one revision.</summary>
 internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
 {
+    /// <summary>The memory of the objects that describe one record to a front and in its response.</summary>
+    public const int RecordOverheadBytes = 256;
+
     private const int MaxAttempts = 3;
 
     /// <summary>The maximum number of records; 0 to get only the count and the revisions.</summary>
     public int Limit { get; init; } = int.MaxValue;
 
     /// <summary>The reply ends with the record that brings it to this many bytes of keys, content types and returned values.</summary>
-    public long MaxBytes { get; init; } = 256 << 20;
+    public long MaxBytes { get; init; } = 1 << 30;
+
+    /// <summary>The reply ends with the page that brings the sum of <see cref="MemoryOf"/> to this.</summary>
+    public long MaxMemoryBytes { get; init; } = long.MaxValue;
 
     /// <summary>The revision to read at; <see cref="Revision.None"/> for the current one.</summary>
     public Revision At { get; init; }
@@ -26,6 +32,8 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
     public ReadConsistency Consistency { get; init; } = ReadConsistency.Linearizable;
 
     public override string OperationName => "scan";
+
+    public static long MemoryOf(StoreRecord record) => RecordOverheadBytes + record.Key.Bytes.Length + record.ContentType.Length + record.Value.Length;
 
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
@@ -84,7 +92,7 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
 
     private async ValueTask<RangeReply> JoinPagesAsync(Func<ScanRequest, ValueTask<ScanReply>> readAsync)
     {
-        var first = await readAsync(PageFrom(range.Start, At, Limit, MaxBytes));
+        var first = await readAsync(PageFrom(range.Start, At, Limit, Math.Min(MaxBytes, MaxMemoryBytes)));
         if (first.Next is null || first.Records.Length >= Limit)
         {
             return ToReply(first, Limit == 0 ? [] : first.Records);
@@ -100,12 +108,13 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
 
             records.AddRange(page.Records);
             bytes += page.Records.Sum(record => ScanSelection.SizeOf(record, IncludeValues));
-            if (page.Next is not { } next || records.Count == Limit || bytes >= MaxBytes)
+            var left = Math.Min(MaxBytes, MaxMemoryBytes - ((long)records.Count * RecordOverheadBytes)) - bytes;
+            if (page.Next is not { } next || records.Count == Limit || left <= 0)
             {
                 return ToReply(first, records.DrainToImmutable());
             }
 
-            page = await readAsync(PageFrom(next, first.Revision, Limit - records.Count, MaxBytes - bytes));
+            page = await readAsync(PageFrom(next, first.Revision, Limit - records.Count, left));
         }
     }
 

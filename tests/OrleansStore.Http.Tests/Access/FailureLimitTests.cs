@@ -75,7 +75,7 @@ public sealed class FailureLimitTests(SecuredStore store)
     public void Limit_CoversAllAddressesOfAHost_AndEnds(string first, string second)
     {
         var time = new FakeTimeProvider();
-        using var limiter = new FailureLimiter(burst: 1, time);
+        var limiter = new FailureLimiter(burst: 1, time);
         for (var i = 0; limiter.TryCount(IPAddress.Parse(first)); i++)
         {
             Assert.True(i < 100, "The address was never limited.");

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Etcd.Gateway;
@@ -19,7 +20,8 @@ internal sealed class EtcdJsonTarget : FuzzTarget
         http.Request.Body = new MemoryStream([.. input.Skip(1)]);
         if (input is not [(byte)'w', ..])
         {
-            await JsonExchange.SendAsync(http, await JsonExchange.ReadAsync<TxnRequest>(http));
+            await using var writer = new Utf8JsonWriter(Stream.Null);
+            MessageJson.Write(writer, JsonExchange.Parse<TxnRequest>(new(input.Skip(1).ToArray())));
             return;
         }
 
