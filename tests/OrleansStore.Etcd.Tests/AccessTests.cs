@@ -63,8 +63,9 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
         var (secret, all) = (root.Key("secret"), Bytes("\0"));
         var hidden = new TxnRequest { Failure = { new RequestOp { RequestRange = new() { Key = secret } } } };
 
-        await etcd.PutAsync("a", lease: await etcd.GrantAsync());
-        await etcd.Locks.LockAsync(new() { Name = etcd.Key("lock") });
+        var ownLease = await etcd.GrantAsync();
+        await etcd.PutAsync("a", lease: ownLease);
+        await etcd.Locks.LockAsync(new() { Name = etcd.Key("lock"), Lease = ownLease });
         Assert.Equal(2, (await etcd.ListAsync()).Count);
         Assert.Empty((await etcd.Leases.LeaseTimeToLiveAsync(new() { ID = foreignLease, Keys = true })).Keys);
         Task[] calls =
@@ -75,9 +76,13 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
             etcd.Keys.TxnAsync(new() { Success = { new RequestOp { RequestTxn = hidden } } }).ResponseAsync,
             etcd.Keys.CompactAsync(new() { Revision = revision }).ResponseAsync,
             etcd.Leases.LeaseRevokeAsync(new() { ID = foreignLease }).ResponseAsync,
+            etcd.PutAsync("b", lease: foreignLease),
+            etcd.Locks.LockAsync(new() { Name = etcd.Key("other-lock"), Lease = foreignLease }).ResponseAsync,
             etcd.Locks.UnlockAsync(new() { Key = secret }).ResponseAsync,
         ];
         await Task.WhenAll(calls.Select(call => RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied", call)));
+        await Until.TrueAsync("the refusal is logged", async () =>
+            (await store.ReadAuditLogAsync()).Contains($"\"revoke-lease\",\"user\":\"{user}\"", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -143,6 +148,9 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
 
         Assert.Equal("1", (string?)(await trusted.PostAsync("/v3/kv/range", $$"""{"key": "{{trusted.Key("a").ToBase64()}}"}""")).Body["count"]);
         await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", forged.GetAsync("a"));
+        await RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied", trusted.Keys.RangeAsync(new() { Key = Bytes("x") }).ResponseAsync);
+        await Until.TrueAsync("both refusals name the certificate", async () => await store.ReadAuditLogAsync() is var log
+            && log.Contains($"\"subject\":\"{user}\"", StringComparison.Ordinal) && log.Contains($"Its name is '{user}'", StringComparison.Ordinal));
 
         Connection Connect(TestAuthority issuer)
         {

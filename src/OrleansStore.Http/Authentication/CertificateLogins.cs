@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Access.Audit;
 
 namespace OrleansStore.Http.Authentication;
 
@@ -25,7 +26,7 @@ internal sealed class CertificateLogins(Authenticator users, TimeProvider time)
         if (presented.FindError(time.GetUtcNow()) is { } error)
         {
             presented.MarkRefused();
-            return new(Caller.Rejected(error));
+            return new(Caller.Rejected($"{error} Its name is '{AuditText.Of(NameOf(presented.Certificate))}'."));
         }
 
         return _subjects.GetValue(presented, ReadSubject) is { } subject ? subject.FindCallerAsync(users, lookup, cancellationToken) : new(Nameless);

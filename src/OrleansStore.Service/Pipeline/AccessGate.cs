@@ -28,10 +28,13 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <summary>Checks every access that a valid request declares.</summary>
     /// <returns>The context, with the time that is left.</returns>
     /// <exception cref="StoreException">The request is refused.</exception>
-    public ValueTask<RequestContext> AuthorizeAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        Decide(request, context, isEntry: false, policy) is { } denial
+    public ValueTask<RequestContext> AuthorizeAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken)
+    {
+        var allowed = Decide(request, context, isEntry: false, policy, out var leases) is { } denial
             ? SettleAsync(request, context, denial, isEntry: false, cancellationToken)
             : new(context);
+        return leases is null ? allowed : CheckLeasesAsync(request, allowed, leases, cancellationToken);
+    }
 
     /// <summary>Whether the table at hand allows an <see cref="EntryCheck"/>. It spares the fronts an allocation.</summary>
     public bool MayEnter(string keyspace, ClaimsPrincipal principal)
@@ -55,8 +58,35 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     public ValueTask<Denial?> ConfirmAsync(GuardedRequest request, RequestContext context, Denial denial, CancellationToken cancellationToken) =>
         ConfirmAsync(request, context, denial, isEntry: false, cancellationToken);
 
-    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, IAccessPolicy? consulted)
+    private async ValueTask<RequestContext> CheckLeasesAsync(
+        GuardedRequest request, ValueTask<RequestContext> allowed, List<(LeaseId Lease, bool IsRevoked)> leases, CancellationToken cancellationToken)
     {
+        var context = await allowed;
+        foreach (var (lease, isRevoked) in leases.Distinct())
+        {
+            var (started, own) = (router.Now, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) });
+            var read = (await router.Service.ReadAsync(lease.StateKey, ReadConsistency.Linearizable, own, cancellationToken)).Result;
+            context = context.After(router.Now - started);
+            if (read.Record is { } record)
+            {
+                context = await AuthorizeAsync(new LeaseKeysCheck(request.AuditName, lease, LeaseState.Of(record), isRevoked), context, cancellationToken);
+            }
+            else if (read.Status != ReadStatus.NotFound && Control.Mode == AccessMode.On)
+            {
+                var code = read.Status == ReadStatus.Throttled ? ErrorCode.Throttled : ErrorCode.Unavailable;
+                throw new StoreException(code, $"The keys of the lease {lease} cannot be checked now. Nothing was changed.", isTransient: true);
+            }
+        }
+
+        return context;
+    }
+
+    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, IAccessPolicy? consulted) =>
+        Decide(request, context, isEntry, consulted, out _);
+
+    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, IAccessPolicy? consulted, out List<(LeaseId, bool)>? leases)
+    {
+        leases = null;
         if (context.Principal is InternalPrincipal)
         {
             return null;
@@ -74,6 +104,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
             request.RequireAccess(check);
         }
 
+        leases = decision.UncheckedLeases;
         return decision.Conclude();
     }
 

@@ -57,6 +57,7 @@ internal sealed class AuditTrail(KeyspaceRouter router)
         new(kind, router.Datacenter, request.AuditName, caller.Name)
         {
             CredentialId = caller.Credential?.Id,
+            Subject = caller.Credential?.Subject,
             Impersonator = caller.Impersonator?.Name,
             Address = context.Address?.ToString(),
         };

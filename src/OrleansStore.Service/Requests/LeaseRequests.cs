@@ -109,37 +109,16 @@ internal sealed class GetLeaseRequest(LeaseId lease) : CompositeRequest<Coordina
 /// <summary>Ends a lease, which deletes the records that are attached to it.</summary>
 internal sealed class RevokeLeaseRequest(LeaseId lease, RequestIdentity identity) : CompositeRequest<CoordinationReply<bool>>
 {
-    private KeyspaceRights? _limits;
-
     public override string AuditName => "revoke-lease";
 
     public override void RequireAccess(AccessCheck access)
     {
         access.OwnId(identity.Id);
-        access.Lease(StoreAction.Write, lease);
-        _limits = access.Limits;
+        access.Revoke(lease);
     }
 
-    public override async ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
-    {
-        // A lease with an id of etcd has no owner. As in etcd, the rights for its keys protect it instead.
-        if (LocalLease.NumberOf(lease) is not null && _limits is { } rights && !rights.Covers(KeyRights.Write, new KeyRange(NamespaceId.Default)))
-        {
-            var found = await CoordinationSteps.ReadAsync(store, lease.StateKey, LeaseState.Of, CoordinationStatus.NotFound, context, cancellationToken);
-            if (found.Status == CoordinationStatus.Failed)
-            {
-                return new(CoordinationStatus.Failed, found.Bucket, found.RequestId) { Read = found.Read };
-            }
-
-            if (found.Value is { } state && (state.Keys.Length < state.KeyCount
-                || state.Keys.Any(key => key.Namespace == NamespaceId.Default && !rights.Covers(KeyRights.Write, key.Bytes.Span))))
-            {
-                throw new StoreException(ErrorCode.Forbidden, $"Revoking the lease {lease} needs the right write on all keys that are attached to it.");
-            }
-        }
-
-        return await CoordinationSteps.DeleteAsync(store, lease.Key, identity, CoordinationStatus.NotFound, context, cancellationToken);
-    }
+    public override ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
+        CoordinationSteps.DeleteAsync(store, lease.Key, identity, CoordinationStatus.NotFound, context, cancellationToken);
 }
 
 /// <summary>Lists a page of the leases that the caller may use. The position is the next position of the previous page, or empty at first.</summary>

@@ -83,7 +83,7 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
                 RequireRange(access, step.Range, StoreAction.Read, StoreAction.Scan);
                 break;
             case OrderedStepKind.EndLease:
-                access.Lease(StoreAction.Write, step.Lease!.Value);
+                access.Revoke(step.Lease!.Value);
                 break;
             case OrderedStepKind.EndLeasesOf:
                 RequireRange(access, step.Range, StoreAction.Write, StoreAction.DeleteRange);

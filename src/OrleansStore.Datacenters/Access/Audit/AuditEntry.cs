@@ -24,6 +24,8 @@ internal sealed record AuditEntry(string Kind, string Datacenter)
 
     public string? Credential { get; init; }
 
+    public string? Subject { get; init; }
+
     public string? Impersonator { get; init; }
 
     public string? Address { get; init; }
@@ -48,6 +50,7 @@ internal sealed record AuditEntry(string Kind, string Datacenter)
         Operation = AuditText.Of(source.Operation),
         User = AuditText.Of(source.User),
         Credential = AuditText.Of(source.CredentialId),
+        Subject = AuditText.Of(source.Subject),
         Impersonator = AuditText.Of(source.Impersonator),
         Address = AuditText.Of(source.Address),
         Right = source.Right,
@@ -69,7 +72,7 @@ internal sealed record AuditEntry(string Kind, string Datacenter)
             json.WriteString("time", time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
             (string Name, string? Text)[] fields =
             [
-                ("datacenter", Datacenter), ("kind", Kind), ("operation", Operation), ("user", User), ("credential", Credential),
+                ("datacenter", Datacenter), ("kind", Kind), ("operation", Operation), ("user", User), ("credential", Credential), ("subject", Subject),
                 ("impersonator", Impersonator), ("address", Address), ("right", Right), ("keyspace", Keyspace), ("key", Key), ("detail", Detail),
                 ("error", Error),
             ];

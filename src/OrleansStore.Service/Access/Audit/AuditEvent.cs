@@ -10,6 +10,9 @@ internal sealed record AuditEvent(AuditEventKind Kind, string Datacenter, string
     /// <summary>The id of the caller's credential, if it has one.</summary>
     public string? CredentialId { get; init; }
 
+    /// <summary>The certificate name or the OpenID subject of that credential, if it has one.</summary>
+    public string? Subject { get; init; }
+
     /// <summary>The user that made the request on behalf of <see cref="User"/>, if any.</summary>
     public string? Impersonator { get; init; }
 

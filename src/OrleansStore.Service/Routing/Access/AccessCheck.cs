@@ -177,11 +177,42 @@ internal readonly ref struct AccessCheck
     public void Lease(StoreAction action, LeaseId lease)
     {
         Consult(AccessScope.Lease, action, NamespaceId.System, lease.Key.Bytes);
-        Attach(lease);
+        Use(lease);
     }
 
-    /// <summary>Requires the right to use a lease, without consulting the policy.</summary>
+    /// <summary>Requires the right to end a lease.</summary>
+    public void Revoke(LeaseId lease)
+    {
+        Lease(StoreAction.Write, lease);
+        DeferKeysOf(lease, isRevoked: true);
+    }
+
+    /// <summary>Requires the right to attach a record to a lease, without consulting the policy.</summary>
     public void Attach(LeaseId lease)
+    {
+        Use(lease);
+        DeferKeysOf(lease, isRevoked: false);
+    }
+
+    /// <summary>Requires the right to write the keys of a lease. The denial names none of them, because the caller may lack the right to read them.</summary>
+    public void KeysOf(LeaseId lease, IEnumerable<StoreKey> keys, bool hasMore)
+    {
+        var rights = Rights;
+        if (RequireTable() && (hasMore || keys.Any(key => key.Namespace == NamespaceId.Default && !rights.Covers(KeyRights.Write, key.Bytes.Span))))
+        {
+            Deny($"the right write on all keys that are attached to the lease {lease}", "write");
+        }
+    }
+
+    private void DeferKeysOf(LeaseId lease, bool isRevoked)
+    {
+        if (IsChecking && LocalLease.NumberOf(lease) is not null && !Rights.Covers(KeyRights.Write, new KeyRange(NamespaceId.Default)))
+        {
+            (_decision.UncheckedLeases ??= []).Add((lease, isRevoked));
+        }
+    }
+
+    private void Use(LeaseId lease)
     {
         if (!RequireTable() || Rights.MayUse(lease))
         {

@@ -22,6 +22,9 @@ internal struct AccessDecision(AccessControl control, ClaimsPrincipal principal,
     /// <inheritdoc cref="RequestContext.UsesFrontRecords"/>
     public bool UsesFrontRecords { get; init; }
 
+    /// <summary>The leases whose keys must be read before the request can be allowed; null if there are none.</summary>
+    public List<(LeaseId Lease, bool IsRevoked)>? UncheckedLeases { get; set; }
+
     public readonly ClaimsPrincipal Principal => principal;
 
     public readonly IAccessPolicy? Policy => policy;
