@@ -12,7 +12,7 @@ namespace OrleansStore.Datacenters;
 /// <param name="Logger">The logger.</param>
 internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
 {
-    private const double MaxHeapShare = 0.8;
+    private readonly MachineMemory _memory = new();
 
     /// <summary>The source of ids, jitter and election timeouts. If <see cref="Scheduler"/> is null, several threads may use it concurrently.</summary>
     public IRandomSource Random { get; init; } = new CryptographicRandomSource();
@@ -34,13 +34,8 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>Runs the turns of buckets.</summary>
     public TaskScheduler TurnScheduler => Scheduler ?? TaskScheduler.Default;
 
-    /// <summary>
-    /// Returns whether the machine or container was short of memory at the last garbage collection, or the heap was near its limit. Always false in a simulated
-    /// run.
-    /// </summary>
-    /// <remarks>In a container the heap may take three quarters of the memory, and is full before the container is.</remarks>
-    public bool IsMemoryShort() => Scheduler is null && GC.GetGCMemoryInfo() is { Index: > 0 } memory
-        && (memory.MemoryLoadBytes >= memory.HighMemoryLoadThresholdBytes || memory.TotalCommittedBytes >= MaxHeapShare * memory.TotalAvailableMemoryBytes);
+    /// <summary>Returns whether the machine or container is short of memory. Always false in a simulated run.</summary>
+    public bool IsMemoryShort() => Scheduler is null && _memory.IsShort();
 
     /// <summary>Creates a function that measures the available memory. In a simulated run, memory is unlimited.</summary>
     /// <param name="limitBytes">The memory limit of the process, or null for the limit that the runtime detects.</param>
