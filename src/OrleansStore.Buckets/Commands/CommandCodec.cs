@@ -20,6 +20,7 @@ namespace OrleansStore.Buckets.Commands;
 /// Resolve            verdict 1 | id (PartCodec) | count of finished ones 1 (0..250) | their ids
 /// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8
 /// SetStateless       witness 8 | held index 8 | count of unfilled replicas 2 | each 8
+/// TrimHistory        nothing
 /// </code>
 /// Empty data is not a command. It is the entry with which a leader starts its term.
 /// </remarks>
@@ -100,7 +101,7 @@ public static class CommandCodec
 
         var kind = (CommandKind)reader.ReadByte("kind");
         reader.Require(kind != default, "kind", 0);
-        if (kind > CommandKind.OrderedTransaction)
+        if (kind > CommandKind.TrimHistory)
         {
             throw new UnknownCommandException($"This release does not support commands of kind {(byte)kind}.");
         }
@@ -113,6 +114,7 @@ public static class CommandCodec
                 CommandKind.Transaction or CommandKind.ExtendedTransaction or CommandKind.OrderedTransaction => ReadTransaction(ref reader, bytes, stamp),
                 CommandKind.SettleOutcome => ReadSettle(ref reader, stamp),
                 CommandKind.AdvanceTime => new AdvanceTimeCommand(stamp),
+                CommandKind.TrimHistory => new TrimHistoryCommand(stamp),
                 CommandKind.Prepare => new PrepareCommand(stamp, PartCodec.Read(ref reader, bytes)),
                 CommandKind.Resolve => ReadResolve(ref reader, stamp),
                 CommandKind.SetPolicy => SetPolicyCommand.Read(ref reader, stamp),

@@ -93,6 +93,15 @@ internal sealed class HistoryLog
         }
     }
 
+    /// <summary>Drops the revisions below one.</summary>
+    public void TrimBelow(Revision revision)
+    {
+        while (Count > 0 && _first[_offset].Revision < revision)
+        {
+            DropRevision();
+        }
+    }
+
     /// <summary>Drops all events, including the evicted ones, and counts every revision up to the given one as compacted.</summary>
     public void DropAll(Revision through)
     {

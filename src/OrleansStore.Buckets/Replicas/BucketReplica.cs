@@ -183,6 +183,9 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>Whether memory is short. If so, entries are not retained for unreachable members, which receive a snapshot when they return.</summary>
     public bool IsMemoryShort { get => _parts.Conditions.IsMemoryShort; set => _parts.Conditions.IsMemoryShort = value; }
 
+    /// <summary>The most history that the memory of the replicas allows now. A leader shortens a longer one.</summary>
+    internal long AffordableHistoryBytes { get => _parts.Duties.History.AffordableBytes; set => _parts.Duties.History.AffordableBytes = value; }
+
     /// <summary>
     /// The feature level that every process that may host a member of this group supports. It never decreases. The bucket upgrades to it as soon as its leader
     /// is awake.

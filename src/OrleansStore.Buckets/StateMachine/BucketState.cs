@@ -184,6 +184,9 @@ public sealed class BucketState
         IsHollow = IsHollow,
     };
 
+    /// <summary>The history. Valid until the next command.</summary>
+    internal HistoryView CurrentHistory => _state.Journal.History.Current;
+
     /// <inheritdoc cref="BucketView.ReadHistory"/>
     public HistoryPage ReadHistory(Revision from, int maxEvents, List<ChangeEvent> page)
     {
@@ -354,6 +357,9 @@ public sealed class BucketState
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Prepare(prepare.Part) };
             case ResolveCommand resolve:
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Resolve(resolve) };
+            case TrimHistoryCommand:
+                _state.Journal.History.Trim(int.MaxValue, HistoryBytes / 2);
+                return default;
             default:
                 _state.Settings.Apply(command);
                 return default;

@@ -15,6 +15,9 @@ public static class FeatureLevels
     /// </summary>
     public const ushort Restore = 3;
 
+    /// <summary>The level of release 0.4. From here on a compaction or a shortage of memory shortens the history, and revisions travel in pieces.</summary>
+    public const ushort Trimming = 4;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = Restore;
+    public const ushort Supported = Trimming;
 }

@@ -35,7 +35,10 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
     internal static PeerRelease Of(uint linkLevel, MinimumFeatureLevels levels) => linkLevel < PeerIdentity.ReleaseLevel
         ? new PeerRelease(FeatureLevels.Initial, FeatureLevels.Initial, FeatureLevels.Initial, 0, string.Empty)
         : new PeerRelease(
-            linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination : FeatureLevels.Supported, levels.Store, levels.Store, 0, string.Empty);
+            linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination
+                : linkLevel == PeerIdentity.RestoreLevel ? FeatureLevels.Restore
+                : FeatureLevels.Supported,
+            levels.Store, levels.Store, 0, string.Empty);
 
     internal byte[] Encode()
     {

@@ -137,7 +137,7 @@ public sealed class StoredModeTests : IDisposable
         Datacenters.Start(3);
         RunUntil(() => Datacenters[3] is not null);
 
-        Assert.Equal((AccessMode.On, FeatureLevels.Restore), (_store.AccessOf(3).Mode, Datacenters[3]!.Uplink.FeatureFloor));
+        Assert.Equal((AccessMode.On, FeatureLevels.Supported), (_store.AccessOf(3).Mode, Datacenters[3]!.Uplink.FeatureFloor));
     }
 
     [Fact]

@@ -54,26 +54,28 @@ public sealed class UpgradeTests
         AssertNothingIsLost(store);
     }
 
-    [Fact]
-    public void StoreOfTheSecondRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized()
+    [Theory]
+    [InlineData(3, FeatureLevels.Coordination, "0.2.0")]
+    [InlineData(4, FeatureLevels.Restore, "0.3.0")]
+    public void StoreOfAnEarlierRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized(uint linkLevel, ushort level, string name)
     {
-        var second = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0");
-        using var store = new VirtualDatacenters(3, seed: 6, buckets: Buckets, program: second);
+        var earlier = new ProgramRelease(linkLevel, level, name);
+        using var store = new VirtualDatacenters(3, seed: 6, buckets: Buckets, program: earlier);
         WriteToAll(store);
-        AwaitLevel(store, FeatureLevels.Coordination);
+        AwaitLevel(store, level);
         Upgrade(store, 1, ProgramRelease.Current);
         Upgrade(store, 2, ProgramRelease.Current);
         Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
         Upgrade(store, 3, ProgramRelease.Current);
-        Upgrade(store, 2, second);
+        Upgrade(store, 2, earlier);
         Upgrade(store, 2, ProgramRelease.Current);
-        Assert.Equal([FeatureLevels.Coordination], LevelsOf(store).Distinct());
+        Assert.Equal([level], LevelsOf(store).Distinct());
 
         store.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.False(Finalize(store, 3).IsPending);
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Uplink.FeatureFloor == FeatureLevels.Restore), Patience);
+        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
         WriteToAll(store);
-        AwaitLevel(store, FeatureLevels.Restore);
+        AwaitLevel(store, FeatureLevels.Supported);
         AssertNothingIsLost(store);
     }
 

@@ -26,6 +26,7 @@ internal sealed class LeaderDuties
         Leases = new LeaseKeeper(Tenure, applied, clock, proposals, responder, options.MaxClockDifference);
         Outbox = new OutboxSender(Tenure, applied, clock, proposals, effects);
         Transactions = new TransactionResolver(Tenure, applied, clock, blocked, effects);
+        History = new HistoryTrimmer(core, applied, clock, proposals);
         Tenure.Began += OnTenureBegan;
         Tenure.Ended += OnTenureEnded;
     }
@@ -33,6 +34,8 @@ internal sealed class LeaderDuties
     public LeaderTenure Tenure { get; }
 
     public SettingsProposer Settings { get; }
+
+    public HistoryTrimmer History { get; }
 
     public LockKeeper Locks { get; }
 
@@ -94,7 +97,7 @@ internal sealed class LeaderDuties
         }
     }
 
-    /// <summary>Proposes the deadlines of leases and locks, and one command at a time that expires locks or records.</summary>
+    /// <summary>Proposes a shorter history, the deadlines of leases and locks, and one command at a time that expires locks or records.</summary>
     /// <param name="acceptsWrites">Whether there is capacity for the checkpoints of locks.</param>
     /// <returns>Whether the deletion of expired locks was proposed.</returns>
     public bool ProposeExpiries(bool acceptsWrites)
@@ -104,6 +107,7 @@ internal sealed class LeaderDuties
             Leases.ProposeExpiries(isBeforeSleep: false);
         }
 
+        History.Tick();
         if (acceptsWrites)
         {
             Locks.ProposeCheckpoints();

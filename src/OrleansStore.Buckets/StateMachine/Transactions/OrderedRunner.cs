@@ -36,6 +36,10 @@ internal sealed class OrderedRunner(BucketSettings settings, ChangeJournal journ
         if (transaction.Steps is [{ Kind: OrderedStepKind.Compact or OrderedStepKind.LiftRevision } step])
         {
             SetCompactionMark(step.Kind == OrderedStepKind.Compact ? step.Revision : LiftRevision(step.Revision));
+            if (step.Kind == OrderedStepKind.Compact && settings.FeatureLevel >= FeatureLevels.Trimming)
+            {
+                journal.History.TrimBelow(step.Revision);
+            }
         }
 
         return new WriteResult(WriteStatus.Applied, journal.Revision)

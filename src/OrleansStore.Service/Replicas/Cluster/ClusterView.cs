@@ -12,6 +12,10 @@ namespace OrleansStore.Service.Replicas.Cluster;
 /// <remarks>Immutable. <see cref="ClusterMonitor"/> replaces it when something has changed, so a bucket detects "no change" by comparing references.</remarks>
 internal sealed class ClusterView
 {
+    // The first is the default size, so a shortage first affects only keyspaces with a longer history.
+    private const long HistoryBytesIfShort = 4 * 1024 * 1024;
+    private const long HistoryBytesIfFull = 256 * 1024;
+
     private readonly DatacenterView[] _datacenters;
 
     private ClusterView(
@@ -167,6 +171,21 @@ internal sealed class ClusterView
         }
 
         return full == 0 || voters - full > voters / 2;
+    }
+
+    /// <summary>The bytes of history that a bucket may keep, by the memory of this process and of the members that have its records.</summary>
+    public long FindAffordableHistory(GroupConfig config, StatelessMembers logOnly)
+    {
+        foreach (var member in config.Members)
+        {
+            if (!logOnly.Contains(member) && Find(new DatacenterId(member.Datacenter)) is { IsReachable: true } view
+                && (view.Condition & DatacenterCondition.MemoryFull) != 0)
+            {
+                return HistoryBytesIfFull;
+            }
+        }
+
+        return IsMemoryShort ? HistoryBytesIfShort : long.MaxValue;
     }
 
     private DatacenterView Find(DatacenterId datacenter)

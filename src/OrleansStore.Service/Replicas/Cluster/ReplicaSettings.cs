@@ -40,6 +40,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.RefusesDeletes = view.Space == DiskSpaceState.Critical;
         replica.IsSpaceShort = view.Space != DiskSpaceState.Ample;
         replica.IsMemoryShort = view.IsMemoryShort;
+        replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
         replica.MayLead = view.MayLead;
         replica.FeatureFloor = view.FeatureFloor;
         replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);
