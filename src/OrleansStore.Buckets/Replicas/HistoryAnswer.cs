@@ -15,4 +15,7 @@ public sealed record HistoryAnswer(HistoryAnswerStatus Status, ImmutableArray<Re
 {
     /// <summary>The answer of a replica that cannot be read now.</summary>
     public static readonly HistoryAnswer Unavailable = new(HistoryAnswerStatus.Unavailable, [], Revision.None, Revision.None, LogIndex.None);
+
+    /// <summary>The <see cref="HistoryRequest.Offset"/> of the next piece if the only revision of this answer is incomplete; otherwise 0.</summary>
+    internal int NextOffset { get; init; }
 }

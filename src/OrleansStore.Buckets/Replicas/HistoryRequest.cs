@@ -12,4 +12,13 @@ public sealed record HistoryRequest(KeyRange? Range, Revision From, bool Waits, 
 
     /// <summary>An answer ends with the revision that brings it to this many bytes of keys and values.</summary>
     public const int MaxBytes = 256 * 1024;
+
+    /// <summary>
+    /// Allows the answer to end within its first revision, and gives the number of that revision's events to skip. Null requests whole revisions. It needs
+    /// feature level 4 of the data.
+    /// </summary>
+    internal int? Offset { get; init; }
+
+    /// <summary>Whether the pieces after the first may lack previous records. Those of one deletion can be as large as the bucket.</summary>
+    internal bool OmitsPrevious { get; init; }
 }

@@ -30,6 +30,8 @@ internal sealed class WatchedBuckets(
 
     public bool UsesTimedTokens => topology.Members.FeatureFloor > FeatureLevels.Coordination;
 
+    private LargeRevisions Large => field ??= new(this);
+
     public bool IsDeleted(BucketId bucket) => topology.IsDeleted(bucket);
 
     public bool IsNear(BucketId bucket) => SourceOf(bucket) == topology.Local && gate.IsHere(bucket);
@@ -38,8 +40,14 @@ internal sealed class WatchedBuckets(
 
     public void Wake(BucketId bucket) => waker.Wake(bucket);
 
-    public async ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken) =>
-        (await CallSourceAsync(bucket, request, cancellationToken)).Reply.History ?? HistoryAnswer.Unavailable;
+    public async ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken)
+    {
+        // The level of the data proves that every silo knows pieces. The level of a link is only that of the silo that holds it.
+        var allowsPieces = request.Offset is null && topology.Members.FeatureFloor >= FeatureLevels.Trimming && !IsNear(bucket);
+        var result = await CallSourceAsync(bucket, allowsPieces ? request with { Offset = 0 } : request, cancellationToken);
+        var answer = result.Reply.History ?? HistoryAnswer.Unavailable;
+        return request.Offset is null ? await Large.CompleteAsync(bucket, request, answer, cancellationToken) : answer;
+    }
 
     public async ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken) =>
         (await CallSourceAsync(bucket, request, cancellationToken)).Reply.Page is { Status: ReadStatus.Found } page ? page : null;

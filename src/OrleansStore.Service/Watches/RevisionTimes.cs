@@ -12,7 +12,7 @@ internal static class RevisionTimes
 
     /// <summary>Reads the history from a revision on.</summary>
     public static ValueTask<HistoryAnswer> ReadAsync(IWatchedBuckets buckets, BucketId bucket, Revision revision, CancellationToken cancellationToken) =>
-        buckets.ReadAsync(bucket, new HistoryRequest(null, revision, Waits: false, buckets.Now + ReadTimeout), cancellationToken);
+        buckets.ReadAsync(bucket, new HistoryRequest(null, revision, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = true }, cancellationToken);
 
     /// <summary>Finds a time that is not before the time of a revision. The clock stands in if the history no longer has the revision.</summary>
     public static async ValueTask<WallTime> FindBoundAsync(IWatchedBuckets buckets, BucketId bucket, Revision revision, CancellationToken cancellationToken)

@@ -70,7 +70,7 @@ internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, Canc
     private async ValueTask<bool> ReadAsync(bool waits, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var request = feed.IsStarted
-            ? new HistoryRequest(null, feed.Through.Next, waits, buckets.Now + timeout)
+            ? new HistoryRequest(null, feed.Through.Next, waits, buckets.Now + timeout) { OmitsPrevious = true }
             : new HistoryRequest(null, Revision.None, Waits: false, buckets.Now + RefreshTimeout);
         var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
         if (answer.Status == HistoryAnswerStatus.Unavailable)

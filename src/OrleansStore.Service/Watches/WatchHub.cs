@@ -88,7 +88,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             }
 
             using var schedule = request.Progress is { } progress ? new ProgressSchedule(progress, watch, buckets.Time) : null;
-            var reader = new WatchReader(watch, buckets, request.IncludeValues) { Schedule = schedule };
+            var reader = new WatchReader(watch, buckets, request.IncludeValues) { Schedule = schedule, NeedsPrevious = request.IncludePrevious };
             await foreach (var reported in reader.ReadAsync(positions, request.Initial, cancellationToken))
             {
                 var next = request.IncludePrevious ? await new PreviousRecords(buckets).CompleteAsync(reported, cancellationToken) : reported;

@@ -21,6 +21,9 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
     /// <summary>Replaces the usual progress events; null to send one whenever the hub asks and the position has changed.</summary>
     public ProgressSchedule? Schedule { get; init; }
 
+    /// <summary>Whether the consumer wants the previous records.</summary>
+    public bool NeedsPrevious { get; init; }
+
     /// <summary>Reads until the watch ends.</summary>
     /// <param name="positions">The last delivered revision of each bucket; null to watch from now on.</param>
     /// <param name="isInitial">Whether to list the existing records first. Ignored if positions are given.</param>
@@ -137,8 +140,8 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
     private async IAsyncEnumerable<WatchEvent> ReadHistoryAsync(
         BucketFeed feed, WatchCursor cursor, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var answer = await buckets.ReadAsync(
-            feed.Bucket, new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadTimeout), cancellationToken);
+        var request = new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious };
+        var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
         if (answer.Status == HistoryAnswerStatus.Compacted)
         {
             yield return Compacted(feed, answer);

@@ -8,12 +8,14 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
-/// request   options 1: bit 0 may wait, bit 1 a range follows, others 0 | from v | [namespace v | start: length v, bytes | end: length v, bytes]
-/// answer    status 1 | through v | oldest v | applied index v | Read: count v, revisions
+/// request   options 1: bit 0 may wait, bit 1 a range follows, bit 2 an offset follows, bit 3 omits previous records, others 0 | from v
+///             | [offset v] | [namespace v | start: length v, bytes | end: length v, bytes]
+/// answer    status 1, or 4 for a piece that was read and the next offset v | through v | oldest v | applied index v | Read: count v, revisions
 /// revision  revision v, above the one before | time 8, Unix milliseconds | count v, at least 1, changes
 /// change    kind 1, with bit 6 if the previous record follows, bit 7 if it existed but is not known | Put: record (RecordCodec),
 ///             else: key (RecordCodec) | [previous record]
 /// </code>
+/// Offsets and pieces are used from feature level 4 of the data on.
 /// </remarks>
 internal static class HistoryCodec
 {
@@ -21,13 +23,22 @@ internal static class HistoryCodec
     private const int MaxChangesPerRevision = 64 * 1024;
     private const byte MayWait = 1;
     private const byte WithRange = 2;
+    private const byte WithOffset = 4;
+    private const byte OmitsPrevious = 8;
+    private const byte PieceStatus = 4;
     private const byte WithPrevious = 64;
     private const byte LacksPrevious = 128;
 
     public static void Write(ref WireWriter writer, HistoryRequest request)
     {
-        writer.Byte((byte)((request.Waits ? MayWait : 0) | (request.Range is null ? 0 : WithRange)));
+        var pieces = request.Offset is null ? 0 : WithOffset | (request.OmitsPrevious ? OmitsPrevious : 0);
+        writer.Byte((byte)(pieces | (request.Waits ? MayWait : 0) | (request.Range is null ? 0 : WithRange)));
         writer.Varint(request.From.Value);
+        if (request.Offset is { } offset)
+        {
+            writer.Varint((uint)offset);
+        }
+
         if (request.Range is { } range)
         {
             writer.Varint(range.Namespace.Value);
@@ -38,24 +49,35 @@ internal static class HistoryCodec
 
     public static HistoryRequest ReadRequest(ref WireReader reader, MonotonicTime deadline)
     {
-        var options = reader.Options("history options", MayWait | WithRange);
+        var options = reader.Options("history options", MayWait | WithRange | WithOffset | OmitsPrevious);
+        reader.Require((options & (WithOffset | OmitsPrevious)) != OmitsPrevious, "history options", options);
         var waits = (options & MayWait) != 0;
         var from = new Revision(reader.Varint("from"));
+        var request = new HistoryRequest(null, from, waits, deadline)
+        {
+            Offset = (options & WithOffset) == 0 ? null : (int)reader.Varint("offset", 0, int.MaxValue),
+            OmitsPrevious = (options & OmitsPrevious) != 0,
+        };
         if ((options & WithRange) == 0)
         {
-            return new HistoryRequest(null, from, waits, deadline);
+            return request;
         }
 
         var space = RecordCodec.ReadNamespace(ref reader);
         var start = reader.Counted("start", 0, StoreLimits.MaxKeyBytes + 1);
         var end = reader.Counted("end", 0, StoreLimits.MaxKeyBytes + 1);
-        return new HistoryRequest(new KeyRange(space, start, end), from, waits, deadline);
+        return request with { Range = new KeyRange(space, start, end) };
     }
 
     public static void Write(ref WireWriter writer, HistoryAnswer answer)
     {
         Invariant.Check(answer.Status == HistoryAnswerStatus.Read || answer.Changes.IsEmpty, $"{answer.Status} with {answer.Changes.Length} revisions");
-        writer.Byte((byte)answer.Status);
+        writer.Byte(answer.NextOffset > 0 ? PieceStatus : (byte)answer.Status);
+        if (answer.NextOffset > 0)
+        {
+            writer.Varint((uint)answer.NextOffset);
+        }
+
         writer.Varint(answer.Through.Value);
         writer.Varint(answer.Oldest.Value);
         writer.Varint(answer.Applied.Value);
@@ -92,7 +114,9 @@ internal static class HistoryCodec
 
     public static HistoryAnswer ReadAnswer(ref WireReader reader)
     {
-        var status = (HistoryAnswerStatus)reader.Enum("history status", (byte)HistoryAnswerStatus.Unavailable);
+        var code = reader.Enum("history status", PieceStatus);
+        var status = code == PieceStatus ? HistoryAnswerStatus.Read : (HistoryAnswerStatus)code;
+        var nextOffset = code == PieceStatus ? (int)reader.Varint("next offset", 1, int.MaxValue) : 0;
         var through = new Revision(reader.Varint("through"));
         var oldest = new Revision(reader.Varint("oldest"));
         var applied = new LogIndex(reader.Varint("applied index"));
@@ -102,6 +126,7 @@ internal static class HistoryCodec
         }
 
         var count = reader.Count("revision count", 0, HistoryRequest.MaxChanges);
+        reader.Require(nextOffset == 0 || count == 1, "revision count of a piece", (ulong)count);
         var revisions = ImmutableArray.CreateBuilder<RevisionChanges>(count);
         var last = Revision.None;
         for (var i = 0; i < count; i++)
@@ -112,7 +137,7 @@ internal static class HistoryCodec
             revisions.Add(revision);
         }
 
-        return new HistoryAnswer(status, revisions.MoveToImmutable(), through, oldest, applied);
+        return new HistoryAnswer(status, revisions.MoveToImmutable(), through, oldest, applied) { NextOffset = nextOffset };
     }
 
     private static RevisionChanges ReadRevision(ref WireReader reader)

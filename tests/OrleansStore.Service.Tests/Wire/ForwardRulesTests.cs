@@ -132,7 +132,7 @@ public sealed class ForwardRulesTests
 
         var reply = Payloads.Encode(GoldenPayloads.Reply(new BucketReply(0, Outcome: new OutcomeResult(OutcomeStatus.Expired))));
         UnknownReply(reply, payload => payload[^1] = 9);
-        UnknownReply(reply, payload => payload[^3] = 7);
+        UnknownReply(reply, payload => payload[^3] = byte.MaxValue);
     }
 
     [Fact]

@@ -7,7 +7,9 @@ namespace OrleansStore.Buckets.Replicas.LocalState;
 /// <summary>Reads the change history of a state for watches.</summary>
 internal static class HistoryReader
 {
-    private const int PageEvents = 256;
+    // An answer that may end within a revision stays below this size, unless it has only one change.
+    private const int MaxPieceBytes = 512 * 1024;
+    private const int ChangeOverheadBytes = 32;
 
     /// <param name="state">The state.</param>
     /// <param name="applied">Its applied index.</param>
@@ -16,6 +18,7 @@ internal static class HistoryReader
     {
         var changes = ImmutableArray.CreateBuilder<RevisionChanges>();
         var (through, oldest) = (state.Revision, (state.Evicted?.Current.Compacted ?? state.CompactedRevision).Next);
+        var nextOffset = 0;
         if (request.From != Revision.None && request.From <= state.Revision)
         {
             if (request.From < oldest)
@@ -23,60 +26,76 @@ internal static class HistoryReader
                 return new HistoryAnswer(HistoryAnswerStatus.Compacted, [], through, oldest, LogIndex.None);
             }
 
-            through = Collect(state, request, changes);
+            (through, nextOffset) = Collect(state, request, changes);
         }
 
-        return new HistoryAnswer(HistoryAnswerStatus.Read, changes.DrainToImmutable(), through, oldest, through == state.Revision ? applied : LogIndex.None);
+        var reached = through == state.Revision && nextOffset == 0 ? applied : LogIndex.None;
+        return new HistoryAnswer(HistoryAnswerStatus.Read, changes.DrainToImmutable(), through, oldest, reached) { NextOffset = nextOffset };
     }
 
-    /// <returns>The last revision that was examined.</returns>
-    private static Revision Collect(BucketState state, HistoryRequest request, ImmutableArray<RevisionChanges>.Builder changes)
+    /// <returns>The last revision that was examined, and the offset of its next piece if it is incomplete.</returns>
+    private static (Revision, int) Collect(BucketState state, HistoryRequest request, ImmutableArray<RevisionChanges>.Builder changes)
     {
-        var (next, count, bytes) = (request.From, 0, 0L);
-        var page = new List<ChangeEvent>();
-        while (next <= state.Revision)
+        var (count, bytes, pieceBytes) = (0, 0L, 0L);
+        using var events = ReadFrom(state, request.From).GetEnumerator();
+        for (var hasMore = events.MoveNext(); hasMore;)
         {
-            page.Clear();
-            var end = next <= state.CompactedRevision && state.Evicted is { } evicted
-                ? evicted.Current.Read(next, PageEvents, page).Next
-                : state.ReadHistory(next, PageEvents, page).Next;
-            if (page.Count == 0)
+            var (revision, time, found) = (events.Current.Revision, events.Current.Time, ImmutableArray.CreateBuilder<RecordChange>());
+            for (var offset = 0; hasMore && events.Current.Revision == revision; offset++, hasMore = events.MoveNext())
             {
-                // The revision has jumped, and no change followed.
-                break;
-            }
-
-            for (var i = 0; i < page.Count;)
-            {
-                var revision = page[i].Revision;
-                var found = ImmutableArray.CreateBuilder<RecordChange>();
-                var time = page[i].Time;
-                for (; i < page.Count && page[i].Revision == revision; i++)
+                if (offset < request.Offset || request.Range?.Contains(events.Current.StoreKey) == false)
                 {
-                    if (request.Range is not { } range || range.Contains(new StoreKey(page[i].Record.Namespace, page[i].Record.Key)))
+                    continue;
+                }
+
+                var change = request is { OmitsPrevious: true, Offset: > 0 } ? events.Current with { Previous = default } : events.Current;
+                pieceBytes += ChangeOverheadBytes + change.SizeBytes;
+                if (request.Offset is not null && pieceBytes > MaxPieceBytes && count + found.Count > 0)
+                {
+                    if (count > 0)
                     {
-                        found.Add(Describe(page[i]));
+                        return (changes[^1].Revision, 0);
                     }
+
+                    changes.Add(new RevisionChanges(revision, time, found.DrainToImmutable()));
+                    return (revision, offset);
                 }
 
-                if (found.Count > 0)
-                {
-                    var whole = new RevisionChanges(revision, time, found.DrainToImmutable());
-                    changes.Add(whole);
-                    count += whole.Changes.Length;
-                    bytes += whole.CountBytes();
-                }
-
-                if (count >= HistoryRequest.MaxChanges || bytes >= HistoryRequest.MaxBytes)
-                {
-                    return revision;
-                }
+                found.Add(Describe(change));
             }
 
-            next = end;
+            if (found.Count > 0)
+            {
+                var whole = new RevisionChanges(revision, time, found.DrainToImmutable());
+                changes.Add(whole);
+                count += whole.Changes.Length;
+                bytes += whole.CountBytes();
+            }
+
+            if (count >= HistoryRequest.MaxChanges || bytes >= HistoryRequest.MaxBytes || request.Offset > 0)
+            {
+                return (revision, 0);
+            }
         }
 
-        return state.Revision;
+        return (state.Revision, 0);
+    }
+
+    private static IEnumerable<ChangeEvent> ReadFrom(BucketState state, Revision from) => from <= state.CompactedRevision && state.Evicted is { } evicted
+        ? ReadFrom(evicted.Current, from).Concat(ReadFrom(state.CurrentHistory, from))
+        : ReadFrom(state.CurrentHistory, from);
+
+    private static IEnumerable<ChangeEvent> ReadFrom(HistoryView history, Revision from)
+    {
+        var cursor = history.Start();
+        cursor.SkipChunksBelow(from);
+        while (cursor.MoveNext())
+        {
+            if (cursor.Current.Revision >= from)
+            {
+                yield return cursor.Current;
+            }
+        }
     }
 
     private static RecordChange Describe(in ChangeEvent change)
