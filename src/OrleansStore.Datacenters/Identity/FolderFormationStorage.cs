@@ -23,10 +23,10 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
     public async ValueTask WriteAsync(FormationRecord record)
     {
         await _file.WriteAsync(record);
-        if (!_isParentSynced && FilePath.Parent(folder.Path) is { Length: > 0 } parent)
+        if (!_isParentSynced && FilePath.Parent(folder.Path) is { Length: > 0 })
         {
             // The folder itself may have been created a moment ago.
-            await files.SyncDirectoryAsync(parent);
+            await files.TrySyncParentAsync(folder.Path);
         }
 
         _isParentSynced = true;

@@ -47,7 +47,8 @@ internal static class DiskIdentityFile
         }
 
         // A process that was killed may have created the file and its folders without syncing them.
-        await SyncWithAncestorsAsync(files, root);
+        await files.SyncDirectoryAsync(root);
+        await files.SyncAncestorsAsync(root);
         return (disk, found is null);
     }
 
@@ -108,22 +109,4 @@ internal static class DiskIdentityFile
 
     private static string Checksum(StoreId store, DiskId disk) =>
         Castagnoli.Append(0, Encoding.ASCII.GetBytes($"{store}{disk}")).ToString("x8", CultureInfo.InvariantCulture);
-
-    private static async ValueTask SyncWithAncestorsAsync(IFileSystem files, string root)
-    {
-        await files.SyncDirectoryAsync(root);
-        for (var path = root; path.Length > 0 && path != "/";)
-        {
-            path = FilePath.Parent(path);
-            try
-            {
-                await files.SyncDirectoryAsync(path);
-            }
-            catch (UnauthorizedAccessException)
-            {
-                // This process did not create a directory that it cannot even read.
-                return;
-            }
-        }
-    }
 }

@@ -93,7 +93,7 @@ public sealed partial class DataFolder : IAsyncDisposable
         await _files.SyncDirectoryAsync(Path);
         var segment = await new SegmentFactory(_files, LogDirectory, identity).CreateAsync(1, firstSequence: 1, firstSegment: 1, previousEnd: 0);
         await segment.File.DisposeAsync();
-        await SyncAncestorsAsync();
+        await _files.SyncAncestorsAsync(Path);
         await WriteIdentityAsync(identity);
         Identity = identity;
     }
@@ -147,24 +147,6 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     /// <summary>Releases the lock. Dispose any storage that was opened on the folder first.</summary>
     public ValueTask DisposeAsync() => _lock.DisposeAsync();
-
-    private async ValueTask SyncAncestorsAsync()
-    {
-        // Any ancestor may have just been created, by this process or by one that was killed.
-        for (var path = Path; path.Length > 0 && path != "/";)
-        {
-            path = FilePath.Parent(path);
-            try
-            {
-                await _files.SyncDirectoryAsync(path);
-            }
-            catch (UnauthorizedAccessException)
-            {
-                // This process did not create a directory that it cannot even read.
-                return;
-            }
-        }
-    }
 
     private ValueTask WriteIdentityAsync(StoreIdentity identity) =>
         _files.ReplaceAsync(Path, StoreFile.Name, _hasKeyring ? StoreFile.ToEncrypted(StoreFile.Encode(identity)) : StoreFile.Encode(identity));
