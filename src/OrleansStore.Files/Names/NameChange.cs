@@ -11,6 +11,12 @@ internal sealed record NameChange(Operation Step, StoreFileInfo File)
     /// <summary>Writes a name. A content that it replaces goes to the trash.</summary>
     public static NameChange Put(StoreFileInfo file, ReadOnlySpan<byte> inlineBytes, Expiry expiry, LeaseId? lease)
     {
+        // The marker of a directory or an S3 bucket must outlive the files in it, so it does not take the default time to live.
+        if (file is { Size: 0, Path: [.., '/'] } && expiry.Kind == ExpiryKind.Never && lease is null)
+        {
+            expiry = Expiry.Permanent;
+        }
+
         var put = Operation.Put(FileLimits.KeyOf(file.Path), FileRecordLayout.Encode(file, inlineBytes), file.ContentType, expiry, lease?.Owner);
         return new NameChange(put, file with { Lease = lease });
     }
