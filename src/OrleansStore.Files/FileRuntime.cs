@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Copies;
+using OrleansStore.Files.Quotas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Keyspaces;
 
@@ -13,6 +15,8 @@ namespace OrleansStore.Files;
 /// <param name="Logger">Receives the failures of work that no caller waits for.</param>
 internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileRequestOptions Options, IRandomSource Random, ILogger Logger) : IFileLayer
 {
+    private readonly ConditionalWeakTable<KeyspaceRouter, QuotaLedger> _ledgers = [];
+
     /// <summary>Is cancelled when the process stops. It ends the work that no caller waits for.</summary>
     public CancellationToken Stopping { get; init; }
 
@@ -22,4 +26,8 @@ internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileR
     /// <exception cref="StoreException">The process has no file system.</exception>
     public static FileRuntime Of(KeyspaceRouter router) =>
         router.Environment.Files as FileRuntime ?? throw new StoreException(ErrorCode.Unavailable, "This process does not serve files yet.", isTransient: true);
+
+    /// <summary>Returns the ledger of a keyspace's file quota; null if it has no such quota.</summary>
+    public QuotaLedger? LedgerOf(KeyspaceRouter router) =>
+        router.Rules.QuotaFileBytes > 0 ? _ledgers.GetValue(router, static keyspace => new QuotaLedger(keyspace)) : null;
 }

@@ -8,8 +8,11 @@ internal static class FileGrowth
     /// <summary>Whether a step changes a record of <see cref="NamespaceId.Contents"/> without adding data, as repair, collection and pins do.</summary>
     public static bool IsUpkeep(RecordReader records, Operation step) => step.Key.Namespace == NamespaceId.Contents && !AddsBytes(records, step);
 
+    /// <summary>Whether a step makes a file larger. New blocks do not count, because they may belong to a smaller replacement.</summary>
+    public static bool LengthensFile(RecordReader records, Operation step) => step.Key.Namespace == NamespaceId.Files && AddsBytes(records, step);
+
     /// <summary>Whether a step makes a file larger, or creates an upload, a part or a block.</summary>
-    public static bool AddsBytes(RecordReader records, Operation step)
+    private static bool AddsBytes(RecordReader records, Operation step)
     {
         if (step.Kind != OperationKind.Put || !step.Key.Namespace.BelongsToFiles)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansStore.Files.Quotas;
 
 namespace OrleansStore.Files.Contents;
 
@@ -16,6 +17,9 @@ internal sealed class BodyReader
         (_body, _maxBytes) = (body, maxBytes);
         CheckLimit(body.Length ?? 0);
     }
+
+    /// <summary>Is raised to the declared length before the first read, or else as the bytes arrive; null if the body needs no quota.</summary>
+    public QuotaReservation? Quota { get; init; }
 
     /// <summary>The number of bytes that were taken from the stream.</summary>
     public long Length { get; private set; }
@@ -75,6 +79,7 @@ internal sealed class BodyReader
 
     private async ValueTask<int> ReceiveAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
+        await (Quota?.ReplaceAsync(_body.Length ?? Length, cancellationToken) ?? default);
         var count = _hasEnded ? 0 : await _body.Stream.ReadAsync(destination, cancellationToken);
         Length += count;
         Crc32C = Castagnoli.Append(Crc32C, destination.Span[..count]);

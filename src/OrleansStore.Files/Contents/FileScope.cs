@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Quotas;
 using OrleansStore.Files.Records;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -28,6 +29,9 @@ internal sealed partial class FileScope(KeyspaceRouter router, RequestContext co
 
     /// <summary>The size of the largest file that is stored in its name. Names are held in memory, so it is 0 while that is short.</summary>
     public int InlineBytes => router.Status.IsMemoryShort ? 0 : router.Rules.InlineBytes is > 0 and var bytes ? bytes : KeyspacePolicy.DefaultInlineBytes;
+
+    /// <summary>Begins an empty reservation of the file quota, for a file or for a part of an upload to it.</summary>
+    public QuotaReservation Reserve(string path, StoreKey? part = null) => new(Runtime.LedgerOf(router), Records, path, part);
 
     /// <summary>Starts work that no caller waits for. It must only save time or space, because a failure is logged and nothing more.</summary>
     /// <param name="purpose">What the work does, as a phrase that follows "Could not".</param>

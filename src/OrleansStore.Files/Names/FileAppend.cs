@@ -1,4 +1,5 @@
 using OrleansStore.Files.Contents;
+using OrleansStore.Files.Quotas;
 using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Files.Names;
@@ -15,6 +16,7 @@ namespace OrleansStore.Files.Names;
 internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? offset, FileTerms terms) : IDisposable
 {
     private readonly StoreKey _name = FileLimits.KeyOf(empty.Path);
+    private readonly QuotaReservation _quota = scope.Reserve(empty.Path);
     private ReadOnlyMemory<byte>? _shortBody;
     private NewBlock? _appended;
     private NewBlock? _formerBytes;
@@ -37,6 +39,7 @@ internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? off
 
     public void Dispose()
     {
+        _quota.Dispose();
         _appended?.Dispose();
         _formerBytes?.Dispose();
     }
@@ -45,6 +48,7 @@ internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? off
     {
         var former = name is null ? empty : FileRecordLayout.Decode(name);
         Check(former, body.Length);
+        await _quota.AppendAsync(body.Length, cancellationToken);
         var file = former with
         {
             Size = former.Size + body.Length,

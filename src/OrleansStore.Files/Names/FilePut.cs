@@ -21,7 +21,8 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
     /// <param name="cancellationToken">Ends the request.</param>
     public async ValueTask<FileWriteResult> RunAsync(FileBody body, string? request, CancellationToken cancellationToken)
     {
-        var reader = new BodyReader(body, FileLimits.MaxFileBytes);
+        using var quota = scope.Reserve(file.Path);
+        var reader = new BodyReader(body, FileLimits.MaxFileBytes) { Quota = quota };
 
         // With an idempotency key, the conditions may fail because the first attempt has succeeded.
         if (terms is { HasConditions: true, IdempotencyKey: null } && body.Length is null or >= MinBytesForEarlyCheck)

@@ -14,13 +14,18 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
     protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) =>
         version == Revision.None ? throw FileVersions.Gone() : new(path);
 
-    protected override ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
+    protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
         var commit = new NameCommit(scope, Name, Terms);
-        return commit.RunAsync(
-            $"undelete|{version}",
-            async plan => await PlanAsync(plan, scope, await commit.ReadAsync(plan, cancellationToken), cancellationToken),
-            cancellationToken);
+        using var quota = scope.Reserve(path);
+        return await commit.RunAsync($"undelete|{version}", PlanWithinQuotaAsync, cancellationToken);
+
+        async ValueTask<NameChange> PlanWithinQuotaAsync(FilePlan plan)
+        {
+            var change = await PlanAsync(plan, scope, await commit.ReadAsync(plan, cancellationToken), cancellationToken);
+            await quota.ReplaceAsync(change.File.Size, cancellationToken);
+            return change;
+        }
     }
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreRecord? present, CancellationToken cancellationToken)

@@ -81,7 +81,8 @@ internal sealed class PutPartRequest(UploadName name, int number, FileBody body)
             throw new StoreException(ErrorCode.BadRequest, $"The number of a part must be from 1 to {FileLimits.MaxParts}, not {number}.");
         }
 
-        var (id, reader) = (scope.Runtime.Random.NextUInt64() | 1, new BodyReader(body, FileLimits.MaxFileBytes));
+        using var quota = scope.Reserve(Upload.Path, ContentKeys.Part(Upload.Content, number));
+        var (id, reader) = (scope.Runtime.Random.NextUInt64() | 1, new BodyReader(body, FileLimits.MaxFileBytes) { Quota = quota });
         using var writer = new ContentWriter(scope, Upload.Content, id);
         await writer.WriteAsync(reader, cancellationToken);
         var attributes = FileDescription.Checked(await reader.CompleteAsync(cancellationToken));

@@ -80,7 +80,7 @@ public sealed class FileReplicaTests
         _group[1].Replica.RefusesWritesWith = refusal == WriteStatus.QuotaExceeded ? null : refusal;
 
         Assert.Equal(refusal, Write(PutName("b", 2)));
-        Assert.Equal(refusal, Write(Operation.Put(ContentKeys.Block(Content(2), 0, 0), default)));
+        Assert.Equal(isFileQuota ? WriteStatus.Applied : refusal, Write(Operation.Put(ContentKeys.Block(Content(2), 0, 0), default)));
         Assert.Equal(WriteStatus.Applied, Write(Operation.Put(Block, "more copies"u8.ToArray())));
         Assert.Equal(WriteStatus.Applied, Write(Operation.Put(ContentKeys.Of(ContentKind.Pin, Content(1)), default)));
         Assert.Equal(WriteStatus.Applied, Write(Operation.Delete(Name("a"))));

@@ -24,7 +24,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
     public bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
         (request.IsOverQuota && transaction.AllOperations.Any(each => each.Key.Namespace != NamespaceId.System && StateGrowth.Grows(State, each)))
-        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => FileGrowth.AddsBytes(State.Records, each)));
+        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => FileGrowth.LengthensFile(State.Records, each)));
 
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>

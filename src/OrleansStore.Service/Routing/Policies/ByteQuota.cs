@@ -30,10 +30,7 @@ internal sealed class ByteQuota(int buckets, bool countsFiles = false)
     public long GrowthOf(Transaction transaction) => transaction.AllOperations.Sum(operation =>
         operation.IsRead || operation.IsDeletion ? 0
         : !countsFiles ? RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length
-        : operation.Key.Namespace == NamespaceId.Files ? FileRecordLayout.SizeOf(operation.Value.Span)
-
-        // An upload must see a current measurement too, although only its commit adds to the size.
-        : operation.Key.Namespace == NamespaceId.Contents ? 1 : 0);
+        : operation.Key.Namespace == NamespaceId.Files ? FileRecordLayout.SizeOf(operation.Value.Span) : 0);
 
     /// <summary>Counts a write.</summary>
     /// <returns>
