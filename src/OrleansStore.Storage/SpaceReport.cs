@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Files;
+
 namespace OrleansStore.Storage;
 
 /// <summary>The free space of a volume at the last measurement, and its reserve.</summary>
@@ -5,4 +7,7 @@ namespace OrleansStore.Storage;
 /// <param name="AvailableBytes">The number of bytes that can still be written.</param>
 /// <param name="ReserveBytes">The free space below which client writes are refused.</param>
 /// <param name="VolumeBytes">The size of the volume.</param>
-public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBytes, long ReserveBytes, long VolumeBytes);
+public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBytes, long ReserveBytes, long VolumeBytes)
+{
+    internal InodeSpace Inodes { get; init; }
+}

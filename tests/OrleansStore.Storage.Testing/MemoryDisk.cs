@@ -40,6 +40,9 @@ public sealed class MemoryDisk : IFileSystem
     /// <summary>The size of the volume, in bytes. Writes beyond it fail.</summary>
     public long CapacityBytes { get; set; } = 1L << 40;
 
+    /// <summary>The inodes that the volume reports; 0 for no limit. Each file and folder counts as one.</summary>
+    public long CapacityInodes { get; set; }
+
     /// <summary>Whether the process has no file handle left: nothing can be opened then, and directories cannot be synced. Open files go on.</summary>
     public bool IsOutOfHandles { get; set; }
 
@@ -199,7 +202,10 @@ public sealed class MemoryDisk : IFileSystem
 
     /// <inheritdoc/>
     public ValueTask<DiskSpace> GetSpaceAsync(string directory) =>
-        ReadAsync(directory, 0, () => new DiskSpace(CapacityBytes - SizeOf(_root), CapacityBytes));
+        ReadAsync(directory, 0, () => new DiskSpace(CapacityBytes - SizeOf(_root), CapacityBytes)
+    {
+        Inodes = CapacityInodes > 0 ? new InodeSpace(CapacityInodes - InodesOf(_root), CapacityInodes) : default,
+    });
 
     /// <inheritdoc/>
     public ValueTask<IAsyncDisposable> LockAsync(string path) => ReadAsync<IAsyncDisposable>(path, 0, () =>
@@ -310,6 +316,8 @@ public sealed class MemoryDisk : IFileSystem
             }
         }
     }
+
+    private static long InodesOf(MemoryNode node) => 1 + (node is MemoryFolder folder ? folder.Current.Values.Sum(InodesOf) : 0);
 
     private static long SizeOf(MemoryFolder folder)
     {

@@ -29,6 +29,9 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
     /// <summary>Whether the disk has space for new copies and is not being drained.</summary>
     public bool AcceptsCopies { get; init; }
 
+    /// <summary>Whether the volume has no inodes left above its reserve.</summary>
+    public bool LacksInodes { get; init; }
+
     /// <summary>Whether a write or a sync has failed, so that the disk should be drained.</summary>
     public bool HasFailed { get; init; }
 

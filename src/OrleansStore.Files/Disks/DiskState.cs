@@ -1,4 +1,5 @@
 using OrleansStore.Files.Copies;
+using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Files.Disks;
@@ -7,7 +8,12 @@ namespace OrleansStore.Files.Disks;
 /// <param name="location">The folder or database, for messages.</param>
 internal sealed class DiskState(string location)
 {
+    // A copy takes one inode, and the folder of its shard may take another.
+    private const int InodesPerCopy = 2;
+
     private readonly Lock _gate = new();
+    private InodeSpace _inodes;
+    private int _writers;
     private long _capacityBytes;
     private long _freeBytes;
     private long _reserveBytes;
@@ -62,10 +68,24 @@ internal sealed class DiskState(string location)
         {
             lock (_gate)
             {
-                return SpareBytes < (_reserveBytes / 2) + FileLimits.MaxBlockBytes;
+                return SpareBytes < (_reserveBytes / 2) + FileLimits.MaxBlockBytes || _inodes.IsLow;
             }
         }
     }
+
+    /// <summary>The inodes of the volume, less those that copies may have taken since the measurement.</summary>
+    public InodeSpace Inodes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _inodes;
+            }
+        }
+    }
+
+    private bool LacksInodes => _inodes.IsLimited && _inodes.Available - ((_writers + 1) * InodesPerCopy) < _inodes.Reserve;
 
     private long SpareBytes => _freeBytes - _writingBytes - _reserveBytes;
 
@@ -80,7 +100,8 @@ internal sealed class DiskState(string location)
                 CapacityBytes = _capacityBytes,
                 FreeBytes = Math.Max(0, SpareBytes),
                 BusyBytes = _writingBytes + Volatile.Read(ref _readingBytes),
-                AcceptsCopies = !_isDraining && _failure is null && _outage is null && SpareBytes > 0,
+                AcceptsCopies = !_isDraining && _failure is null && _outage is null && SpareBytes > 0 && !LacksInodes,
+                LacksInodes = LacksInodes,
                 HasFailed = _failure is not null,
                 IsEmpty = _isEmpty,
             };
@@ -91,11 +112,12 @@ internal sealed class DiskState(string location)
     /// <param name="capacityBytes">The size of the volume.</param>
     /// <param name="freeBytes">Its free space.</param>
     /// <param name="reserveBytes">The free space that copies must leave.</param>
-    public void NoteSpace(long capacityBytes, long freeBytes, long reserveBytes)
+    /// <param name="inodes">The inodes of the volume.</param>
+    public void NoteSpace(long capacityBytes, long freeBytes, long reserveBytes, InodeSpace inodes = default)
     {
         lock (_gate)
         {
-            (_capacityBytes, _freeBytes, _reserveBytes, _outage) = (capacityBytes, freeBytes, reserveBytes, null);
+            (_capacityBytes, _freeBytes, _reserveBytes, _inodes, _outage) = (capacityBytes, freeBytes, reserveBytes, inodes, null);
         }
     }
 
@@ -127,6 +149,15 @@ internal sealed class DiskState(string location)
                     isTransient: true);
             }
 
+            if (LacksInodes)
+            {
+                throw new StoreException(
+                    ErrorCode.DiskFull,
+                    $"The disk {location} has {_inodes.Available} free inodes and keeps {_inodes.Reserve} in reserve. Delete files or add a disk.",
+                    isTransient: true);
+            }
+
+            _writers++;
             _writingBytes += bytes;
             _writerEvents++;
             _isEmpty = false;
@@ -141,6 +172,8 @@ internal sealed class DiskState(string location)
         {
             _writingBytes -= bytes;
             _freeBytes -= storedBytes;
+            _inodes = _inodes.IsLimited && storedBytes > 0 ? _inodes with { Available = _inodes.Available - InodesPerCopy } : _inodes;
+            _writers--;
             _writerEvents++;
         }
     }

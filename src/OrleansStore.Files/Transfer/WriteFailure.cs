@@ -21,8 +21,9 @@ internal static class WriteFailure
             foreach (var disk in disks)
             {
                 var failure = attempts.LastOrDefault(each => each.Disk.Id == disk.Id)?.Failure;
-                var isFull = failure?.Code == ErrorCode.DiskFull || disk.FreeBytes < block.MaxEncodedBytes;
+                var isFull = failure?.Code == ErrorCode.DiskFull || disk.LacksInodes || disk.FreeBytes < block.MaxEncodedBytes;
                 var reason = failure is not null ? $"Disk {disk.Id} of {name} failed: {failure.Message}"
+                    : disk.LacksInodes ? $"Disk {disk.Id} of {name} has no free inodes above its reserve."
                     : isFull ? $"Disk {disk.Id} of {name} has {ByteText.Of(disk.FreeBytes)} free above its reserve."
                     : disk.IsDuplicate ? $"Disk {disk.Id} of {name} exists twice."
                     : !disk.AcceptsCopies ? $"Disk {disk.Id} of {name} is being drained or has failed."

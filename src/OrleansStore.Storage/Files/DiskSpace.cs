@@ -3,4 +3,7 @@ namespace OrleansStore.Storage.Files;
 /// <summary>The free and total space of the volume that holds a folder.</summary>
 /// <param name="AvailableBytes">The bytes that this process may still write.</param>
 /// <param name="TotalBytes">The size of the volume.</param>
-public readonly record struct DiskSpace(long AvailableBytes, long TotalBytes);
+public readonly record struct DiskSpace(long AvailableBytes, long TotalBytes)
+{
+    internal InodeSpace Inodes { get; init; }
+}

@@ -68,7 +68,7 @@ public sealed class LocalFileSystem : IFileSystem
     public ValueTask<DiskSpace> GetSpaceAsync(string directory)
     {
         var drive = new DriveInfo(Path.GetFullPath(directory));
-        return ValueTask.FromResult(new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize));
+        return ValueTask.FromResult(new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize) { Inodes = NativeInodes.Measure(Path.GetFullPath(directory)) });
     }
 
     /// <inheritdoc/>

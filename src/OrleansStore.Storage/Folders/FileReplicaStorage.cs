@@ -51,6 +51,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
         {
             var space = _log.SpaceReport;
             return space.State == DiskSpaceState.Ample ? null
+                : space.Inodes.Available < space.Inodes.LogReserve
+                    ? $"the disk of {_folder} has {space.Inodes.Available} free inodes, but {space.Inodes.LogReserve} must stay free"
                 : $"the disk of {_folder} has {ByteText.Of(space.AvailableBytes)} free, but {ByteText.Of(space.ReserveBytes)} must stay free (--disk-reserve)";
         }
     }

@@ -76,9 +76,9 @@ public sealed class DiskSpaceMonitor
         var reserve = ReserveBytes(space.TotalBytes);
         var threshold = Math.Max(reserve, largestSnapshotBytes + (largestSnapshotBytes / 2));
         var state = IsBelow(reserve / CriticalDivisor, State == DiskSpaceState.Critical) ? DiskSpaceState.Critical
-            : IsBelow(threshold, State != DiskSpaceState.Ample) ? DiskSpaceState.Low
+            : IsBelow(threshold, State != DiskSpaceState.Ample) || space.Inodes.Available < space.Inodes.LogReserve ? DiskSpaceState.Low
             : DiskSpaceState.Ample;
-        Report = new SpaceReport(state, available, threshold, space.TotalBytes);
+        Report = new SpaceReport(state, available, threshold, space.TotalBytes) { Inodes = space.Inodes };
         return state;
 
         bool IsBelow(long limit, bool inside) => available < (inside ? limit + (limit / HysteresisDivisor) : limit);
