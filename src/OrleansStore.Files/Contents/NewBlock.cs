@@ -71,9 +71,9 @@ internal sealed class NewBlock(FileScope scope, IBlockDraft draft) : IDisposable
         while (!late.IsEmpty && await records.GetAsync(key, cancellationToken) is { } record)
         {
             var block = BlockRecord.Decode(record.Value);
-            if (late.Any(copy => block.Copies.Any(named => named.Disk == copy.Disk)))
+            if (block.Id != _stored!.Record.Id || late.Any(copy => block.Copies.Any(named => named.Disk == copy.Disk)))
             {
-                // The keeper was faster.
+                // The keeper was faster, or the block was replaced by an encrypted one.
                 break;
             }
 

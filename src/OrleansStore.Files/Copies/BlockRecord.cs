@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Files.Copies;
 
-/// <summary>The value of a block's record. Only its copies ever change.</summary>
+/// <summary>The value of a block's record. Only its copies change, unless an encrypted block replaces it.</summary>
 /// <remarks>
 /// It has the format (1 byte), the id (8), the length (4), the length of the key (1) and the key. Then each copy has its datacenter (2), disk (8), id (16) and
 /// state (1). Numbers are little-endian.

@@ -49,4 +49,10 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
 
     /// <summary>When the last complete scrub ended; null if none has.</summary>
     public WallTime? ScrubbedAt { get; init; }
+
+    /// <summary>Whether the disk's datacenter has a master key; null if release 0.3 serves it, which does not report that.</summary>
+    public bool? Encrypts { get; init; }
+
+    /// <summary>The copies in plaintext; null if the datacenter has no master key, or until they have been counted.</summary>
+    public PlaintextCount? Plaintext { get; init; }
 }

@@ -10,6 +10,9 @@ internal interface IBlockStore
     /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the memory for transfers is used up.</exception>
     IBlockDraft Begin(KeyspaceId keyspace, int maxBytes, bool isFirst);
 
+    /// <summary>Begins a block that is encrypted whether or not a datacenter has a master key.</summary>
+    IBlockDraft BeginEncrypted(KeyspaceId keyspace, int maxBytes);
+
     /// <summary>Reads verified bytes of a block from the nearest copy, and continues with another copy after damage or silence.</summary>
     /// <param name="home">The owner of the block.</param>
     /// <param name="block">The block.</param>

@@ -136,6 +136,16 @@ internal sealed class BlockTable(string connectionString) : IAsyncDisposable
         row => new ListedCopy(NameOf(keyspace, row.GetFieldValue<byte[]>(0)), row.IsDBNull(1) ? null : new WallTime(row.GetInt64(1))),
         cancellationToken);
 
+    /// <summary>Sums the frames of a copy whose header names no cipher. <see cref="FrameFormat"/> has the layout.</summary>
+    public async ValueTask<long> MeasurePlaintextAsync(CopyName copy, CancellationToken cancellationToken) => (await QueryAsync(
+        """
+        SELECT coalesce(sum(octet_length(data)), 0) FROM orleansstore.block_chunk
+        WHERE keyspace = $1 AND copy = $2 AND substring(data FROM 6 FOR 1) <> decode('02', 'hex')
+        """,
+        [Number(copy.Home.Keyspace.Value), Bytes(KeyOf(copy))],
+        static row => row.GetInt64(0),
+        cancellationToken))[0];
+
     public async ValueTask SetAsideAsync(CopyName copy, WallTime? since, CancellationToken cancellationToken) => await QueryAsync(
         "UPDATE orleansstore.block_chunk SET aside_since = $3 WHERE keyspace = $1 AND copy = $2 RETURNING 1",
         [Number(copy.Home.Keyspace.Value), Bytes(KeyOf(copy)), Value(since?.UnixMilliseconds, NpgsqlDbType.Bigint)],

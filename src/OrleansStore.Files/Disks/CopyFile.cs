@@ -85,6 +85,15 @@ internal static class CopyFile
         }
     }
 
+    /// <summary>Returns whether the first frame can be found and is encrypted. All frames of a block have the same cipher.</summary>
+    public static async ValueTask<bool> IsEncryptedAsync(IFile file)
+    {
+        var (offset, header) = (new byte[OffsetBytes], new byte[FrameFormat.HeaderBytes]);
+        return await TryReadAsync(file, PlaceOfOffset(0), offset)
+            && await TryReadAsync(file, BinaryPrimitives.ReadUInt32LittleEndian(offset), header)
+            && FrameFormat.IsEncrypted(header);
+    }
+
     private static int PlaceOfOffset(int frame) => HeaderBytes + (frame * OffsetBytes);
 
     private static async ValueTask<int> ReadFrameAsync(IFile file, ReadOnlyMemory<byte> offsets, byte[] buffer)

@@ -137,6 +137,9 @@ internal sealed partial class DatabaseDisk : IDisk
         }
     }
 
+    public ValueTask<long> MeasurePlaintextAsync(ListedCopy copy, CancellationToken cancellationToken) =>
+        _table.MeasurePlaintextAsync(copy.Name, cancellationToken);
+
     public async ValueTask DropAsync(IReadOnlyList<ListedCopy> copies, CancellationToken cancellationToken)
     {
         foreach (var batch in copies.Chunk(CopiesPerStatement))
@@ -252,6 +255,7 @@ internal sealed partial class DatabaseDisk : IDisk
     private sealed class Writer(DatabaseDisk disk, CopyName copy, BlockShape block) : ICopyWriter
     {
         private int _frameCount;
+        private bool _isPlaintext;
         private bool _isCommitted;
         private bool _isBroken;
         private bool _isDisposed;
@@ -283,6 +287,10 @@ internal sealed partial class DatabaseDisk : IDisk
             finally
             {
                 disk.State.EndWrite(block.MaxEncodedBytes, storedBytes: 0);
+                if (_isPlaintext)
+                {
+                    disk.State.Plaintext!.EndWrite(block);
+                }
             }
         }
 
@@ -291,6 +299,7 @@ internal sealed partial class DatabaseDisk : IDisk
             ObjectDisposedException.ThrowIf(_isDisposed || _isBroken || _isCommitted, this);
             block.RequireNext(_frameCount, frames.Length, isLast);
             _isBroken = true;
+            _isPlaintext = _isPlaintext || disk.State.Plaintext?.TryBeginWrite(block, frames.Span) == true;
             while (frames[..Math.Min(frames.Length, FramesPerStatement)] is { IsEmpty: false } batch)
             {
                 await disk.InsertAsync(copy, _frameCount, batch, cancellationToken);

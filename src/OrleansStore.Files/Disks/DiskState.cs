@@ -35,6 +35,12 @@ internal sealed class DiskState(string location)
     /// <summary>Whether this process created the disk, so that no copy can have gone missing while it was closed.</summary>
     public bool IsNew { get; set; }
 
+    /// <summary>Counts the copies in plaintext; null if the datacenter has no master key. It is set before the disk is served.</summary>
+    public PlaintextTally? Plaintext { get; set; }
+
+    /// <summary>The error of the latest measurement; null if it succeeded.</summary>
+    public string? Outage => Volatile.Read(ref _outage);
+
     /// <summary>Whether the last listing found no copy, and none has been begun since. False until the first listing.</summary>
     public bool IsEmpty => Volatile.Read(ref _isEmpty);
 
@@ -104,6 +110,8 @@ internal sealed class DiskState(string location)
                 LacksInodes = LacksInodes,
                 HasFailed = _failure is not null,
                 IsEmpty = _isEmpty,
+                Encrypts = Plaintext is not null,
+                Plaintext = Plaintext?.Count,
             };
         }
     }

@@ -11,6 +11,7 @@ internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards,
     private (IFile File, FolderSync Folder)? _open;
     private int _frameCount;
     private int _frameBytes;
+    private bool _isPlaintext;
     private bool _isCommitted;
     private bool _isBroken;
     private bool _isDisposed;
@@ -43,6 +44,10 @@ internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards,
         {
             shards.RemoveWriter(copy);
             access.State.EndWrite(block.MaxEncodedBytes, _isCommitted ? _head.Length + _frameBytes : 0);
+            if (_isPlaintext)
+            {
+                access.State.Plaintext!.EndWrite(block);
+            }
         }
     }
 
@@ -51,6 +56,7 @@ internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards,
         ObjectDisposedException.ThrowIf(_isDisposed || _isBroken || _isCommitted, this);
         block.RequireNext(_frameCount, frames.Length, isLast);
         _isBroken = true;
+        _isPlaintext = _isPlaintext || access.State.Plaintext?.TryBeginWrite(block, frames.Span) == true;
         await access.WriteAsync(() => WriteFilesAsync(frames, isLast), cancellationToken);
         (_isBroken, _isCommitted) = (false, isLast);
     }

@@ -107,6 +107,22 @@ internal sealed partial class FolderDisk : IDisk
         }
     }
 
+    public ValueTask<long> MeasurePlaintextAsync(ListedCopy copy, CancellationToken cancellationToken) => _access.ReadAsync(
+        async () =>
+        {
+            try
+            {
+                await using var file = await Files.OpenAsync(Layout.PathOf(copy), FileOpenMode.Read);
+                return await CopyFile.IsEncryptedAsync(file) ? 0 : await file.GetLengthAsync();
+            }
+            catch (IOException exception) when (FolderAccess.IsMissing(exception))
+            {
+                await _shards.RequireMountedAsync();
+                return 0;
+            }
+        },
+        cancellationToken);
+
     public ValueTask DropAsync(IReadOnlyList<ListedCopy> copies, CancellationToken cancellationToken) =>
         _access.WriteAsync(() => DeleteAllAsync(copies.Select(Layout.PathOf), cancellationToken), cancellationToken);
 

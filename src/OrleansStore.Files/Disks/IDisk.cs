@@ -37,6 +37,9 @@ internal interface IDisk : IAsyncDisposable
     /// <summary>Reads a whole copy, from the device if possible, and verifies it.</summary>
     ValueTask<CopyCondition> VerifyAsync(CopyName copy, BlockShape block, CancellationToken cancellationToken);
 
+    /// <summary>Returns the stored bytes of a copy, or 0 if it is encrypted or gone. It needs no record.</summary>
+    ValueTask<long> MeasurePlaintextAsync(ListedCopy copy, CancellationToken cancellationToken);
+
     /// <summary>Deletes copies. A copy that is not there is ignored. A power failure may bring a copy back, which the sweep then removes.</summary>
     ValueTask DropAsync(IReadOnlyList<ListedCopy> copies, CancellationToken cancellationToken);
 

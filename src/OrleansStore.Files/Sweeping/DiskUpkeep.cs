@@ -4,7 +4,7 @@ using OrleansStore.Files.Disks;
 
 namespace OrleansStore.Files.Sweeping;
 
-/// <summary>The background work of one disk: its sweep, its scrub and its metrics. Safe for concurrent use. It does not own the disk.</summary>
+/// <summary>The background work of one disk: its sweep, scrub, encryption and metrics. Safe for concurrent use. It does not own the disk.</summary>
 internal sealed partial class DiskUpkeep : IDisposable
 {
     private static readonly TimeSpan PauseAfterBug = TimeSpan.FromMinutes(1);
@@ -12,6 +12,7 @@ internal sealed partial class DiskUpkeep : IDisposable
     private readonly UpkeepContext _context;
     private readonly Sweeper _sweeper;
     private readonly Scrubber _scrubber;
+    private readonly PlaintextRemover _remover;
 
     /// <param name="disk">The disk.</param>
     /// <param name="datacenter">The name of its datacenter, for metrics.</param>
@@ -26,8 +27,12 @@ internal sealed partial class DiskUpkeep : IDisposable
         _context = new UpkeepContext(disk, catalog, options, time, logger, metrics);
         _sweeper = new Sweeper(_context, storeHasBlocks);
         _scrubber = new Scrubber(_context);
+        _remover = new PlaintextRemover(_context, _sweeper);
         disk.State.DrainingChanged += _sweeper.Request;
     }
+
+    /// <inheritdoc cref="PlaintextRemover.Problem"/>
+    public string? EncryptionProblem => _remover.Problem;
 
     /// <summary>Returns whether a report shows a disk that holds copies.</summary>
     public static bool ShowsBlocks(DiskReport report) => report is { IsSwept: true, IsEmpty: false };
@@ -43,6 +48,10 @@ internal sealed partial class DiskUpkeep : IDisposable
     public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
         KeepRunningAsync("sweep", () => _sweeper.RunAsync(cancellationToken), cancellationToken),
         KeepRunningAsync("scrub", () => _scrubber.RunAsync(() => _sweeper.IsSwept, cancellationToken), cancellationToken));
+
+    /// <summary>As <see cref="RunAsync"/>, for the additional work in a datacenter with a master key.</summary>
+    public Task RemovePlaintextAsync(BlockRewriting rewriting, CancellationToken cancellationToken) =>
+        KeepRunningAsync("encryption", () => _remover.RunAsync(rewriting, cancellationToken), cancellationToken);
 
     public void Dispose()
     {

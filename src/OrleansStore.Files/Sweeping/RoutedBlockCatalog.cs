@@ -55,7 +55,8 @@ internal sealed class RoutedBlockCatalog(KeyspaceRouter router, TimeSpan timeout
     public async ValueTask<bool> MarkDamagedAsync(KeyspaceId keyspace, StoreKey key, CopyId copy, CancellationToken cancellationToken) =>
         await (await OpenAsync(keyspace, cancellationToken)).MarkDamagedAsync(key, copy, cancellationToken);
 
-    private async ValueTask<FileRecords> OpenAsync(KeyspaceId keyspace, CancellationToken cancellationToken)
+    /// <summary>Opens the records of a keyspace.</summary>
+    public async ValueTask<FileRecords> OpenAsync(KeyspaceId keyspace, CancellationToken cancellationToken)
     {
         var name = router.Map.Topology.Keyspaces.FirstOrDefault(other => other.Id == keyspace)?.Name;
         var opened = name is null ? router : await router.Directory.OpenAsync(name, cancellationToken);

@@ -16,6 +16,7 @@ internal sealed class SweepRun(UpkeepContext context)
     private readonly IDisk _disk = context.Disk;
     private readonly IBlockCatalog _catalog = context.Catalog;
     private readonly Dictionary<BucketId, WallTime> _bucketTimes = [];
+    private PlaintextCount _plaintext;
 
     /// <summary>The first error that made the sweep skip a part of the disk; null if there was none.</summary>
     public Exception? Failure { get; private set; }
@@ -44,6 +45,7 @@ internal sealed class SweepRun(UpkeepContext context)
     public async ValueTask RunAsync(bool isNew, bool storeHasBlocks, CancellationToken cancellationToken)
     {
         var ticket = _disk.State.BeginListing();
+        var plaintextTicket = _disk.State.Plaintext?.BeginSweep() ?? default;
         await TryAsync(() => DropDeletedKeyspacesAsync(context, cancellationToken));
         await TryAsync(async () =>
         {
@@ -60,6 +62,10 @@ internal sealed class SweepRun(UpkeepContext context)
             }
         });
         _disk.State.NoteListing(ticket, hasCopies: Failure is not null || HasUndecidedKeyspace || CopiesInPlace + CopiesAside > 0);
+        if (Failure is null && !HasUndecidedKeyspace)
+        {
+            _disk.State.Plaintext?.EndSweep(plaintextTicket, _plaintext);
+        }
     }
 
     private async ValueTask SweepKeyspaceAsync(KeyspaceId keyspace, CancellationToken cancellationToken)
@@ -100,6 +106,7 @@ internal sealed class SweepRun(UpkeepContext context)
             else
             {
                 Count(copy);
+                _plaintext += await MeasurePlaintextAsync(copy, cancellationToken);
             }
         }
 
@@ -122,6 +129,7 @@ internal sealed class SweepRun(UpkeepContext context)
                 if (unnamed.Remove(name, out var listed))
                 {
                     await KeepAsync(listed, cancellationToken);
+                    _plaintext += block.Key.IsEmpty ? new PlaintextCount(1, block.Length) : default;
                 }
                 else if (checksOthers && !copy.IsDamaged)
                 {
@@ -152,7 +160,8 @@ internal sealed class SweepRun(UpkeepContext context)
         foreach (var copy in garbage)
         {
             // The absolute difference keeps a clock that was once far ahead from holding the space for ever.
-            if (!keepsAside || (copy.AsideSince is { } since && (now - since).Duration() >= context.Options.SweepInterval))
+            if (!keepsAside || (copy.AsideSince is { } since && (now - since).Duration() >= context.Options.SweepInterval)
+                || (await MeasurePlaintextAsync(copy, cancellationToken)).Copies > 0)
             {
                 deleted.Add(copy);
                 continue;
@@ -185,6 +194,10 @@ internal sealed class SweepRun(UpkeepContext context)
 
         return time;
     }
+
+    // Only a datacenter with a master key looks into the copies that have no record.
+    private async ValueTask<PlaintextCount> MeasurePlaintextAsync(ListedCopy copy, CancellationToken cancellationToken) =>
+        _disk.State.Plaintext is not null && await _disk.MeasurePlaintextAsync(copy, cancellationToken) is > 0 and var bytes ? new(1, bytes) : default;
 
     private void Count(ListedCopy copy)
     {

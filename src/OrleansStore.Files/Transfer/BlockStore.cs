@@ -14,11 +14,10 @@ internal sealed class BlockStore(TransferContext context) : IBlockStore
             context.Pool.ThrowIfExhausted(PoolShare.Upload);
         }
 
-        var environment = context.Environment;
-        var compress = WritePolicy.Find(environment.Topology.Current, keyspace)?.Rules.SkipsCompression != true;
-        var builder = new BlockBuilder(context.Pool, new BlockId(environment.Random.NextUInt64()), maxBytes, compress, environment.Encrypts);
-        return new Draft(context, keyspace, builder);
+        return CreateDraft(keyspace, maxBytes, MayReachEncryptedDatacenter());
     }
+
+    public IBlockDraft BeginEncrypted(KeyspaceId keyspace, int maxBytes) => CreateDraft(keyspace, maxBytes, encrypt: true);
 
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
         BlockHome home, BlockRecord block, int offset, int length, Action<BlockCopy> reportDamage, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -49,6 +48,21 @@ internal sealed class BlockStore(TransferContext context) : IBlockStore
             context.Metrics.Read.Add(piece.Length);
             yield return piece;
         }
+    }
+
+    // All copies have the same bytes, so a block stays in plaintext only if every datacenter is known to have no master key.
+    private bool MayReachEncryptedDatacenter()
+    {
+        var (environment, disks) = (context.Environment, context.Directory.Reports);
+        return environment.Encrypts || environment.Topology.Current.Datacenters.Any(other => other.Id != environment.Local.Id
+            && !disks.Any(disk => disk.Datacenter == other.Id && disk is { IsReachable: true, Encrypts: false }));
+    }
+
+    private Draft CreateDraft(KeyspaceId keyspace, int maxBytes, bool encrypt)
+    {
+        var environment = context.Environment;
+        var compress = WritePolicy.Find(environment.Topology.Current, keyspace)?.Rules.SkipsCompression != true;
+        return new Draft(context, keyspace, new BlockBuilder(context.Pool, new BlockId(environment.Random.NextUInt64()), maxBytes, compress, encrypt));
     }
 
     private sealed class Draft(TransferContext context, KeyspaceId keyspace, BlockBuilder builder) : IBlockDraft

@@ -158,7 +158,8 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
         if (claims.All(claim => claim.Report.IsShared && claim.Report.Datacenter == first.Datacenter))
         {
             var report = first with { IsEmpty = claims.All(static claim => claim.Report.IsEmpty), IsSwept = claims.Any(static claim => claim.Report.IsSwept) };
-            return claims[0] with { Report = report };
+            var plaintext = claims.Select(static claim => claim.Report.Plaintext).MaxBy(static count => count?.Copies ?? -1);
+            return claims[0] with { Report = report with { Plaintext = plaintext } };
         }
 
         // The same report arrives twice while the links pass from one silo to another.

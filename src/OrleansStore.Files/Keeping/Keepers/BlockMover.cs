@@ -85,6 +85,12 @@ internal sealed partial class BlockMover(FileRecords records, KeeperContext cont
     private async Task CopyAsync(Block block, CopyMove move, bool asIs, CancellationToken cancellationToken)
     {
         var (target, replacedPlace) = move.Draw(context.Random);
+        if (!asIs && block.Value.Key.IsEmpty && context.Disks.Reports.Any(disk => disk.Id == target.Id && disk.Encrypts == true)
+            && await TryEncryptAsync(block, cancellationToken))
+        {
+            return;
+        }
+
         var now = new WallTime(Math.Max(records.Router.Wall.UnixMilliseconds, Volatile.Read(ref _bucketTime)));
         var added = new BlockCopy(target.Datacenter, target.Id, new CopyId(context.Random.NextUInt64(), now + context.Options.CopyDeadline), asIs);
         BlockCopy[] replaced = [.. block.Value.Copies.Where(copy => CopyPlace.Of(copy) == replacedPlace).Take(1)];
@@ -105,6 +111,21 @@ internal sealed partial class BlockMover(FileRecords records, KeeperContext cont
         {
             var time = await records.Router.Service.ExecuteAsync(new BucketTimeRequest(block.Record.Key), records.Context, cancellationToken);
             Volatile.Write(ref _bucketTime, time.UnixMilliseconds);
+        }
+    }
+
+    /// <summary>Encrypts a block before it reaches a datacenter with a master key. If that is impossible, a copy in plaintext is better than none.</summary>
+    private async Task<bool> TryEncryptAsync(Block block, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await context.Encryptor.EncryptAsync(records, block.Record.Key, cancellationToken);
+            return true;
+        }
+        catch (StoreException failure) when (failure.Code is ErrorCode.DiskFull or ErrorCode.Unavailable or ErrorCode.Throttled)
+        {
+            context.ReportFailure("encrypt a block", failure);
+            return false;
         }
     }
 

@@ -8,6 +8,9 @@ namespace OrleansStore.Files.Keeping.Keepers;
 internal sealed partial class KeeperContext(
     IDiskControl disks, Func<DiskView> view, KeepingOptions options, TimeProvider time, IRandomSource random, KeepingMetrics metrics, ILogger logger)
 {
+    // Each rewrite holds a whole block in the memory for uploads, so few run at once.
+    private readonly MoveSlots _rewriteSlots = new(2);
+
     public IDiskControl Disks { get; } = disks;
 
     /// <summary>Returns the latest view of the disks.</summary>
@@ -30,6 +33,8 @@ internal sealed partial class KeeperContext(
     public MoveSlots Slots { get; } = new(options.MaxMoves);
 
     public CopyDropper Dropper { get; } = new(disks, view, options, time);
+
+    public BlockEncryptor Encryptor => new(Dropper, _rewriteSlots);
 
     /// <summary>Whether an exception is a failure of the store, a disk or a record, after which the work is repeated.</summary>
     public static bool IsFailure(Exception exception) => exception is StoreException or InvalidDataException;
