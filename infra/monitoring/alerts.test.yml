@@ -300,6 +300,32 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="disk-unavailable"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreDiskUnavailable, eval_time: 9m}
+      - alertname: OrleansStoreDiskUnavailable
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: disk-unavailable, severity: warning}
+            exp_annotations:
+              summary: "dc1 cannot use a disk for files."
+              runbook: infra/docs/monitoring.md#orleansstorediskunavailable
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="inodes-low"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreInodesLow, eval_time: 9m}
+      - alertname: OrleansStoreInodesLow
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: inodes-low, severity: warning}
+            exp_annotations:
+              summary: "dc1 is running out of inodes."
+              runbook: infra/docs/monitoring.md#orleansstoreinodeslow
+
+  - interval: 1m
+    input_series:
       - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="files-degraded"}', values: 0x9 1x30}
     alert_rule_test:
       - {alertname: OrleansStoreFilesDegraded, eval_time: 9m}

@@ -178,6 +178,22 @@ groups:
           summary: "A certificate of {{ $labels.datacenter }} expires within a week."
           runbook: infra/docs/monitoring.md#orleansstorecertificateexpiring
 
+      - alert: OrleansStoreDiskUnavailable
+        expr: orleansstore_datacenter_reasons{code="disk-unavailable"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} cannot use a disk for files."
+          runbook: infra/docs/monitoring.md#orleansstorediskunavailable
+
+      - alert: OrleansStoreInodesLow
+        expr: orleansstore_datacenter_reasons{code="inodes-low"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} is running out of inodes."
+          runbook: infra/docs/monitoring.md#orleansstoreinodeslow
+
       - alert: OrleansStoreFilesDegraded
         expr: orleansstore_datacenter_reasons{code="files-degraded"} > 0
         for: 15m

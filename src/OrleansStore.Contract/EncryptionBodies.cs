@@ -10,9 +10,10 @@ namespace OrleansStore.Contract;
 /// <param name="PlaintextBytes">The stored bytes that are not encrypted.</param>
 /// <param name="NextRotation">When the next data key is added automatically.</param>
 /// <param name="Problem">The error that currently stops the background work of encryption.</param>
+/// <param name="PlaintextBlocks">The copies of blocks that are not encrypted.</param>
 internal sealed record EncryptionAnswer(
     string Datacenter, string State, IReadOnlyList<DataKeyEntry> Keys, string? MasterKey = null, long? PlaintextBytes = null,
-    WallTime? NextRotation = null, string? Problem = null)
+    WallTime? NextRotation = null, string? Problem = null, long? PlaintextBlocks = null)
 {
     public const string Off = "off";
     public const string Starting = "starting";

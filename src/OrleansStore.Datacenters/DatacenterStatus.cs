@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Damage;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
@@ -34,6 +35,9 @@ internal sealed class DatacenterStatus(
     /// <summary>The warnings about certificates and about differences between processes. It is also set after the router has been created.</summary>
     public DatacenterProtection? Protection { get; set; }
 
+    /// <summary>The warnings about the disks of this process. It is set together with <see cref="Files"/>.</summary>
+    public DiskWatch? Disks { get; set; }
+
     public StoreId StoreId => uplink.StoreId;
 
     public string? NotReadyReason => Readiness.NotReadyReason;
@@ -67,6 +71,11 @@ internal sealed class DatacenterStatus(
             if (encryption.Problem is { } problem)
             {
                 readiness = Warn(ReadinessCodes.EncryptionStalled, problem);
+            }
+
+            if (Disks?.Warnings is { IsEmpty: false } warnings)
+            {
+                readiness = new Readiness(readiness.Reasons.AddRange(warnings));
             }
 
             if (damage.Problem is { } damaged)

@@ -102,7 +102,12 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
         _access.Attach(((IRequestExecutor)_router).Access!);
-        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo.Contents, isEncrypted: keys is not null);
+        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo.Contents, isEncrypted: keys is not null)
+        {
+            StartedEmpty = home.Formation.Identity is null,
+        };
+        _encryption.Blocks = Files.Watch.CountPlaintext;
+        status.Disks = Files.Watch;
         status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Environment.Files = Files.Runtime;
         Backups = new DatacenterBackups(options.Backup, environment, _router.DefaultKeyspace, _silo);
@@ -476,6 +481,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     {
         RetireIfRemoved();
         FreeSpaceIfLow(storage);
+        Files.Watch.Refresh(storage.Statistics.Space.Inodes);
         var appends = storage.Statistics.Appends;
         if (++_watches % ChecksPerMarker != 0)
         {

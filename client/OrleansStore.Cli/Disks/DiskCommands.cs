@@ -29,7 +29,8 @@ internal sealed class DiskCommands : CommandGroup
         Add("resume", "Makes a draining or lost disk active again.", [_id], Change("resume"), "ostore disk resume 5f0c2a9e41d7b386");
         Add(
             "lost",
-            "Declares a disk lost, so that its copies are made anew at once.\nA disk that is active and answers is refused; drain it instead.",
+            "Declares a disk lost, so that its copies are made anew at once.\nIts folder may then become a new disk. "
+            + "A disk that is active and answers is refused; drain it instead.",
             [_id],
             Change("lost"),
             "ostore disk lost 5f0c2a9e41d7b386");

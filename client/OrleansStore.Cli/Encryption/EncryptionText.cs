@@ -18,6 +18,11 @@ internal static class EncryptionText
             lines.AddRange(Tabulate(status).Lines().Select(static line => $"  {line}"));
         }
 
+        if (status.PlaintextBlocks > 0)
+        {
+            lines.Add($"  blocks of files in plaintext: {status.PlaintextBlocks}");
+        }
+
         if (status.Problem is { } problem)
         {
             lines.Add($"  problem: {problem}");

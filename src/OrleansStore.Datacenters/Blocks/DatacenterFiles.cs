@@ -16,6 +16,7 @@ namespace OrleansStore.Datacenters.Blocks;
 internal sealed class DatacenterFiles : IAsyncDisposable
 {
     private readonly LocalDisks _disks;
+    private readonly IDatacenterUplink _uplink;
 
     /// <param name="options">The options of the datacenter.</param>
     /// <param name="environment">The clocks, scheduler, randomness and files.</param>
@@ -55,7 +56,14 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             Stopping = Node.Context.Tasks.Stopping,
             Keeping = Keeping,
         };
-        _disks = new LocalDisks(options, environment, Node, new RoutedBlockCatalog(router, options.Blocks.Upkeep.RequestTimeout));
+        _uplink = uplink;
+        var known = new DatacenterDisks(Node, Keeping.Registry, () => uplink.FeatureFloor >= FeatureLevels.Restore, () => router.Status.NotReadyReason is null);
+        var catalog = new RoutedBlockCatalog(router, options.Blocks.Upkeep.RequestTimeout);
+        var rewriting = new BlockRewriting(
+            async (keyspace, key, token) => await Keeping.Context.Encryptor.EncryptAsync(await catalog.OpenAsync(keyspace, token), key, token),
+            options.Encryption.RewriteBytesPerSecond);
+        _disks = new LocalDisks(options, environment, Node, catalog, known) { Rewriting = isEncrypted ? rewriting : null };
+        Watch = new DiskWatch(options, _disks, known);
         uplink.TryAcceptBlocks = connection => Node.TryAccept(connection, isSilo: false);
     }
 
@@ -70,10 +78,15 @@ internal sealed class DatacenterFiles : IAsyncDisposable
 
     public KeepingService Keeping { get; }
 
+    public DiskWatch Watch { get; }
+
+    /// <summary>Whether the data folder or database held no store when this process started.</summary>
+    public bool StartedEmpty { get; init; }
+
     /// <summary>As <see cref="LocalDisks.OpenAsync"/>, once the store is formed. It also starts the keepers.</summary>
     public async Task StartAsync(StoreId store)
     {
-        await _disks.OpenAsync(store);
+        await _disks.OpenAsync(store, StartedEmpty || _uplink.IsJoining, hasOtherSilos: _uplink is SharedUplink);
         Node.Context.Tasks.Run(() => Keeping.RunAsync(Runtime.Stopping));
     }
 
@@ -85,6 +98,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     {
         await Node.DisposeAsync();
         Keeping.Dispose();
+        Watch.Dispose();
         await _disks.DisposeAsync();
     }
 }

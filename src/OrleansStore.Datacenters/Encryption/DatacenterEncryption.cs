@@ -13,17 +13,20 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
     private volatile Running? _running;
 
     /// <summary>The error that currently stops the background work, or null.</summary>
-    public string? Problem => _running is { } running ? running.Watch.Problem ?? running.Job.Problem : null;
+    public string? Problem => _running is { } running ? running.Watch.Problem ?? running.Job.Problem ?? Blocks().Problem : null;
+
+    /// <summary>Counts the blocks in plaintext. The disks are built on the router, so it is set after the router has been created.</summary>
+    public Func<BlockEncryption> Blocks { get; set; } = static () => default;
 
     /// <summary>The state at the latest count. It does not read the storage.</summary>
-    public EncryptionState State => keys is null ? EncryptionState.Off : _running?.Job.Usage is { } usage ? StateOf(usage) : EncryptionState.Starting;
+    public EncryptionState State => keys is null ? EncryptionState.Off : _running?.Job.Usage is { } usage ? StateOf(usage, Blocks()) : EncryptionState.Starting;
 
     /// <summary>Runs the background work on the open storage until the datacenter stops.</summary>
     public async Task RunAsync(EncryptionContext context)
     {
         var (source, applied) = keys ?? throw new InvalidOperationException("The storage is encrypted although there is no master key.");
         var running = new Running(new RewriteJob(options, context), new MasterKeyWatch(source, applied, context));
-        using var metrics = new EncryptionMetrics(datacenter, running.Job, () => Problem is not null, context.Time);
+        using var metrics = new EncryptionMetrics(datacenter, running.Job, Blocks, () => Problem is not null, context.Time);
         _running = running;
         try
         {
@@ -72,18 +75,20 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
             throw new StoreException(ErrorCode.Unavailable, $"{datacenter} cannot use its keyring: {reason.Message}", isTransient: true, reason);
         }
 
-        return new EncryptionStatus(datacenter, StateOf(usage))
+        var blocks = Blocks();
+        return new EncryptionStatus(datacenter, StateOf(usage, blocks))
         {
             MasterKey = usage.MasterKeyId,
             Keys = [.. usage.Keys.Select(static key => new DataKeyStatus(key.Id, key.CreatedAt, key.Bytes))],
-            PlaintextBytes = usage.PlaintextBytes,
+            PlaintextBytes = usage.PlaintextBytes + blocks.Plaintext.Bytes,
+            PlaintextBlocks = blocks.Plaintext.Copies,
             NextRotation = job.NextRotation(usage),
             Problem = Problem,
         };
     }
 
-    private static EncryptionState StateOf(KeyUsage usage) =>
-        usage.IsComplete ? EncryptionState.Encrypted : usage.AllowsPlaintext ? EncryptionState.Encrypting : EncryptionState.Rotating;
+    private static EncryptionState StateOf(KeyUsage usage, BlockEncryption blocks) =>
+        usage.AllowsPlaintext || !blocks.IsComplete ? EncryptionState.Encrypting : usage.IsComplete ? EncryptionState.Encrypted : EncryptionState.Rotating;
 
     private sealed record Running(RewriteJob Job, MasterKeyWatch Watch);
 }

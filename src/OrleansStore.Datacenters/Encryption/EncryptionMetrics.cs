@@ -10,11 +10,16 @@ internal sealed class EncryptionMetrics : IDisposable
     private readonly KeyValuePair<string, object?> _datacenter;
     private readonly RewriteJob _job;
 
-    public EncryptionMetrics(string datacenter, RewriteJob job, Func<bool> hasProblem, TimeProvider time)
+    public EncryptionMetrics(string datacenter, RewriteJob job, Func<BlockEncryption> blocks, Func<bool> hasProblem, TimeProvider time)
     {
         (_datacenter, _job) = (new("datacenter", datacenter), job);
-        Observe("orleansstore.encryption.plaintext", "By", "Stored bytes that are not encrypted yet.", static usage => usage.PlaintextBytes);
-        Observe("orleansstore.encryption.pending", "By", "Stored bytes in plaintext or under an older data key.", static usage => usage.PendingBytes);
+        Observe("orleansstore.encryption.plaintext", "By", "Stored bytes that are not encrypted yet.", usage => usage.PlaintextBytes + blocks().Plaintext.Bytes);
+        Observe("orleansstore.encryption.plaintext_blocks", "{block}", "Copies of blocks that are not encrypted yet.", _ => blocks().Plaintext.Copies);
+        Observe(
+            "orleansstore.encryption.pending",
+            "By",
+            "Stored bytes in plaintext or under an older data key.",
+            usage => usage.PendingBytes + blocks().Plaintext.Bytes);
         Observe("orleansstore.encryption.keys", "{key}", "Data keys in the keyring.", static usage => usage.Keys.Count);
         Observe(
             "orleansstore.encryption.key_age", "s", "The age of the current data key.",

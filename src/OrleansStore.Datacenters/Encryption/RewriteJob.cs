@@ -166,7 +166,7 @@ internal sealed partial class RewriteJob
     [LoggerMessage(6420, LogLevel.Information, "{Datacenter} added data key {Key} {Reason}, and rewrites its older data")]
     private partial void LogRotated(string datacenter, uint key, string reason);
 
-    [LoggerMessage(6421, LogLevel.Information, "All data of {Datacenter} is encrypted with data key {Key}")]
+    [LoggerMessage(6421, LogLevel.Information, "All records of {Datacenter} are encrypted with data key {Key}")]
     private partial void LogComplete(string datacenter, uint key);
 
     [LoggerMessage(6422, LogLevel.Warning, "{Problem}")]

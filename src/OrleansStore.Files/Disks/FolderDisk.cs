@@ -47,6 +47,11 @@ internal sealed partial class FolderDisk : IDisk
         return await access.ReadAsync(() => LockAndIdentifyAsync(access, environment), cancellationToken);
     }
 
+    /// <summary>Returns whether a folder has the identity file of a disk. It changes nothing.</summary>
+    /// <exception cref="StoreException">The folder cannot be read.</exception>
+    public static ValueTask<bool> ExistsAsync(string path, DiskEnvironment environment, CancellationToken cancellationToken) =>
+        new FolderAccess(path, environment).ReadAsync(async () => (await environment.Files.ListAsync(path)).Contains(DiskIdentityFile.Name), cancellationToken);
+
     public async ValueTask MeasureAsync(CancellationToken cancellationToken)
     {
         try

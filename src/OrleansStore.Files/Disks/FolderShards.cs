@@ -23,7 +23,7 @@ internal sealed class FolderShards(FolderAccess access, DiskId disk)
             if (await DiskIdentityFile.TryReadAsync(access.Files, root) is not { } identity || identity.Disk != disk)
             {
                 throw new DirectoryNotFoundException(
-                    $"The folder {root} no longer holds disk {disk}. Mount it again, or restart the silo to use the folder as it is now.");
+                    $"The folder {root} no longer holds disk {disk}. Mount it again. To replace it, run `ostore disk lost {disk}` and restart the silo.");
             }
         }
         catch (Exception exception) when (exception is CorruptionException or StoreException)

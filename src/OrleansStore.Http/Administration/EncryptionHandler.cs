@@ -25,7 +25,8 @@ internal static class EncryptionHandler
             status.MasterKey,
             status.PlaintextBytes,
             status.NextRotation is { } next ? ToWallTime(next) : null,
-            status.Problem));
+            status.Problem,
+            status.PlaintextBlocks));
     }
 
     private static WallTime ToWallTime(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());

@@ -111,6 +111,12 @@ public static class ReadinessCodes
     /// <summary>Warns. The audit log cannot be written.</summary>
     public const string AuditLogFailing = "audit-log-failing";
 
+    /// <summary>Warns. A disk for the blocks of files is not mounted or cannot be used.</summary>
+    public const string DiskUnavailable = "disk-unavailable";
+
+    /// <summary>Warns. The volume of the data folder or of a disk is running out of inodes.</summary>
+    public const string InodesLow = "inodes-low";
+
     /// <summary>Warns. Some blocks of files have fewer copies within reach than their keyspace asks for.</summary>
     public const string FilesDegraded = "files-degraded";
 

@@ -16,6 +16,9 @@ internal sealed record EncryptionStatus(string Datacenter, EncryptionState State
     /// <summary>The stored bytes that are not encrypted. Null while encryption is off or starting.</summary>
     public long? PlaintextBytes { get; init; }
 
+    /// <summary>The copies of blocks among those bytes.</summary>
+    public long? PlaintextBlocks { get; init; }
+
     /// <summary>When the next data key is added automatically.</summary>
     public DateTimeOffset? NextRotation { get; init; }
 

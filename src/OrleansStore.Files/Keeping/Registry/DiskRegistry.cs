@@ -89,10 +89,13 @@ internal sealed class DiskRegistry(FileRecords records, IDiskControl disks, Keep
     {
         foreach (var disk in View.Disks.Where(static disk => disk.IsPresent).ExceptBy(Records.Select(static record => record.Id), static disk => disk.Id))
         {
-            var key = DiskRecord.KeyOf(disk.Id);
-            await records.TryWriteAsync(Transaction.Of(Put(disk, DiskStatus.Active), Guard.NotExists(key)), cancellationToken);
+            await RegisterAsync(disk, cancellationToken);
         }
     }
+
+    /// <summary>Writes the record of a disk, unless it has one.</summary>
+    public async Task RegisterAsync(KnownDisk disk, CancellationToken cancellationToken) =>
+        await records.TryWriteAsync(Transaction.Of(Put(disk, DiskStatus.Active), Guard.NotExists(DiskRecord.KeyOf(disk.Id))), cancellationToken);
 
     /// <summary>Stores the status of a disk, and returns the view with it.</summary>
     public async Task<DiskView> SetStatusAsync(KnownDisk disk, DiskStatus status, CancellationToken cancellationToken)

@@ -18,6 +18,8 @@ export const ADVICE = new Map(Object.entries({
   'records-damaged': ['warning', 'Records are damaged', 'The datacenter copies them again once the others can do without it. Check its disk.'],
   'keys-locked': ['warning', 'Transactions hold keys', 'Bring back the datacenters that they wait for.'],
   'clock-off': ['warning', 'A clock is wrong', 'Repair the time synchronization of that machine.'],
+  'disk-unavailable': ['warning', 'A disk cannot be used', 'Mount or repair its volume. If it is gone for good, declare it lost.'],
+  'inodes-low': ['warning', 'Inodes are running out', 'Each file above the inline size takes one. Delete files or add a disk.'],
   'files-degraded': ['warning', 'Files lack copies', 'The store repairs them when it has somewhere to put the copies. Look for a disk that is away or full.'],
   'encryption-stalled': ['warning', 'Encryption has stalled', 'Check the master key, and run `ostore encryption status`.'],
   'audit-log-failing': ['warning', 'The audit log fails', 'Check the free space and the permissions of its file.'],

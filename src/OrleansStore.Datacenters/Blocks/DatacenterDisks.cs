@@ -1,0 +1,60 @@
+using OrleansStore.Files.Copies;
+using OrleansStore.Files.Keeping;
+using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Files.Keeping.Registry;
+using OrleansStore.Files.Transfer;
+
+namespace OrleansStore.Datacenters.Blocks;
+
+/// <summary>The disks of this datacenter according to their records and reports, including those that this process lacks. Safe for concurrent use.</summary>
+/// <param name="node">The source of the reports.</param>
+/// <param name="registry">The disk records.</param>
+/// <param name="hasFiles">Returns whether the feature level of the data allows files.</param>
+/// <param name="isReady">Returns whether the datacenter serves, and therefore knows that level.</param>
+internal sealed class DatacenterDisks(TransferNode node, DiskRegistry registry, Func<bool> hasFiles, Func<bool> isReady)
+{
+    private DatacenterId Local => node.Context.Environment.Local.Id;
+
+    /// <summary>Lists the disks with their latest reports, if any, except those that are lost and gone.</summary>
+    public List<(DiskId Id, DiskReport? Report)> List()
+    {
+        node.Context.Directory.RefreshLocal();
+        var reports = node.Context.Directory.Reports.Where(report => report.Datacenter == Local).ToDictionary(static report => report.Id);
+        return
+        [
+            .. registry.Records.Where(record => record.Datacenter == Local).Select(static record => record.Id).Union(reports.Keys)
+                .Select(id => (Id: id, Report: reports.GetValueOrDefault(id)))
+                .Where(disk => disk.Report is { IsReachable: true } || !IsLost(disk.Id)),
+        ];
+    }
+
+    public bool IsLost(DiskId disk) => registry.Records.Any(record => record.Id == disk && record.Status == DiskStatus.Lost);
+
+    /// <summary>Reads the records, and waits for the first reports of their disks.</summary>
+    /// <param name="absent">A disk that gets a record if it has none, so that operators can see it and declare it lost.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <returns>False if the store does not answer now, which has its own warnings.</returns>
+    public async Task<bool> TryRefreshAsync(DiskId? absent, CancellationToken cancellationToken)
+    {
+        if (!hasFiles())
+        {
+            return isReady();
+        }
+
+        try
+        {
+            await registry.ReadAsync(cancellationToken);
+            if (absent is { } id && registry.Records.All(record => record.Id != id))
+            {
+                await registry.RegisterAsync(new KnownDisk(id, Local, node.Context.Environment.Silo), cancellationToken);
+            }
+
+            await (List().Exists(static disk => disk.Report is null) ? node.Control.ConnectAsync(cancellationToken) : default);
+            return true;
+        }
+        catch (StoreException)
+        {
+            return false;
+        }
+    }
+}
