@@ -44,7 +44,13 @@ internal static class DiskContract
         using var pool = NewPool();
         using var block = TestBlocks.Encode(pool, [.. TestBlocks.Text(100_000), .. TestBlocks.Noise(100_000)], encrypt: true);
         var (kept, dropped) = (NameOf(1), NameOf(ulong.MaxValue));
+        using var plain = TestBlocks.Encode(pool, TestBlocks.Noise(1000));
+        await disk.StoreAsync(dropped, plain, None);
+        Assert.InRange(await disk.MeasurePlaintextAsync(new ListedCopy(dropped), None), 1000, 1100);
+        await disk.DropAsync([new ListedCopy(dropped)], None);
+        Assert.Equal(0, await disk.MeasurePlaintextAsync(new ListedCopy(dropped), None));
         await disk.StoreAsync(dropped, block, None);
+        Assert.Equal(0, await disk.MeasurePlaintextAsync(new ListedCopy(dropped), None));
         await using (var writer = disk.BeginCopy(kept, block.Shape))
         {
             await writer.WriteAsync(block.Frames[..1], None);

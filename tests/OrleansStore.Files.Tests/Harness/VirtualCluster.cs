@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Blocks;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
@@ -58,6 +59,9 @@ internal sealed class VirtualCluster : IDisposable
     /// <summary>The log of a datacenter, over all its starts.</summary>
     public ListLogger LogOf(int number) => _machines[number - 1].Log;
 
+    /// <summary>Gives a datacenter its own encryption, from its next start on.</summary>
+    public void SetEncryption(int number, EncryptionOptions options) => _machines[number - 1].Encryption = options;
+
     /// <summary>Starts a process on the machine of a datacenter, without waiting for it.</summary>
     /// <param name="number">The datacenter.</param>
     /// <param name="blocks">Options that replace those of the settings for this start.</param>
@@ -73,7 +77,7 @@ internal sealed class VirtualCluster : IDisposable
             BucketCount = _settings.BucketCount,
             Blocks = blocks ?? _settings.Blocks,
             Buckets = _settings.Buckets,
-            Encryption = _settings.Encryption,
+            Encryption = machine.Encryption ?? _settings.Encryption,
             Backup = _settings.Backup,
         };
         var environment = new DatacenterEnvironment(process.Time, machine.Log)
@@ -195,6 +199,8 @@ internal sealed class VirtualCluster : IDisposable
         public VirtualProcess? Process { get; set; }
 
         public Task? Starting { get; set; }
+
+        public EncryptionOptions? Encryption { get; set; }
 
         public StoreDatacenter? Datacenter { get; set; }
     }
