@@ -18,8 +18,15 @@ internal sealed class DatacenterDisks(TransferNode node, DiskRegistry registry, 
     /// <summary>Lists the disks with their latest reports, if any, except those that are lost and gone.</summary>
     public List<(DiskId Id, DiskReport? Report)> List()
     {
-        node.Context.Directory.RefreshLocal();
-        var reports = node.Context.Directory.Reports.Where(report => report.Datacenter == Local).ToDictionary(static report => report.Id);
+        var directory = node.Context.Directory;
+        var local = directory.LocalDisks.ToList();
+        var reports = directory.Reports.Where(report => report.Datacenter == Local).ToDictionary(static report => report.Id);
+        foreach (var disk in local)
+        {
+            // A disk of this process is more recent than its report. But another silo may know of plaintext on a shared one.
+            reports[disk.Id] = disk.IsShared && reports[disk.Id] is { Plaintext.Copies: > 0 } shared ? shared : disk.State.Describe(reports[disk.Id]);
+        }
+
         return
         [
             .. registry.Records.Where(record => record.Datacenter == Local).Select(static record => record.Id).Union(reports.Keys)

@@ -8,7 +8,7 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Datacenters.Blocks;
 
-/// <summary>Remembers which disk each folder held, in the file <c>DISKS</c> of the data folder: a JSON object of paths and ids. Calls must not overlap.</summary>
+/// <summary>Remembers which disk each folder held, in the file <c>DISKS</c> of the data folder, as a JSON object. Calls must not overlap.</summary>
 /// <remarks>If the file cannot be used, the disk records still protect every disk that has blocks. So its failures are only logged.</remarks>
 /// <param name="files">The file system.</param>
 /// <param name="folder">The data folder; null on PostgreSQL, where nothing is stored.</param>

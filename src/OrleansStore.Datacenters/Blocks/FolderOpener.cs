@@ -62,7 +62,8 @@ internal sealed partial class FolderOpener(
     [LoggerMessage(9213, LogLevel.Information, "The folder {Folder} is now used for the blocks of files")]
     private static partial void LogOpened(ILogger logger, string folder);
 
-    private static bool IsMistake(StoreException reason) => reason.Code is ErrorCode.IdentityMismatch or ErrorCode.DataFolderInUse or ErrorCode.UnsupportedFormat;
+    private static bool IsMistake(StoreException reason) =>
+        reason.Code is ErrorCode.IdentityMismatch or ErrorCode.DataFolderInUse or ErrorCode.UnsupportedFormat;
 
     private static string AdviceFor(DiskId disk) => $"Mount its volume. If it is gone for good, run `ostore disk lost {disk}` to make the folder a new disk.";
 

@@ -13,7 +13,8 @@ internal sealed class EncryptionMetrics : IDisposable
     public EncryptionMetrics(string datacenter, RewriteJob job, Func<BlockEncryption> blocks, Func<bool> hasProblem, TimeProvider time)
     {
         (_datacenter, _job) = (new("datacenter", datacenter), job);
-        Observe("orleansstore.encryption.plaintext", "By", "Stored bytes that are not encrypted yet.", usage => usage.PlaintextBytes + blocks().Plaintext.Bytes);
+        Observe(
+            "orleansstore.encryption.plaintext", "By", "Stored bytes that are not encrypted yet.", usage => usage.PlaintextBytes + blocks().Plaintext.Bytes);
         Observe("orleansstore.encryption.plaintext_blocks", "{block}", "Copies of blocks that are not encrypted yet.", _ => blocks().Plaintext.Copies);
         Observe(
             "orleansstore.encryption.pending",

@@ -4,7 +4,7 @@ using OrleansStore.Files.Copies;
 namespace OrleansStore.Files.Disks;
 
 /// <summary>Counts the copies in plaintext on a disk of a datacenter with a master key. Safe for concurrent use.</summary>
-/// <remarks>The count may be too high for a while. It is 0 only if a whole sweep found no plaintext, and no writer of plaintext has run since it began.</remarks>
+/// <remarks>The count may be too high. It is 0 only if a whole sweep found no plaintext, and no writer of plaintext has run since it began.</remarks>
 /// <param name="isNew">Whether the disk was just created, so that it needs no sweep to be known as empty.</param>
 internal sealed class PlaintextTally(bool isNew)
 {

@@ -34,7 +34,7 @@ internal sealed partial class PlaintextRemover(UpkeepContext context, Sweeper sw
                 continue;
             }
 
-            var failure = await EncryptAllAsync(rewriting, cancellationToken);
+            var failure = await EncryptAllAsync(rewriting, cancellationToken) ?? sweeper.Failure;
             (passes, failures) = (passes + 1, failure is null ? 0 : failures + 1);
             _problem = failures > QuietFailures ? $"Blocks on the disk {context.Disk.State.Location} cannot be encrypted yet: {failure!.Message}" : null;
             if (failures == QuietFailures + 1)

@@ -13,6 +13,7 @@ internal sealed partial class Sweeper(UpkeepContext context, Func<bool> storeHas
     private readonly Alarm _alarm = new(context.Time);
     private volatile bool _isSwept;
     private volatile bool _isRequested;
+    private volatile Exception? _failure;
     private long _copies;
 
     /// <summary>Whether a sweep has covered the whole disk since it was opened.</summary>
@@ -20,6 +21,9 @@ internal sealed partial class Sweeper(UpkeepContext context, Func<bool> storeHas
 
     /// <summary>The number of copies that the last complete sweep left in place.</summary>
     public long Copies => Volatile.Read(ref _copies);
+
+    /// <summary>Why the last sweep was incomplete, or null.</summary>
+    public Exception? Failure => _failure;
 
     /// <summary>Starts a sweep now, or after the one that is running.</summary>
     public void Request()
@@ -44,6 +48,7 @@ internal sealed partial class Sweeper(UpkeepContext context, Func<bool> storeHas
 
     private void Note(SweepRun run, int failures)
     {
+        _failure = run.Failure;
         context.Metrics.CountSweep(isComplete: failures == 0);
         if (run.Failure is null)
         {

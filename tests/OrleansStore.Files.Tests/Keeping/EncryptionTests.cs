@@ -145,7 +145,8 @@ public sealed class EncryptionTests : IDisposable
         AwaitEncrypted(cluster, 3);
     }
 
-    private static bool IsDeletionOfCopy(DiskOperation call) => call.Kind == DiskOperationKind.Delete && call.Path.Contains("/blocks/", StringComparison.Ordinal);
+    private static bool IsDeletionOfCopy(DiskOperation call) =>
+        call.Kind == DiskOperationKind.Delete && call.Path.Contains("/blocks/", StringComparison.Ordinal);
 
     private static EncryptionStatus Status(VirtualCluster cluster, int number) => cluster.Execute(number, new EncryptionStatusRequest());
 

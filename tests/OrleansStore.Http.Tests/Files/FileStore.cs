@@ -70,6 +70,8 @@ public sealed class FileStore : IAsyncLifetime, IBlockStore
 
     IBlockDraft IBlockStore.Begin(KeyspaceId keyspace, int maxBytes, bool isFirst) => _blocks.Begin(keyspace, maxBytes, isFirst);
 
+    IBlockDraft IBlockStore.BeginEncrypted(KeyspaceId keyspace, int maxBytes) => _blocks.BeginEncrypted(keyspace, maxBytes);
+
     async IAsyncEnumerable<ReadOnlyMemory<byte>> IBlockStore.ReadAsync(
         BlockHome home, BlockRecord block, int offset, int length, Action<BlockCopy> reportDamage, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
