@@ -44,6 +44,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             Random = environment.Random,
             Logger = environment.Logger,
             Encrypts = isEncrypted,
+            SimulatedKeys = environment.Scheduler is null ? null : environment.Random,
             CopyBytesPerSecond = options.Buckets.CopyBytesPerSecond,
         });
         Router = router;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using OrleansStore.Files.Copies;
 using OrleansStore.Storage.Encryption;
 
@@ -22,15 +23,15 @@ internal sealed class BlockBuilder : IDisposable
     /// <param name="maxBytes">The length at which the block is full, from 1 to <see cref="FileLimits.MaxBlockBytes"/>.</param>
     /// <param name="compress">Whether to compress the frames for which that saves an eighth.</param>
     /// <param name="encrypt">Whether to encrypt the frames with a new random key.</param>
-    public BlockBuilder(BlockPool pool, BlockId id, int maxBytes, bool compress, bool encrypt)
+    /// <param name="simulatedKeys">The source of the key in a simulated run; null to take it from the kernel.</param>
+    public BlockBuilder(BlockPool pool, BlockId id, int maxBytes, bool compress, bool encrypt, IRandomSource? simulatedKeys = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(maxBytes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(maxBytes, FileLimits.MaxBlockBytes);
         (_pool, _id, _maxBytes) = (pool, id, maxBytes);
         if (encrypt)
         {
-            _key = new byte[FrameFormat.KeyBytes];
-            KernelRandom.Fill(_key);
+            _key = NewKey(simulatedKeys);
         }
 
         _encoder = new FrameEncoder(compress ? pool.Compressors : null, id, _key);
@@ -111,5 +112,20 @@ internal sealed class BlockBuilder : IDisposable
         _frames.ForEach(static frame => frame.Dispose());
         _frames.Clear();
         _encoder.Dispose();
+    }
+
+    private static byte[] NewKey(IRandomSource? simulated)
+    {
+        var key = new byte[FrameFormat.KeyBytes];
+        if (simulated is null)
+        {
+            KernelRandom.Fill(key);
+        }
+        else
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(key, simulated.NextUInt64());
+        }
+
+        return key;
     }
 }

@@ -62,7 +62,8 @@ internal sealed class BlockStore(TransferContext context) : IBlockStore
     {
         var environment = context.Environment;
         var compress = WritePolicy.Find(environment.Topology.Current, keyspace)?.Rules.SkipsCompression != true;
-        return new Draft(context, keyspace, new BlockBuilder(context.Pool, new BlockId(environment.Random.NextUInt64()), maxBytes, compress, encrypt));
+        var id = new BlockId(environment.Random.NextUInt64());
+        return new Draft(context, keyspace, new BlockBuilder(context.Pool, id, maxBytes, compress, encrypt, environment.SimulatedKeys));
     }
 
     private sealed class Draft(TransferContext context, KeyspaceId keyspace, BlockBuilder builder) : IBlockDraft

@@ -33,6 +33,9 @@ internal sealed record TransferEnvironment
     /// <summary>Whether new blocks are encrypted.</summary>
     public bool Encrypts { get; init; }
 
+    /// <summary>The source of block keys in a simulated run, which must follow from its seed; null in production.</summary>
+    public IRandomSource? SimulatedKeys { get; init; }
+
     /// <summary>The bytes per second that this process may fetch for repairs, or null for no limit.</summary>
     public long? CopyBytesPerSecond { get; init; }
 

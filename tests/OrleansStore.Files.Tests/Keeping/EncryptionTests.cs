@@ -101,15 +101,25 @@ public sealed class EncryptionTests : IDisposable
         using var cluster = Start();
         cluster.Put(1, "a", Secret);
         using var file = cluster.Execute(1, new OpenFileRequest("a"))!;
-        var (stream, read) = (file.OpenStream(0, Secret.Length, CancellationToken.None), new byte[Secret.Length]);
-        cluster.Run(1, async () => await stream.ReadExactlyAsync(read.AsMemory(0, 10)));
+        var resume = new TaskCompletionSource();
+        List<byte> read = [];
+        var reading = cluster.Begin(1, async () =>
+        {
+            await foreach (var piece in file.ReadAsync(0, Secret.Length, CancellationToken.None))
+            {
+                read.AddRange(piece.Span);
+                await resume.Task;
+            }
+
+            return read.ToArray();
+        });
+        cluster.RunUntil(() => read.Count > 0);
 
         GiveKey(cluster, 3);
         AwaitEncrypted(cluster, 3);
-        cluster.Run(1, async () => await stream.ReadExactlyAsync(read.AsMemory(10)));
-        cluster.Run(1, async () => await stream.DisposeAsync());
+        resume.SetResult();
 
-        Assert.Equal(Secret, read);
+        Assert.Equal(Secret, cluster.Finish(reading));
     }
 
     [Fact]

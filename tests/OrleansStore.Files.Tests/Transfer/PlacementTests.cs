@@ -66,6 +66,7 @@ public sealed class PlacementTests
         cluster.Stop(1);
         cluster.Start(1, settings.Blocks with { Directories = ["/disks/{datacenter}/a", "/disks/{datacenter}/b"] });
         cluster.AwaitReady();
+        cluster.RunUntil(() => cluster.TransfersOf(1).Directory.LocalDisks.Count() == 3);
         cluster.PutKeyspace(new KeyspaceWish("k") { Buckets = 1, Policy = new() { FileCopies = 3 } });
 
         cluster.Put(1, "new", bytes, "k");
