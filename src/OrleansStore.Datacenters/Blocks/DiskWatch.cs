@@ -19,7 +19,7 @@ internal sealed class DiskWatch : IDisposable
 
     public DiskWatch(DatacenterOptions options, LocalDisks local, DatacenterDisks known)
     {
-        (_local, _known, _dataFolder) = (local, known, FilePath.Join(options.DataDirectory, options.Datacenter));
+        (_local, _known, _dataFolder) = (local, known, Path.GetFullPath(FilePath.Join(options.DataDirectory, options.Datacenter)));
         _meter = new Meter(UpkeepMetrics.MeterName, version: null, tags: [new("datacenter", options.Datacenter)]);
         _meter.CreateObservableGauge(
             "orleansstore.storage.free_inodes", () => Observe(static inodes => inodes.Available), "{inode}", "The free inodes of a folder's volume.");

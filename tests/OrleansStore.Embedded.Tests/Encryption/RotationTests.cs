@@ -115,7 +115,7 @@ public sealed class RotationTests : IDisposable
 
             var since = store.LogOf(1).Lines.Length;
             store.World.RunUntil(
-                () => hasCrashed || store.LogOf(1).Lines.Skip(since).Any(static line => line.Text.StartsWith("All data", StringComparison.Ordinal)),
+                () => hasCrashed || store.LogOf(1).Lines.Skip(since).Any(static line => line.Text.StartsWith("All records", StringComparison.Ordinal)),
                 EncryptionCalls.Timeout);
             return hasCrashed;
         }
