@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -40,15 +41,23 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         return config;
     }
 
-    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) => CallAsync(
-        async (client, token) =>
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    {
+        // Only the wait is cancelled. After an upload was cancelled, a later request on the SDK's connections can stay unanswered until its timeout.
+        cancellationToken.ThrowIfCancellationRequested();
+        return CallAsync(PutAsync, CancellationToken.None).WaitAsync(cancellationToken);
+
+        async Task<PutObjectResponse> PutAsync(IAmazonS3 client, CancellationToken timeout)
         {
             var bytes = MemoryMarshal.TryGetArray(content, out var segment) ? segment : new ArraySegment<byte>(content.ToArray());
             using var stream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
             var request = new PutObjectRequest { BucketName = bucket, Key = prefix + name, InputStream = stream, UseChunkEncoding = false };
-            return await client.PutObjectAsync(request, token);
-        },
-        cancellationToken);
+#pragma warning disable CA5351 // A bucket with Object Lock requires a checksum, and Content-MD5 is the one that all services accept.
+            request.MD5Digest = Convert.ToBase64String(MD5.HashData(content.Span));
+#pragma warning restore CA5351
+            return await client.PutObjectAsync(request, timeout);
+        }
+    }
 
     public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) => CallAsync<int?>(
         async (client, token) =>
@@ -103,8 +112,9 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         {
             return await call(_client.Value, timeout.Token);
         }
-        catch (Exception failure) when (failure is AmazonServiceException or AmazonClientException or HttpRequestException or TimeoutException)
+        catch (Exception failure) when (failure is not OperationCanceledException)
         {
+            // The SDK's sources of credentials and its parsers throw many types of exceptions.
             throw new IOException(failure.Message, failure);
         }
         catch (OperationCanceledException failure) when (!cancellationToken.IsCancellationRequested)
