@@ -18,7 +18,8 @@ internal sealed class HttpAdministration(CallEnvironment environment)
             put.Return<T>(_storeWide.RunAsync(AdministrationCalls.PutKeyspace(put.Name, put.Options), put.Options?.Timeout, cancellationToken)),
         Request.MeasureKeyspace measure =>
             measure.Return<T>(_storeWide.RunAsync(AdministrationCalls.MeasureKeyspace(measure.Name), measure.Timeout, cancellationToken)),
-        Request.DeleteKeyspace delete => delete.Return<T>(DeleteKeyspaceAsync(delete, cancellationToken)),
+        Request.DeleteKeyspace delete =>
+            delete.Return<T>(_storeWide.RunAsync(AdministrationCalls.DeleteKeyspace(delete.Name, delete.IsForced), delete.Timeout, cancellationToken)),
         Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
         Request.LiftRevision lift => lift.Return<T>(environment.RunAsync(AdministrationCalls.LiftRevision(lift.To), (TimeSpan?)null, cancellationToken)),
         Request.ListFrontRecords list =>
@@ -40,19 +41,6 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         Request.CheckStop check => check.Return<T>(CheckStopAsync(check, cancellationToken)),
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };
-
-    private async ValueTask<bool> DeleteKeyspaceAsync(Request.DeleteKeyspace delete, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await _storeWide.RunAsync(AdministrationCalls.DeleteKeyspace(delete.Name, delete.IsForced), delete.Timeout, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (StoreException e) when (e.Code == ErrorCode.KeyspaceNotFound)
-        {
-            return false;
-        }
-    }
 
     private async ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options, CancellationToken cancellationToken)
     {

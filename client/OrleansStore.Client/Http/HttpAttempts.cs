@@ -25,6 +25,8 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
     public bool PrefersLongAttempts => call.PrefersLongAttempts;
 
+    public bool AwaitsSlowAnswer => call.AwaitsSlowAnswer;
+
     public TimeSpan TransferTime { get; private set; }
 
     private TimeSpan Now => environment.Endpoints.Now;
@@ -81,6 +83,12 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
         try
         {
+            if (call.AwaitsSlowAnswer && EndpointCount > 1 && await FindSilenceAsync(endpoint, timeout, cancellationToken).ConfigureAwait(false) is { } silence)
+            {
+                blame = silence.Blame;
+                return silence;
+            }
+
             using var response = await environment.Invoker.SendAsync(message, timer.Token).ConfigureAwait(false);
             var attempt = await call.ReadAsync(response, timer.Token).ConfigureAwait(false);
             if (seen is not null && attempt.Verdict == AttemptVerdict.Answered
@@ -145,6 +153,24 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
     public TimeSpan GetRemainingDelay() => _route.WaitFor(_route.Next(Now), Now);
 
     public TResult GiveUp(bool mayBeUnderWay, StoreException fault) => call.GiveUp(mayBeUnderWay, fault);
+
+    /// <summary>Checks that an endpoint responds at all, because a frozen one would use up the whole call. Returns null if it does.</summary>
+    private async ValueTask<Attempt<TResult>?> FindSilenceAsync(Endpoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        // Each round over the endpoints waits longer, in case all of them are slow.
+        var wait = environment.Options.AttemptTimeout * (1 + ((_count - 1) / EndpointCount));
+        using var timer = environment.Timers.Start(wait < timeout ? wait : timeout, cancellationToken);
+        using var probe = new HttpRequestMessage(HttpMethod.Get, endpoint.Address("/health/live"));
+        try
+        {
+            using var response = await environment.Invoker.SendAsync(probe, timer.Token).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when ((TransportFailure.Is(e) || e is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
+        {
+            return FailedExchange<TResult>.Classify(e, body: null, endpoint) with { Verdict = AttemptVerdict.NotServed };
+        }
+    }
 
     private Endpoint? FindLeader()
     {

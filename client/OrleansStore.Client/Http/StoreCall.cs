@@ -25,6 +25,9 @@ internal abstract class StoreCall<TResult>
     /// <inheritdoc cref="IAttempts{TResult}.PrefersLongAttempts"/>
     public virtual bool PrefersLongAttempts => false;
 
+    /// <inheritdoc cref="IAttempts{TResult}.AwaitsSlowAnswer"/>
+    public virtual bool AwaitsSlowAnswer => false;
+
     /// <summary>Whether the request is short, so that it may share a multiplexed connection.</summary>
     public virtual bool IsMultiplexed => false;
 

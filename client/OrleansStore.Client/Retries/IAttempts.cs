@@ -16,6 +16,9 @@ internal interface IAttempts<TResult>
     /// <summary>Whether abandoning an attempt can leave the outcome unknown for good. Such an attempt gets at least half of the call's time.</summary>
     bool PrefersLongAttempts => false;
 
+    /// <summary>Whether the client waits for the response to an attempt until the call ends. The server still gets only the time of one attempt.</summary>
+    bool AwaitsSlowAnswer => false;
+
     /// <summary>The time that the attempts have spent on moving the bytes of a file. It does not count towards the timeout of the call.</summary>
     TimeSpan TransferTime => TimeSpan.Zero;
 

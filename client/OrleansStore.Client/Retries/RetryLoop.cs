@@ -45,7 +45,8 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
             var sentAt = Time.GetTimestamp();
             var budget = Max(Tick, Min(limit - Time.GetElapsedTime(started, sentAt), attemptTimeout));
             var serverTimeout = Max(Tick, budget - Min(budget * (1 - ServerShare), MaxMargin));
-            var attempt = await attempts.SendAsync(budget, serverTimeout, cancellationToken).ConfigureAwait(attempts.KeepsContext);
+            var wait = attempts.AwaitsSlowAnswer ? Max(budget, limit - Time.GetElapsedTime(started, sentAt)) : budget;
+            var attempt = await attempts.SendAsync(wait, serverTimeout, cancellationToken).ConfigureAwait(attempts.KeepsContext);
             if (attempt.Verdict == AttemptVerdict.Answered)
             {
                 return attempt.Answer!;

@@ -1,7 +1,7 @@
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>A change of users, roles or credentials. It has no request id, so a retry may be refused only because an earlier attempt was applied.</summary>
-internal class AccessChangeCall<TResult>(JsonRequest request, AnswerReader<TResult> read) : JsonCall<TResult>(request, read)
+internal class AccessChangeCall<TResult>(JsonRequest request, AnswerReader<TResult> read) : AdministrativeCall<TResult>(request, read)
 {
     public override bool PrefersLongAttempts => true;
 

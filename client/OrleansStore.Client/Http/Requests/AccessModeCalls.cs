@@ -11,12 +11,12 @@ internal static class AccessModeCalls
 
     public static JsonCall<AccessModeStatus> Get() => new(new("access-mode", HttpMethod.Get, ModePath), ReadMode);
 
-    public static JsonCall<AccessModeStatus> Set(AccessMode mode) => Enum.IsDefined(mode)
+    public static AdministrativeCall<AccessModeStatus> Set(AccessMode mode) => Enum.IsDefined(mode)
         ? new(new("set-access-mode", HttpMethod.Put, ModePath, ContractJson.Write(new AccessModeBody(AccessNames.Of(mode)))), ReadMode)
         : throw new ArgumentOutOfRangeException(nameof(mode), mode, "The mode must be Off, Audit or On.");
 
     /// <summary>A reset is not repeated, because the second one would return an empty list, which says that nothing would be refused.</summary>
-    public static JsonCall<AccessStatus> GetStatus(bool reset) =>
+    public static AdministrativeCall<AccessStatus> GetStatus(bool reset) =>
         new(new("access-status", reset ? HttpMethod.Delete : HttpMethod.Get, "/v1/access/status"), ReadStatus) { IsRepeatable = !reset };
 
     private static AccessModeStatus ReadMode(HttpStatusCode status, ReadOnlySpan<byte> body)

@@ -8,7 +8,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Creates the calls for keyspaces, buckets and upgrades. All of them are idempotent.</summary>
+/// <summary>Creates the calls for keyspaces, buckets and upgrades.</summary>
 internal static class AdministrationCalls
 {
     private const string Keyspaces = "/v1/keyspaces";
@@ -19,7 +19,7 @@ internal static class AdministrationCalls
             ? [.. all.Select(ToKeyspace)]
             : throw new FormatException("The response has no keyspace, not even the default one."));
 
-    public static JsonCall<StoreKeyspace> PutKeyspace(string name, KeyspaceOptions? options) => new(
+    public static AdministrativeCall<StoreKeyspace> PutKeyspace(string name, KeyspaceOptions? options) => new(
         new("put-keyspace", HttpMethod.Put, $"{Keyspaces}/{name}", WriteSettings(options ?? new KeyspaceOptions()))
         {
             Statuses = [HttpStatusCode.OK, HttpStatusCode.Created],
@@ -30,16 +30,15 @@ internal static class AdministrationCalls
     public static JsonCall<StoreKeyspace> MeasureKeyspace(string name) =>
         new(new("measure-keyspace", HttpMethod.Get, $"{Keyspaces}/{name}?usage=true"), ReadKeyspace);
 
-    public static JsonCall<bool> DeleteKeyspace(string name, bool isForced) => new(
-        new("delete-keyspace", HttpMethod.Delete, $"{Keyspaces}/{name}{(isForced ? "?force=true" : "")}") { Statuses = [HttpStatusCode.NoContent] },
-        static (_, _) => true);
+    public static JsonCall<bool> DeleteKeyspace(string name, bool isForced) => new KeyspaceDeletion(
+        new("delete-keyspace", HttpMethod.Delete, $"{Keyspaces}/{name}{(isForced ? "?force=true" : "")}") { Statuses = [HttpStatusCode.NoContent] });
 
     /// <summary>Advances the revisions of the page of buckets that starts at the cursor.</summary>
-    public static JsonCall<RevisionsAnswer> AdvanceRevisions(int cursor) => new(
+    public static AdministrativeCall<RevisionsAnswer> AdvanceRevisions(int cursor) => new(
         new("advance-revisions", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?cursor={cursor}")),
         static (_, body) => ContractJson.Read<RevisionsAnswer>(body));
 
-    public static JsonCall<Revision> LiftRevision(Revision to) => new(
+    public static AdministrativeCall<Revision> LiftRevision(Revision to) => new(
         new("lift-revision", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?to={to.Value}")),
         static (_, body) => ContractJson.Read<RevisionsAnswer>(body).Revision);
 
@@ -47,25 +46,30 @@ internal static class AdministrationCalls
         new("list-front-records", HttpMethod.Get, $"/v1/front-records?start={start}{(isUncommitted ? "&consistency=uncommitted" : "")}"),
         static (_, body) => ContractJson.Read<FrontRecordsAnswer>(body));
 
-    public static JsonCall<bool> PutFrontRecord(FrontRecordBody record) => new(
+    public static AdministrativeCall<bool> PutFrontRecord(FrontRecordBody record) => new(
         new("put-front-record", HttpMethod.Post, "/v1/front-records", ContractJson.Write(record)) { Statuses = [HttpStatusCode.NoContent] },
         static (_, _) => true)
     {
         ExpectedError = (ErrorCode.PreconditionFailed, static _ => false),
     };
 
-    public static JsonCall<BucketAnswer> AdministerBucket(int number, string? action) => new(
+    public static AdministrativeCall<BucketAnswer> AdministerBucket(int number, string? action) => new(
         action is null ? new("bucket", HttpMethod.Get, $"/v1/buckets/{number}") : new("bucket", HttpMethod.Post, $"/v1/buckets/{number}/{action}"),
-        static (_, body) => ContractJson.Read<BucketAnswer>(body));
+        static (_, body) => ContractJson.Read<BucketAnswer>(body))
+    {
+        IsRepeatable = action is null,
+    };
 
-    /// <summary>A repeated rotation adds another data key, which is harmless.</summary>
-    public static JsonCall<EncryptionAnswer> AdministerEncryption(bool rotates) => new(
+    public static AdministrativeCall<EncryptionAnswer> AdministerEncryption(bool rotates) => new(
         rotates ? new("rotate-data-key", HttpMethod.Post, "/v1/encryption/rotate") : new("encryption", HttpMethod.Get, "/v1/encryption"),
-        static (_, body) => ContractJson.Read<EncryptionAnswer>(body));
+        static (_, body) => ContractJson.Read<EncryptionAnswer>(body))
+    {
+        IsRepeatable = !rotates,
+    };
 
     public static JsonCall<StoreVersion> GetVersion() => new(new("version", HttpMethod.Get, "/v1/version"), ReadVersion);
 
-    public static JsonCall<StoreVersion> FinalizeUpgrade() => new(new("finalize", HttpMethod.Post, "/v1/version/finalize"), ReadVersion);
+    public static AdministrativeCall<StoreVersion> FinalizeUpgrade() => new(new("finalize", HttpMethod.Post, "/v1/version/finalize"), ReadVersion);
 
     /// <summary>Writes a <see cref="KeyspaceBody"/>. The policy writes itself, because it distinguishes a missing setting from a reset one.</summary>
     private static byte[] WriteSettings(KeyspaceOptions options)
@@ -111,5 +115,12 @@ internal static class AdministrationCalls
             RisesAt = risesAt?.ToOffset(),
             WaitsFor = waitsFor,
         };
+    }
+
+    private sealed class KeyspaceDeletion(JsonRequest request) : AdministrativeCall<bool>(request, static (_, _) => true)
+    {
+        // If a retry finds nothing, the attempt whose response was lost counts as the deletion.
+        public override bool GiveUp(bool mayBeUnderWay, StoreException fault) =>
+            fault.Code == ErrorCode.KeyspaceNotFound ? mayBeUnderWay : base.GiveUp(mayBeUnderWay, fault);
     }
 }

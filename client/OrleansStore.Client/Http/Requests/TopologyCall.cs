@@ -9,7 +9,7 @@ namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads or changes the topology. These requests are idempotent.</summary>
 internal sealed class TopologyCall(HttpMethod method, string target)
-    : JsonCall<StoreTopology>(new("topology", method, target) { Statuses = [HttpStatusCode.OK, HttpStatusCode.Accepted] }, Read)
+    : AdministrativeCall<StoreTopology>(new("topology", method, target) { Statuses = [HttpStatusCode.OK, HttpStatusCode.Accepted] }, Read)
 {
     // After a datacenter has refused to remove itself, the other endpoints are preferred for this long.
     private static readonly TimeSpan SelfRemovalPause = TimeSpan.FromSeconds(5);
