@@ -24,6 +24,9 @@ public sealed class BackupInfo
     /// <summary>False for a rescue, whose buckets show different instants.</summary>
     public bool IsConsistent => _entry.Consistent;
 
+    /// <summary>Whether it lacks files or keyspaces that could not be read.</summary>
+    public bool IsPartial => _entry.Omissions > 0;
+
     /// <summary>Whether it is encrypted.</summary>
     public bool IsEncrypted => _entry.Encrypted;
 

@@ -20,4 +20,10 @@ public sealed record RestoreOptions
 
     /// <summary>Whether the datacenters and the number of file copies that the policies name are left out.</summary>
     public bool DefaultPlacement { get; init; }
+
+    /// <summary>With <see cref="Keyspace"/>, the prefix of the keys and file paths to restore; null for all.</summary>
+    public string? Prefix { get; init; }
+
+    /// <summary>Whether damaged records and files are left out. The notes of the operation name them.</summary>
+    public bool SkipDamaged { get; init; }
 }

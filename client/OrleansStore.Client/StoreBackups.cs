@@ -26,7 +26,15 @@ public sealed class StoreBackups
 
     /// <summary>Starts a backup of all keyspaces. <see cref="StoreOperation.Backup"/> of the finished operation is its id.</summary>
     public ValueTask<StoreOperation> CreateAsync(string? target = null, CancellationToken cancellationToken = default) =>
-        RunAsync(BackupCalls.Create(target), cancellationToken);
+        CreateWithOptionsAsync(new CreateBackupOptions { Target = target }, cancellationToken);
+
+    /// <summary>Starts a backup. If some data cannot be read, the operation saves the rest and fails with <see cref="ErrorCode.BackupDamaged"/>.</summary>
+    public ValueTask<StoreOperation> CreateWithOptionsAsync(CreateBackupOptions options, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Create(Arguments.NotNull(options)), cancellationToken);
+
+    /// <summary>Cancels the operation with a <see cref="StoreOperation.Id"/>, which then fails. One that has ended is returned unchanged.</summary>
+    public ValueTask<StoreOperation> CancelAsync(string operationId, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Cancel(operationId), cancellationToken);
 
     /// <summary>Starts to read and check all of a backup. Damage makes the operation fail with <see cref="ErrorCode.BackupDamaged"/>.</summary>
     public ValueTask<StoreOperation> VerifyAsync(string id, string? target = null, CancellationToken cancellationToken = default) =>

@@ -34,7 +34,8 @@ internal static partial class BackupBinder
             }
             else if (FolderOf(target) is { } folder && !Directory.Exists(folder) && (File.Exists(folder) || !Directory.Exists(Path.GetDirectoryName(folder))))
             {
-                raw.Errors.Add($"The backup target {name} is {folder}, which is not a folder and cannot be created in one. Create it, or mount its volume.");
+                raw.AddMissingFile(
+                    $"The backup target {name} is {folder}, which is not a folder and cannot be created in one. Create it, or mount its volume.");
             }
         }
 
@@ -47,7 +48,7 @@ internal static partial class BackupBinder
         {
             Targets = targets,
             Keys = values.Text(SettingDefinitions.BackupKeyFile) is { } path ? ReadKeys(raw, path) : null,
-            Hold = values.Duration(SettingDefinitions.BackupHold, BackupRunner.MinHold, BackupRunner.MaxHold) ?? BackupRunner.DefaultHold,
+            FixedHold = values.Duration(SettingDefinitions.BackupHold, BackupRunner.MinHold, BackupRunner.MaxHold),
         };
     }
 

@@ -133,7 +133,9 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition BackupKeyFile = new(
         "BackupKeyFile", "FILE", "Encrypt backups with the first key in this file, from `ostore encryption new-key`. Its other keys read older backups.");
     public static readonly SettingDefinition BackupHold = new(
-        "BackupHold", "TIME", "The longest time for which one attempt to take a backup delays writes. From 100ms to 5s. Default: 500ms.");
+        "BackupHold",
+        "TIME",
+        "The longest time for which one attempt to take a backup delays writes. From 100ms to 5s. Default: 500ms, and at least five round trips.");
     public static readonly SettingDefinition CorsOrigins = new(
         "CorsOrigins", "ORIGIN,…", "The web origins that may read and write from a browser, such as https://app.example.com, or * for all. Default: none.");
     public static readonly SettingDefinition CheckNetworks = new(

@@ -17,8 +17,12 @@ public sealed class BackupOptions
     /// <summary>The keys of backups. The first one encrypts new backups, and all of them decrypt. Null writes backups that are not encrypted.</summary>
     public MasterKeys? Keys { get; init; }
 
-    /// <summary>The longest time for which one attempt to take a backup delays writes, from 100 ms to 5 s. Default 500 ms.</summary>
-    public TimeSpan Hold { get; init; } = BackupRunner.DefaultHold;
+    /// <summary>The longest time for which one attempt to take a backup delays writes, from 100 ms to 5 s.</summary>
+    /// <remarks>Unless it is set, it is 500 ms or five round trips between the datacenters, whichever is longer, and grows after a failed attempt.</remarks>
+    public TimeSpan Hold { get => FixedHold ?? BackupRunner.DefaultHold; init => FixedHold = value; }
+
+    /// <summary>The hold, if one was set.</summary>
+    internal TimeSpan? FixedHold { get; init; }
 
     /// <summary>Returns all errors. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()

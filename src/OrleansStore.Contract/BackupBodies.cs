@@ -11,7 +11,7 @@ internal sealed record BackupsAnswer(IReadOnlyList<BackupTargetEntry> Targets, I
 /// <param name="Location">Its folder or bucket.</param>
 /// <param name="Schedule">Its schedule.</param>
 /// <param name="NextDue">When the next scheduled backup is due.</param>
-/// <param name="LastError">The reason why scheduled backups currently fail in this datacenter.</param>
+/// <param name="LastError">The reason why backups currently fail in this datacenter.</param>
 /// <param name="Error">The reason why the target cannot be listed now.</param>
 internal sealed record BackupTargetEntry(
     string Name, string Location, BackupScheduleBody? Schedule = null, WallTime? NextDue = null, string? LastError = null, string? Error = null);
@@ -19,7 +19,8 @@ internal sealed record BackupTargetEntry(
 /// <summary>The schedule of a target.</summary>
 /// <param name="Every">The time between two backups, from 1m to 30d.</param>
 /// <param name="Keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
-internal sealed record BackupScheduleBody(TimeSpan Every, string Keep);
+/// <param name="Exclude">At most 50 keyspaces to leave out.</param>
+internal sealed record BackupScheduleBody(TimeSpan Every, string Keep, IReadOnlyList<string>? Exclude = null);
 
 /// <summary>A backup. If its manifest cannot be read, the counts are 0.</summary>
 /// <param name="Id">Its id.</param>
@@ -37,9 +38,12 @@ internal sealed record BackupScheduleBody(TimeSpan Every, string Keep);
 /// <param name="Key">The id of the key that encrypts it.</param>
 /// <param name="Verified">When it last passed verification.</param>
 /// <param name="Damage">The error of its manifest or of its last verification.</param>
+/// <param name="Omissions">If it is partial, the number of files and keyspaces that could not be read. Its notes name them.</param>
+/// <param name="Excluded">The keyspaces that were left out on request.</param>
 internal sealed record BackupEntry(
     string Id, string Target, string Store, bool Own, WallTime Time, bool Consistent, bool Encrypted, IReadOnlyList<string> Keyspaces, long Records, long Bytes,
-    long StoredBytes, long WrittenBytes, string? Key = null, WallTime? Verified = null, string? Damage = null);
+    long StoredBytes, long WrittenBytes, string? Key = null, WallTime? Verified = null, string? Damage = null, int? Omissions = null,
+    IReadOnlyList<string>? Excluded = null);
 
 /// <summary>A backup with its contents.</summary>
 /// <param name="Backup">The backup.</param>

@@ -8,6 +8,8 @@ namespace OrleansStore.Contract;
 /// <param name="Replace">Whether existing keyspaces with the same names are deleted. The records of <c>default</c> never are.</param>
 /// <param name="WithCredentials">Whether credentials are restored, including those that were revoked after the backup.</param>
 /// <param name="DefaultPlacement">Whether the settings that depend on the datacenters of the original store are left out.</param>
+/// <param name="Prefix">With a keyspace, the prefix of the keys and paths to restore, as plain text.</param>
+/// <param name="SkipDamaged">Whether damaged records and files are left out and named.</param>
 internal sealed record RestoreBody(
     string Backup, string? Target = null, string? Keyspace = null, string? As = null, bool Replace = false, bool WithCredentials = false,
-    bool DefaultPlacement = false);
+    bool DefaultPlacement = false, string? Prefix = null, bool? SkipDamaged = null);

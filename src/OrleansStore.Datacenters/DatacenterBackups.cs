@@ -1,9 +1,11 @@
+using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
 using OrleansStore.Backup.Cuts;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Datacenters;
 
@@ -14,10 +16,16 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     private readonly TaskCompletionSource _serving = new();
     private Task _timing = Task.CompletedTask;
 
-    public DatacenterBackups(BackupOptions options, DatacenterEnvironment environment, KeyspaceRouter router, BucketSilo silo)
+    public DatacenterBackups(DatacenterOptions datacenter, DatacenterEnvironment environment, KeyspaceRouter router, BucketSilo silo)
     {
         _scheduler = environment.Scheduler;
-        var runner = new BackupRunner(router, silo, environment.Random, options.Hold);
+        var options = new BackupOptions
+        {
+            Keys = datacenter.Backup.Keys,
+            Targets = datacenter.Backup.Targets.ToDictionary(
+                static each => each.Key, each => (each.Value as FolderBackupTarget)?.WithReserve(size => ReserveOf(datacenter, size)) ?? each.Value),
+        };
+        var runner = new BackupRunner(router, silo, environment.Random, datacenter.Backup.FixedHold);
         router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
             router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger));
     }
@@ -54,5 +62,17 @@ internal sealed class DatacenterBackups : IAsyncDisposable
         _serving.TrySetResult();
         await _timing;
         (Service.Schedules as IDisposable)?.Dispose();
+    }
+
+    /// <summary>Returns the space that backups leave free on a volume. It is more than the log needs, and less than files leave.</summary>
+    /// <remarks>The size identifies the volume of the data, also through bind mounts. Another volume of exactly that size keeps the reserve too.</remarks>
+    private static long ReserveOf(DatacenterOptions datacenter, long volumeBytes)
+    {
+        if (!Directory.Exists(datacenter.DataDirectory) || new DriveInfo(Path.GetFullPath(datacenter.DataDirectory)).TotalSize != volumeBytes)
+        {
+            return 0;
+        }
+
+        return new DiskSpaceMonitor(datacenter.Storage).ReserveBytes(volumeBytes) / 2 * 3;
     }
 }

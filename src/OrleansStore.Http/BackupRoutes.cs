@@ -13,13 +13,17 @@ internal static class BackupRoutes
     private static readonly ApiParameter Id = new("id", "The id of the backup.", ApiLocation.Path);
     private static readonly ApiParameter Target = new("target", "The name of the target. It can be left out if there is only one.") { Problems = [NotFound] };
     private static readonly ApiParameter AnyTarget = Target with { Description = "The name of a target. By default, all targets are read." };
+    private static readonly ApiParameter AllowPlaintext = ApiParameter.Flag("allow-plaintext", "Writes without a key among encrypted backups.");
 
     public static void Map(RouteGroup api)
     {
         api.Get("/v1/backups", "listBackups", BackupHandler.ListAsync, "Lists the backup targets and the backups in them.")
             .With(AnyTarget, ApiParameter.Number("limit", $"The most backups of each target, up to {BackupHandler.MaxLimit}. Default: 100.", minimum: 1))
             .Returns<BackupsAnswer>();
-        api.Post("/v1/backups", "createBackup", BackupHandler.CreateAsync, "Starts a backup of all keyspaces.").With(Target).StartsOperation();
+        api.Post("/v1/backups", "createBackup", BackupHandler.CreateAsync, "Starts a backup of all keyspaces.")
+            .With(Target, new("exclude", "At most 50 keyspaces to leave out, separated by commas."), AllowPlaintext)
+            .With(ApiParameter.Flag("new-target", "Accepts that the earlier backups have vanished from the target."))
+            .StartsOperation();
         api.Get("/v1/backups/{id}", "getBackup", BackupHandler.GetAsync, "Shows a backup and its keyspaces.")
             .With(Id, AnyTarget).Returns<BackupAnswer>().Fails(BackupDamaged);
         api.Delete("/v1/backups/{id}", "deleteBackup", BackupHandler.DeleteAsync, "Starts to delete a backup. The newest one cannot be deleted.")
@@ -37,15 +41,15 @@ internal static class BackupRoutes
 
         var target = Target with { Description = "The name of the target.", In = ApiLocation.Path, IsRequired = true };
         api.Put("/v1/backup-schedules/{target}", "putBackupSchedule", BackupHandler.PutScheduleAsync, "Sets the schedule of a target.")
-            .With(target).Body(typeof(BackupScheduleBody)).Returns<BackupScheduleBody>();
+            .With(target).Body(typeof(BackupScheduleBody)).Returns<BackupScheduleBody>().Fails(Unsafe);
         api.Delete("/v1/backup-schedules/{target}", "deleteBackupSchedule", BackupHandler.DeleteScheduleAsync, "Turns the schedule of a target off.")
-            .With(target).Returns(204, "The target has no schedule.");
+            .With(target).Returns(204, "The target has no schedule.").Fails(Unsafe);
 
         api.Post("/v1/restores", "restoreBackup", RestoreHandler.RestoreAsync, "Starts a restore, or continues one that was interrupted.")
             .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, PreconditionFailed, NotUpgraded, BackupDamaged);
         api.Delete("/v1/restores", "abortRestores", RestoreHandler.AbortAsync, "Starts to give up all unfinished restores.").StartsOperation();
         api.Post("/v1/backups/rescue", "rescueSurvivors", RestoreHandler.RescueAsync, "Starts to save what is left of a store that has lost its majority.")
-            .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."))
+            .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."), AllowPlaintext)
             .With(ApiParameter.Flag("dry-run", "Only reports what would be saved and what may be lost."))
             .StartsOperation().Fails(BackupDamaged);
 
@@ -54,6 +58,8 @@ internal static class BackupRoutes
         api.Get("/v1/backup-operations/{id}", "getBackupOperation", OperationAnswers.GetAsync, "Shows an operation that this process has started.")
             .With(new("id", "The id of the operation.", ApiLocation.Path), new("wait", "How long to wait for its end, such as `2s`; at most half the timeout."))
             .Returns<OperationAnswer>().Fails(NotFound);
+        api.Delete("/v1/backup-operations/{id}", "cancelBackupOperation", OperationAnswers.CancelAsync, "Cancels an operation that this process runs.")
+            .With(new ApiParameter("id", "The id of the operation.", ApiLocation.Path)).Returns<OperationAnswer>().Fails(NotFound);
     }
 
     /// <summary>Declares the answer of a route that starts a long operation.</summary>

@@ -4,6 +4,8 @@ using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Client;
+using OrleansStore.Client.Http.Requests;
 using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Backups;
@@ -28,6 +30,10 @@ internal sealed class BackupCommand : CommandGroup
     private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "Export only the keys that start with this.");
     private readonly Option<bool> _isDryRun = NewOption.Flag("--dry-run", "Only report, and change nothing.");
     private readonly Option<string?> _fillFrom = NewOption.Text("--fill-from", "ID", "Take the buckets that have no survivor from this backup.");
+    private readonly Argument<string> _operation = new("operation") { Description = "The id of the operation, from `ostore backup operations`." };
+    private readonly Option<string?> _exclude = NewOption.Text("--exclude", "KEYSPACES", "Leave out these keyspaces, separated by commas.");
+    private readonly Option<bool> _allowPlaintext = NewOption.Flag("--allow-plaintext", "Write without a key although the target has encrypted backups.");
+    private readonly Option<bool> _newTarget = NewOption.Flag("--new-target", "Accept that the earlier backups have vanished from the target.");
     private readonly Option<bool> _isOff = NewOption.Flag("--off", "Turn the schedule off. The backups stay.");
     private readonly Option<TimeSpan?> _every = DurationOption.CreateOptional(
         "--every", "The time between two backups.", TimeSpan.FromMinutes(1), TimeSpan.FromDays(30));
@@ -43,7 +49,15 @@ internal sealed class BackupCommand : CommandGroup
         : base(runner, "backup", "Creates, checks and prunes consistent backups.\nThe server writes them to the targets that its --backup-target names.")
     {
         Symbol[] sources = [_in, _from, _keyFile];
-        Add("create", "Backs up all keyspaces and files at one instant, and prints the id.", [_target], CreateAsync, "ostore backup create");
+        Add(
+            "create",
+            "Backs up all keyspaces and files at one instant, and prints the id.\nIf some cannot be read, it saves the rest, names them, and exits with 1.",
+            [_target, _exclude, _allowPlaintext, _newTarget],
+            CreateAsync,
+            "ostore backup create",
+            "ostore backup create --exclude cache,sessions");
+        Add("operations", "Lists the running and recent operations of the process that answers.", [], ListOperationsAsync, "ostore backup operations");
+        Add("cancel", "Cancels a backup or another operation.", [_operation], CancelAsync, "ostore backup cancel 9c1f0e7a55d2b3c4");
         Add(
             "list",
             "Lists the targets and their backups, newest first.\nExits with 6 if a target cannot be read.",
@@ -68,7 +82,7 @@ internal sealed class BackupCommand : CommandGroup
         Add(
             "schedule",
             "Sets how often a target gets a backup, and which backups it keeps.",
-            [_scheduled, _every, _keep, _isOff],
+            [_scheduled, _every, _keep, _exclude, _isOff],
             ScheduleAsync,
             "ostore backup schedule main --every 1h --keep 24h,14d,8w",
             "ostore backup schedule main --off");
@@ -82,23 +96,43 @@ internal sealed class BackupCommand : CommandGroup
         Add(
             "rescue",
             "Saves what is left of a store that has lost its majority, as a backup.\nIt first says what may be lost. Send it to a survivor.",
-            [_target, _fillFrom, _isDryRun],
+            [_target, _fillFrom, _isDryRun, _allowPlaintext],
             (session, arguments, cancellationToken) => BackupRescue.RunAsync(
-                session, arguments.GetValue(_target), arguments.GetValue(_fillFrom), arguments.GetValue(_isDryRun), cancellationToken),
+                session, arguments.GetValue(_target), arguments.GetValue(_fillFrom), arguments.GetValue(_isDryRun), arguments.GetValue(_allowPlaintext),
+                cancellationToken),
             "ostore backup rescue --dry-run",
             $"ostore backup rescue --fill-from {ExampleId}");
     }
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
 
+    private static async Task<ExitCode> ListOperationsAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var answer = await session.Connection.Backups.RunAsync(BackupCalls.ListOperations(), cancellationToken);
+        return session.WriteResult(answer, ContractJson.TypeOf<OperationsAnswer>(), BackupText.List(answer.Operations));
+    }
+
+    private async Task<ExitCode> CancelAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var operation = await session.Connection.Backups.CancelAsync(arguments.GetRequiredValue(_operation), cancellationToken);
+        return OperationProgress.Write(session, operation, BackupText.List([operation.Answer]));
+    }
+
     private async Task<ExitCode> CreateAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         if (arguments.GetValue<string?>("--keyspace") is not null)
         {
-            throw new UsageException("A backup always has all keyspaces, so --keyspace does not apply. A restore can select one.");
+            throw new UsageException("A backup has all keyspaces that --exclude does not name, so --keyspace does not apply. A restore can select one.");
         }
 
-        var started = await session.Connection.Backups.CreateAsync(arguments.GetValue(_target), cancellationToken);
+        var options = new CreateBackupOptions
+        {
+            Target = arguments.GetValue(_target),
+            Exclude = ExcludedOf(arguments) ?? [],
+            AllowPlaintext = arguments.GetValue(_allowPlaintext),
+            NewTarget = arguments.GetValue(_newTarget),
+        };
+        var started = await session.Connection.Backups.CreateWithOptionsAsync(options, cancellationToken);
         var done = await OperationProgress.FollowAsync(session, started, cancellationToken);
         if (session.IsJson)
         {
@@ -154,12 +188,13 @@ internal sealed class BackupCommand : CommandGroup
     private async Task<ExitCode> ScheduleAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (target, backups) = (arguments.GetRequiredValue(_scheduled), session.Connection.Backups);
-        await ((arguments.GetValue(_isOff), arguments.GetValue(_every), arguments.GetValue(_keep)) switch
+        var schedule = (arguments.GetValue(_isOff), arguments.GetValue(_every), arguments.GetValue(_keep), ExcludedOf(arguments)) switch
         {
-            (true, null, null) => backups.RemoveScheduleAsync(target, cancellationToken),
-            (false, { } every, { } keep) => backups.SetScheduleAsync(target, every, keep, cancellationToken),
+            (true, null, null, null) => null,
+            (false, { } every, { } keep, var excluded) => new BackupScheduleBody(every, keep, excluded),
             _ => throw new UsageException("Give both --every and --keep, or only --off. `ostore backup list` shows the schedules."),
-        });
+        };
+        await backups.RunAsync(BackupCalls.Schedule(target, schedule), cancellationToken);
         var entry = (await new StoreSource(session, target).ListAsync(limit: 1, cancellationToken)).Targets[0];
         return session.WriteResult(entry, ContractJson.TypeOf<BackupTargetEntry>(), BackupText.Describe(entry).Select(Rendering.TerminalText.Plain));
     }
@@ -176,6 +211,8 @@ internal sealed class BackupCommand : CommandGroup
         var started = await session.Connection.Backups.DeleteAsync(arguments.GetRequiredValue(_id), arguments.GetValue(_in), cancellationToken);
         return OperationProgress.Write(session, await OperationProgress.FollowAsync(session, started, cancellationToken));
     }
+
+    private string[]? ExcludedOf(ParseResult arguments) => arguments.GetValue(_exclude)?.Split(',', StringSplitOptions.TrimEntries);
 
     private IBackupSource SourceOf(CliSession session, ParseResult arguments, string? keyFile) => (arguments.GetValue(_from), arguments.GetValue(_in)) switch
     {

@@ -1,5 +1,6 @@
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
+using OrleansStore.Client.Http.Requests;
 
 namespace OrleansStore.Cli.Backups;
 
@@ -9,7 +10,8 @@ internal static class BackupRescue
     // A dry run ends with one such note for each bucket.
     private const string BucketNote = "Bucket ";
 
-    public static async Task<ExitCode> RunAsync(CliSession session, string? target, string? fillFrom, bool isDryRun, CancellationToken cancellationToken)
+    public static async Task<ExitCode> RunAsync(
+        CliSession session, string? target, string? fillFrom, bool isDryRun, bool allowsPlaintext, CancellationToken cancellationToken)
     {
         if (isDryRun || session.IsJson)
         {
@@ -26,6 +28,8 @@ internal static class BackupRescue
         return ExitCode.Ok;
 
         async Task<StoreOperation> RescueAsync(bool reportsOnly) => await OperationProgress.FollowAsync(
-            session, await session.Connection.Backups.RescueAsync(target, fillFrom, reportsOnly, cancellationToken), cancellationToken);
+            session,
+            await session.Connection.Backups.RunAsync(BackupCalls.Rescue(target, fillFrom, reportsOnly, allowsPlaintext), cancellationToken),
+            cancellationToken);
     }
 }

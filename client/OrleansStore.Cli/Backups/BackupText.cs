@@ -43,10 +43,12 @@ internal static class BackupText
         [
             $"backup    {backup.Id}",
             $"store     {backup.Store}",
-            $"time      {backup.Time}{(backup.Consistent ? "" : ", a rescue whose buckets show different instants")}",
+            $"time      {backup.Time}{(backup.Consistent ? "" : ", a rescue whose buckets may show different instants")}",
             $"size      {ByteText.Of(backup.StoredBytes)} in the target, of which it added {ByteText.Of(backup.WrittenBytes)}",
             $"key       {backup.Key ?? "none, it is not encrypted"}",
             backup.Damage is null ? $"verified  {backup.Verified?.ToString() ?? "never"}" : $"damage    {backup.Damage}",
+            backup.Omissions > 0 ? $"partial   {backup.Omissions} of the files or keyspaces could not be read" : null,
+            backup.Excluded is { } excluded ? $"excluded  {string.Join(", ", excluded)}" : null,
             "",
             .. table.Lines(),
             answer.Notes.Count > 0 ? "" : null,
@@ -55,10 +57,22 @@ internal static class BackupText
         return lines.OfType<string>().Select(TerminalText.Plain);
     }
 
+    public static IEnumerable<string> List(IEnumerable<OperationAnswer> operations)
+    {
+        var table = new TextTable("OPERATION", "KIND", "TARGET", "STARTED", "STATE", "DETAIL");
+        foreach (var each in operations)
+        {
+            table.Add(each.Id, each.Kind, each.Target ?? "", $"{each.Started}", each.State, each.Error?.Message ?? each.Step ?? each.Backup ?? "");
+        }
+
+        return table.Lines().Select(TerminalText.Plain);
+    }
+
     public static IEnumerable<string> Describe(BackupTargetEntry target)
     {
         yield return $"{target.Name}: {target.Location}" + (target.Schedule is { } schedule
             ? $", every {Durations.Format(schedule.Every)}, keep {schedule.Keep}, next due {target.NextDue}"
+                + (schedule.Exclude is { } excluded ? $", without {string.Join(' ', excluded)}" : "")
             : target.Error is null && target.Name != FolderSource.TargetName ? ", no schedule" : "");
         if ((target.Error ?? target.LastError) is { } error)
         {
@@ -70,7 +84,8 @@ internal static class BackupText
     {
         string?[] words =
         [
-            backup.Damage is not null ? "DAMAGED" : backup.Verified is not null ? "verified" : "complete",
+            backup.Damage is not null ? "DAMAGED" : backup.Omissions > 0 ? "PARTIAL" : backup.Verified is not null ? "verified" : "complete",
+            backup.Excluded is { } excluded ? $"without {string.Join(' ', excluded)}" : null,
             backup.Encrypted ? "encrypted" : null,
             backup.Consistent ? null : "rescue",
             backup.Own || backup.Target == FolderSource.TargetName ? null : "other store",

@@ -33,7 +33,7 @@ internal sealed class OperationProgress(StoreOperation first) : IProgress<StoreO
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            session.Notify($"ostore: The {operation.Kind} operation {operation.Id} goes on in the store.");
+            session.Notify($"ostore: The {operation.Kind} operation {operation.Id} goes on in the store. `ostore backup cancel {operation.Id}` ends it.");
             throw;
         }
     }

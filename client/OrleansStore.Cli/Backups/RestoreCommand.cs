@@ -21,6 +21,8 @@ internal sealed class RestoreCommand : CliCommand
     private readonly Option<bool> _defaultPlacement = NewOption.Flag(
         "--default-placement", "Ignore the datacenters that the backup names for its keyspaces, and let the store choose.");
 
+    private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "With --keyspace, restore only the keys and files that start with this.");
+    private readonly Option<bool> _skipDamaged = NewOption.Flag("--skip-damaged", "Restore everything that is intact, and name the rest.");
     private readonly Option<bool> _abort = NewOption.Flag("--abort", "Give up all unfinished restores, and remove what they have loaded.");
 
     public RestoreCommand(CommandRunner runner)
@@ -33,7 +35,7 @@ internal sealed class RestoreCommand : CliCommand
             $"ostore restore {ExampleId} --keyspace orders --as earlier",
             $"ostore restore {ExampleId} --keyspace orders --replace",
             "ostore restore --abort") =>
-        this.AddAll(_id, _target, _as, _replace, _withCredentials, _defaultPlacement, _abort);
+        this.AddAll(_id, _target, _as, _prefix, _skipDamaged, _replace, _withCredentials, _defaultPlacement, _abort);
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
 
@@ -47,6 +49,8 @@ internal sealed class RestoreCommand : CliCommand
             Replace = arguments.GetValue(_replace),
             WithCredentials = arguments.GetValue(_withCredentials),
             DefaultPlacement = arguments.GetValue(_defaultPlacement),
+            Prefix = arguments.GetValue(_prefix),
+            SkipDamaged = arguments.GetValue(_skipDamaged),
         };
         if (arguments.GetValue(_abort))
         {

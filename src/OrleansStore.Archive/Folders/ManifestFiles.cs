@@ -21,6 +21,31 @@ internal static class ManifestFiles
     public static async Task<BackupSummary> ReadSummaryAsync(this StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
         (await ReadStartAsync(folder, id, cancellationToken)).Summary;
 
+    /// <summary>Returns null for a manifest that is gone, damaged or too new. The catalogue reports such a backup.</summary>
+    public static async Task<BackupSummary?> TryReadSummaryAsync(this StoreFolder folder, BackupId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await folder.ReadSummaryAsync(id, cancellationToken);
+        }
+        catch (StoreException failure) when (IsUnreadable(failure))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the last summary that can be read among some backups, or null.</summary>
+    public static async Task<BackupSummary?> FindNewestSummaryAsync(this StoreFolder folder, List<BackupId> backups, CancellationToken cancellationToken)
+    {
+        BackupSummary? summary = null;
+        for (var i = backups.Count - 1; i >= 0 && summary is null; i--)
+        {
+            summary = await folder.TryReadSummaryAsync(backups[i], cancellationToken);
+        }
+
+        return summary;
+    }
+
     public static async Task<BackupManifest> ReadManifestAsync(this StoreFolder folder, BackupId id, CancellationToken cancellationToken)
     {
         var (summary, storedBytes) = await ReadStartAsync(folder, id, cancellationToken);

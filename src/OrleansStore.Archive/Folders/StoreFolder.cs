@@ -4,11 +4,12 @@ using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Storage.Encryption;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Archive.Folders;
 
 /// <summary>The objects of one store in a target. Nothing that goes through it can touch the backups of another store. Safe for concurrent use.</summary>
-/// <remarks>Names are relative to the folder. A failure of the target becomes <see cref="ErrorCode.Unavailable"/>.</remarks>
+/// <remarks>Names are relative to the folder. A failure of the target becomes <see cref="ErrorCode.Unavailable"/>, unless it is full.</remarks>
 /// <param name="target">The target.</param>
 /// <param name="store">The store, whose id is the name of the folder.</param>
 /// <param name="keys">The keys of the backups. The first one encrypts new backups.</param>
@@ -131,8 +132,8 @@ internal sealed class StoreFolder(IBackupTarget target, StoreId store, MasterKey
         }
         catch (IOException failure)
         {
-            throw new StoreException(
-                ErrorCode.Unavailable, $"The backup target {target.Location} failed to {what}: {failure.Message}", isTransient: true, failure);
+            var code = failure is DiskFullException ? ErrorCode.DiskFull : ErrorCode.Unavailable;
+            throw new StoreException(code, $"The backup target {target.Location} failed to {what}: {failure.Message}", isTransient: true, failure);
         }
     }
 }

@@ -31,6 +31,15 @@ internal sealed record BackupSummary
     /// <summary>The size of the chunks and blobs that this run wrote.</summary>
     public required long WrittenBytes { get; init; }
 
+    /// <summary>The number of files, keyspaces and transactions that the run could not read; null unless the backup is partial.</summary>
+    public int? Omissions { get; init; }
+
+    /// <summary>The keyspaces that were left out on request; null for none.</summary>
+    public IReadOnlyList<string>? Excluded { get; init; }
+
+    [JsonIgnore]
+    public bool IsPartial => Omissions > 0;
+
     /// <summary>Whether the backup shows all buckets at one instant. A rescue does not.</summary>
     [JsonIgnore]
     public bool HasCut => !Id.IsRescue;

@@ -15,7 +15,7 @@ internal sealed record ObjectReference(BackupId Run, long Number, string Hash, i
     public const int HashBytes = 32;
 
     /// <summary>Incompressible bytes grow by less than 1/128, and the envelope adds a few bytes.</summary>
-    private const int MaxStoredBytes = MaxBytes + (MaxBytes / 128);
+    public const int MaxStoredBytes = MaxBytes + (MaxBytes / 128);
 
     public bool IsValid() => Number >= 0 && Hash.Length == 2 * HashBytes && Bytes is >= 0 and <= MaxBytes && StoredBytes is > 0 and <= MaxStoredBytes;
 }

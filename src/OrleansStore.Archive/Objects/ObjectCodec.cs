@@ -75,8 +75,13 @@ internal sealed class ObjectCodec
 
     /// <summary>Decodes a stored form, and overwrites it while doing so.</summary>
     /// <returns>False if it was altered, or does not expand to exactly the length of <paramref name="plain"/>.</returns>
-    public bool TryDecode(Memory<byte> stored, ReadOnlySpan<byte> associatedData, Span<byte> plain)
+    public bool TryDecode(Memory<byte> stored, ReadOnlySpan<byte> associatedData, Span<byte> plain) =>
+        TryDecode(stored, associatedData, plain, out var written) && written == plain.Length;
+
+    /// <summary>Decodes a stored form of unknown length. Returns false if it is malformed or does not fit.</summary>
+    public bool TryDecode(Memory<byte> stored, ReadOnlySpan<byte> associatedData, Span<byte> plain, out int written)
     {
+        written = 0;
         if (_key is not null)
         {
             using var envelopes = new EnvelopeReader();
@@ -91,7 +96,7 @@ internal sealed class ObjectCodec
         try
         {
             using var decompressor = new Decompressor();
-            return decompressor.TryUnwrap(stored.Span, plain, out var written) && written == plain.Length;
+            return decompressor.TryUnwrap(stored.Span, plain, out written);
         }
         catch (ZstdException)
         {

@@ -9,7 +9,7 @@ namespace OrleansStore.Archive.Pruning;
 /// <param name="confirmLock">Throws unless the caller has held the one-runner lock since before the call of this class.</param>
 internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> confirmLock)
 {
-    /// <summary>Deletes the backups that the retention does not keep. It always keeps rescues, the newest backup and the newest verified one.</summary>
+    /// <summary>Applies a retention. It always keeps rescues, and the newest, newest complete and newest verified backup.</summary>
     public async Task<PruneResult> PruneAsync(Retention retention, DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
     {
         var listing = await ListAsync(cancellationToken);
@@ -17,10 +17,21 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         var verified = await folder.ListIdsAsync(Area.Verified, cancellationToken);
         var damaged = await folder.ListIdsAsync(Area.Damaged, cancellationToken);
         var intact = regular.Except(damaged).ToList();
+
+        // A backup that lacks data never takes the place of one that has them.
+        List<BackupId> lacking = [.. damaged];
+        foreach (var id in intact)
+        {
+            if (await folder.TryReadSummaryAsync(id, cancellationToken) is not { IsPartial: false, Excluded: null })
+            {
+                lacking.Add(id);
+            }
+        }
+
         List<BackupId> doomed =
         [
             .. regular.Except(retention.Select(regular, damaged, now)).Except(listing.Needed).Except(intact.TakeLast(1))
-                .Except(intact.Intersect(verified).TakeLast(1)),
+                .Except(intact.Intersect(verified).TakeLast(1)).Except(retention.Select(regular, lacking, now)).Except(regular.Except(lacking).TakeLast(1)),
         ];
         return isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken);
     }
@@ -69,6 +80,7 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         var objects = await SweepAsync(Area.Chunks, (run, number) => !live.Contains(run, number))
             + await SweepAsync(Area.Blobs, (run, number) => !live.Contains(run, number));
         await SweepAsync(Area.Runs, (_, _) => true);
+        await SweepAsync(Area.Progress, (_, _) => true);
         await SweepAsync(Area.Manifests, (_, rest) => rest.EndsWith(FolderBackupTarget.PartialSuffix, StringComparison.Ordinal));
         await SweepAsync(Area.Verified, (run, _) => !kept.Contains(run));
 

@@ -12,7 +12,7 @@ internal static class BackupAnswers
         return new BackupEntry(
             backup.Id.ToString(), target, backup.Store.ToString(), isOwn, new WallTime((summary?.Time ?? backup.Id.Time).ToUnixTimeMilliseconds()),
             !backup.Id.IsRescue, summary?.KeyId is not null, summary?.Keyspaces ?? [], summary?.Records ?? 0, summary?.Bytes ?? 0, summary?.StoredBytes ?? 0,
-            summary?.WrittenBytes ?? 0, summary?.KeyId, backup.Verified, backup.Damage);
+            summary?.WrittenBytes ?? 0, summary?.KeyId, backup.Verified, backup.Damage, summary?.Omissions, summary?.Excluded);
     }
 
     public static BackupAnswer AnswerOf(BackupEntry entry, BackupManifest manifest)

@@ -74,7 +74,9 @@ internal static class BackupCatalog
         }
     }
 
-    private static async Task RecordDamageAsync(StoreFolder folder, BackupId id, StoreException damage, CancellationToken cancellationToken)
+    /// <summary>Marks a backup as damaged, which the metrics report.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.BackupDamaged"/>: the target failed. The message names both errors.</exception>
+    public static async Task RecordDamageAsync(StoreFolder folder, BackupId id, StoreException damage, CancellationToken cancellationToken)
     {
         try
         {

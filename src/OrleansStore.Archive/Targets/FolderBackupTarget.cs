@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Archive.Targets;
 
@@ -16,10 +17,16 @@ public sealed class FolderBackupTarget : IBackupTarget
     private const int InvalidArgument = 22;
     private const int NotSupported = 95;
 
+    // ENOSPC on Linux and macOS.
+    private const int NoSpace = 28;
+
     private const int MaxThreads = 32;
+    private const int MaxMarkerBytes = 4096;
 
     private readonly SemaphoreSlim _threads = new(MaxThreads);
     private readonly string _root;
+    private Func<long, long>? _reserveOf;
+    private long _writingBytes;
 
     /// <summary>Creates the target without accessing the folder.</summary>
     /// <param name="path">The folder. A relative path starts at the current directory.</param>
@@ -34,7 +41,7 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     /// <inheritdoc/>
     public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
-        RunAsync(() => Write(PathOf(name), content.Span), cancellationToken);
+        RunAsync(() => WriteAboveReserve(name, content.Span), cancellationToken);
 
     /// <inheritdoc/>
     public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) =>
@@ -66,6 +73,10 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     /// <inheritdoc/>
     public Task DeleteAsync(string name, CancellationToken cancellationToken) => RunAsync(() => Delete(PathOf(name)), cancellationToken);
+
+    /// <summary>Returns a target for the same folder that leaves space free.</summary>
+    /// <param name="reserveOf">Returns the bytes to leave free, given the size of the folder's volume. It may block.</param>
+    internal FolderBackupTarget WithReserve(Func<long, long> reserveOf) => new(_root) { _reserveOf = reserveOf };
 
     /// <summary>Makes the entries of a folder durable, if its file system can. SMB shares and some FUSE volumes cannot, and are common for backups.</summary>
     internal static void SyncFolder(string folder)
@@ -102,6 +113,32 @@ public sealed class FolderBackupTarget : IBackupTarget
         catch (DirectoryNotFoundException)
         {
             return [];
+        }
+    }
+
+    private bool WriteAboveReserve(string name, ReadOnlySpan<byte> content)
+    {
+        var writing = Interlocked.Add(ref _writingBytes, content.Length);
+        try
+        {
+            // Markers and schedules are tiny, and must be writable in a shortage. The objects of a run lie one level deeper.
+            if (_reserveOf is not null && (content.Length > MaxMarkerBytes || name.AsSpan().Count('/') > 2) && new DriveInfo(_root) is var volume
+                && _reserveOf(volume.TotalSize) is > 0 and var reserve && volume.AvailableFreeSpace - writing < reserve)
+            {
+                throw new DiskFullException(
+                    $"Its volume has {ByteText.Of(volume.AvailableFreeSpace)} free, which is reserved for the store's data. " +
+                    "Prune backups, add space, or use a target on another volume.");
+            }
+
+            return Write(PathOf(name), content);
+        }
+        catch (IOException full) when (full.HResult == NoSpace)
+        {
+            throw new DiskFullException(full.Message, full);
+        }
+        finally
+        {
+            Interlocked.Add(ref _writingBytes, -content.Length);
         }
     }
 

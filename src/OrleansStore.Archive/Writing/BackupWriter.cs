@@ -9,20 +9,26 @@ internal sealed class BackupWriter
 {
     private const int MaxNotes = 1000;
 
+    // Records change between runs, so the chunks of a schedule that keeps failing would fill the target.
+    private const int MaxRunsWithChunks = 3;
+
     private readonly StoreFolder _folder;
     private readonly ObjectUploader _uploader;
     private readonly BackupId _base;
+    private readonly ParentCheck? _check;
+    private readonly UnfinishedRuns _unfinished;
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, BackupBucket> _previous = [];
     private readonly List<string> _notes = [];
     private Attempt? _attempt;
     private bool _mayBePublished;
 
-    private BackupWriter(StoreFolder folder, BackupId id, ObjectCodec codec, BackupManifest? parent)
+    private BackupWriter(StoreFolder folder, BackupId id, ObjectCodec codec, ParentBackup? parent, UnfinishedRuns unfinished)
     {
-        (_folder, Id, _base) = (folder, id, parent?.Summary.Base ?? id);
-        _uploader = new ObjectUploader(folder, id, codec);
-        foreach (var keyspace in parent?.Keyspaces ?? [])
+        (_folder, Id, _check, _unfinished) = (folder, id, parent?.Check, unfinished);
+        _base = parent?.Manifest.Summary.Base ?? unfinished.Runs.FirstOrDefault(id);
+        _uploader = new ObjectUploader(folder, id, codec, unfinished);
+        foreach (var keyspace in parent?.Manifest.Keyspaces ?? [])
         {
             foreach (var bucket in keyspace.Buckets)
             {
@@ -39,6 +45,12 @@ internal sealed class BackupWriter
     public long Records => _attempt?.Records ?? 0;
 
     public long WrittenBytes => _uploader.WrittenBytes;
+
+    /// <inheritdoc cref="ObjectUploader.ResumedBytes"/>
+    public long ResumedBytes => _uploader.ResumedBytes;
+
+    /// <summary>The names of the keyspaces that the run is to leave out.</summary>
+    public IReadOnlyList<string> Excluded { get; set; } = [];
 
     private Attempt Current => _attempt ?? throw new InvalidOperationException("The backup has not begun.");
 
@@ -58,8 +70,15 @@ internal sealed class BackupWriter
         var (parent, obstacle) = id.IsRescue || existing is [] or [.., { IsRescue: true }]
             ? default
             : await ParentBackup.ChooseAsync(folder, existing[^1], codec, cancellationToken);
-        await folder.WriteTextAsync($"{Area.Runs}/{id}", parent?.Summary.Id.ToString() ?? "full", cancellationToken);
-        var writer = new BackupWriter(folder, id, codec, parent);
+        await folder.WriteTextAsync($"{Area.Runs}/{id}", parent?.Manifest.Summary.Id.ToString() ?? "full", cancellationToken);
+        var unfinished = new UnfinishedRuns(folder, codec);
+        await unfinished.ReadAsync(existing.LastOrDefault().Sequence, id.Sequence, cancellationToken);
+        var writer = new BackupWriter(folder, id, codec, parent, unfinished);
+        if (parent?.Check.Lost.Count is > 0 and var lost)
+        {
+            writer.AddNote($"Backup {existing[^1]} is damaged: {lost} of its objects are missing or altered. This backup does not depend on them.");
+        }
+
         if (obstacle is not null)
         {
             writer.AddNote($"This is a full backup, because {obstacle}");
@@ -87,7 +106,8 @@ internal sealed class BackupWriter
     {
         lock (_gate)
         {
-            return _previous.GetValueOrDefault(bucket)?.Position is { HadPrepared: false } position ? position : null;
+            return _previous.GetValueOrDefault(bucket) is { Position.HadPrepared: false } previous
+                && _check?.AffectedChunks.Overlaps(previous.Chunks.Select(chunk => chunk.Object)) != true ? previous.Position : null;
         }
     }
 
@@ -113,7 +133,7 @@ internal sealed class BackupWriter
         {
             // A bucket that completes after the next Begin is added to the attempt that was given up.
             var attempt = Current;
-            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], chunks =>
+            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], _check?.Lost ?? [], chunks =>
             {
                 lock (_gate)
                 {
@@ -135,6 +155,18 @@ internal sealed class BackupWriter
         }
     }
 
+    /// <summary>Marks the backup of the current cut as partial. The manifest describes the first thousand omissions, and counts all.</summary>
+    public void AddOmission(string description)
+    {
+        lock (_gate)
+        {
+            if (++Current.OmissionCount <= MaxNotes)
+            {
+                Current.Omissions.Add(description);
+            }
+        }
+    }
+
     /// <summary>Writes the manifest and reads it back. From then on the backup exists.</summary>
     /// <exception cref="InvalidOperationException">A bucket is not done.</exception>
     /// <exception cref="StoreException">The target fails, or a later run has finished first.</exception>
@@ -143,13 +175,13 @@ internal sealed class BackupWriter
         await _uploader.DrainAsync();
         var manifest = BuildManifest();
         var name = $"{Area.Manifests}/{Id}";
-        RequireNewest(_folder, Id, await _folder.ListIdsAsync(Area.Manifests, cancellationToken));
+        await RequireObjectsAsync(cancellationToken);
         _mayBePublished = true;
         await _folder.WriteAsync(name, ManifestFormat.Encode(manifest, _uploader.Codec), cancellationToken);
         try
         {
             // If a later run finished first, it may have pruned the objects of this one.
-            RequireNewest(_folder, Id, await _folder.ListIdsAsync(Area.Manifests, cancellationToken));
+            await RequireObjectsAsync(cancellationToken);
             await _folder.ReadManifestAsync(Id, cancellationToken);
         }
         catch (StoreException failure) when (failure.Code is ErrorCode.LockLost or ErrorCode.BackupDamaged)
@@ -163,7 +195,23 @@ internal sealed class BackupWriter
         return manifest;
     }
 
-    /// <summary>Deletes the objects of a run that failed, unless its manifest may have been written.</summary>
+    /// <summary>Ends a run that failed, and leaves its objects for the next one.</summary>
+    public async Task SuspendAsync(CancellationToken cancellationToken)
+    {
+        await _uploader.DrainAsync();
+        if (!await HasAsync(Area.Blobs) && (_unfinished.Runs.Count >= MaxRunsWithChunks || !await HasAsync(Area.Chunks)))
+        {
+            await AbandonAsync(cancellationToken);
+        }
+
+        async Task<bool> HasAsync(string area)
+        {
+            await using var names = _folder.ListAsync($"{area}/{Id}", cancellationToken).GetAsyncEnumerator(cancellationToken);
+            return await names.MoveNextAsync();
+        }
+    }
+
+    /// <summary>Deletes the objects of a run that failed, unless its manifest may have been written or a later run may reuse them.</summary>
     public async Task AbandonAsync(CancellationToken cancellationToken)
     {
         await _uploader.DrainAsync();
@@ -172,15 +220,21 @@ internal sealed class BackupWriter
             return;
         }
 
-        foreach (var area in (string[])[Area.Chunks, Area.Blobs])
+        // A later run writes its marker before it looks for this one. So either it reuses nothing, or it is found here.
+        await _folder.DeleteAsync($"{Area.Runs}/{Id}", cancellationToken);
+        List<BackupId> others = [.. await _folder.ListIdsAsync(Area.Runs, cancellationToken), .. await _folder.ListIdsAsync(Area.Manifests, cancellationToken)];
+        if (!Id.IsRescue && others.Exists(other => other.Sequence > Id.Sequence))
+        {
+            return;
+        }
+
+        foreach (var area in (string[])[Area.Chunks, Area.Blobs, Area.Progress])
         {
             await foreach (var name in _folder.ListAsync($"{area}/{Id}", cancellationToken))
             {
                 await _folder.DeleteAsync(name, cancellationToken);
             }
         }
-
-        await _folder.DeleteAsync($"{Area.Runs}/{Id}", cancellationToken);
     }
 
     private static BucketId IdOf(BackupKeyspace keyspace, uint number) => new(number) { Keyspace = new KeyspaceId(keyspace.Id) };
@@ -193,6 +247,25 @@ internal sealed class BackupWriter
                 ErrorCode.LockLost,
                 $"Backup {id} was given up, because {folder.Location} already has the later backup {later}. If the store's data folders were replaced by " +
                 "older copies, call POST /v1/revisions/advance once, and then try again.");
+        }
+    }
+
+    /// <summary>Throws if objects of this run may have been pruned, or may be on a volume that is no longer mounted.</summary>
+    private async Task RequireObjectsAsync(CancellationToken cancellationToken)
+    {
+        var hasMarker = await _folder.ExistsAsync($"{Area.Runs}/{Id}", cancellationToken);
+        var existing = await _folder.ListIdsAsync(Area.Manifests, cancellationToken);
+        RequireNewest(_folder, Id, existing);
+        if (ResumedBytes > 0 && existing.Exists(other => other != Id && other.Sequence >= _unfinished.Runs[0].Sequence))
+        {
+            throw new StoreException(ErrorCode.LockLost, $"Backup {Id} was given up, because a run that it continued has finished after all. Try again.");
+        }
+
+        // Pruning removes the marker only after it has seen the manifest. Other backups may be gone by then, so the manifest must stay.
+        if (!hasMarker && !_mayBePublished)
+        {
+            throw new StoreException(
+                ErrorCode.BackupDamaged, $"Backup {Id} was given up, because its objects have vanished from {_folder.Location}. Check that it is mounted.");
         }
     }
 
@@ -221,8 +294,10 @@ internal sealed class BackupWriter
                 Bytes = buckets.Sum(bucket => bucket.Bytes),
                 StoredBytes = buckets.Sum(bucket => bucket.StoredBytes),
                 WrittenBytes = WrittenBytes,
+                Omissions = attempt.OmissionCount > 0 ? attempt.OmissionCount : null,
+                Excluded = Excluded.Count > 0 ? Excluded : null,
             };
-            return new BackupManifest(summary, attempt.Epoch, keyspaces, [.. _notes]);
+            return new BackupManifest(summary, attempt.Epoch, keyspaces, [.. _notes, .. attempt.Omissions]);
         }
     }
 
@@ -231,6 +306,10 @@ internal sealed class BackupWriter
         public Dictionary<BucketId, BackupBucket> Buckets { get; } = [];
 
         public long Records { get; private set; }
+
+        public List<string> Omissions { get; } = [];
+
+        public int OmissionCount { get; set; }
 
         public void Add(BucketId id, BackupBucket bucket)
         {

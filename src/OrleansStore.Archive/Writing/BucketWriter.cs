@@ -21,11 +21,13 @@ internal sealed class BucketWriter : IDisposable
     private readonly byte[] _lastKeyBytes = new byte[StoreLimits.MaxKeyBytes];
     private StoreKey _lastKey;
 
-    public BucketWriter(ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, Action<IReadOnlyList<ChunkReference>> complete)
+    public BucketWriter(
+        ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, IReadOnlySet<ObjectReference> lost, Action<IReadOnlyList<ChunkReference>> complete)
     {
         (_uploader, _complete) = (uploader, complete);
+        previous = [.. previous.Where(chunk => !lost.Contains(chunk.Object))];
         _previousChunks = previous.DistinctBy(chunk => chunk.Object.Hash).ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
-        _previousBlobs = new PreviousBlobs(uploader.Files, previous);
+        _previousBlobs = new PreviousBlobs(uploader.Files, previous, lost);
         _builder = new ChunkBuilder(uploader.Codec.BoundarySeed);
     }
 

@@ -5,11 +5,13 @@ using OrleansStore.Archive.Objects;
 namespace OrleansStore.Archive.Writing;
 
 /// <summary>Writes the chunks and blobs of one run, and reads each of them back. Safe for concurrent use.</summary>
-internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCodec codec)
+internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCodec codec, UnfinishedRuns unfinished)
 {
     private readonly List<Task> _pending = [];
+    private readonly List<ObjectReference> _unlisted = [];
     private long _objects;
     private long _writtenBytes;
+    private long _resumedBytes;
 
     public ObjectCodec Codec => codec;
 
@@ -17,11 +19,20 @@ internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCod
 
     public long WrittenBytes => Interlocked.Read(ref _writtenBytes);
 
+    /// <summary>The size of the objects that were taken over from unfinished runs.</summary>
+    public long ResumedBytes => Interlocked.Read(ref _resumedBytes);
+
     /// <summary>Encodes an object and starts to write it. The caller may reuse <paramref name="plain"/> at once.</summary>
     /// <returns>The reference, which is valid only after the task has succeeded.</returns>
     public (ObjectReference Reference, Task Stored) Start(string area, ReadOnlySpan<byte> plain, string hash, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(plain.Length, ObjectReference.MaxBytes);
+        if (unfinished.Find(area, hash) is { } saved)
+        {
+            Interlocked.Add(ref _resumedBytes, saved.StoredBytes);
+            return (saved, Task.CompletedTask);
+        }
+
         var stored = codec.Encode(plain, associatedData: []);
         var reference = new ObjectReference(run, Interlocked.Increment(ref _objects), hash, plain.Length, stored.Length, Castagnoli.Append(0, stored.Span));
         var upload = UploadAsync(area, reference, stored, cancellationToken);
@@ -53,5 +64,26 @@ internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCod
         stored.Dispose();
         await Files.CheckAsync(area, reference, cancellationToken);
         Interlocked.Add(ref _writtenBytes, reference.StoredBytes);
+        if (!run.IsRescue && AddToBatch(reference) is { } batch)
+        {
+            await folder.WriteAsync(ObjectFiles.NameOf(Area.Progress, reference), UnfinishedRuns.EncodeBatch(batch, codec), cancellationToken);
+        }
+    }
+
+    /// <returns>The batch if it is now full.</returns>
+    private List<ObjectReference>? AddToBatch(ObjectReference reference)
+    {
+        lock (_unlisted)
+        {
+            _unlisted.Add(reference);
+            if (_unlisted.Count < UnfinishedRuns.BatchObjects)
+            {
+                return null;
+            }
+
+            List<ObjectReference> batch = [.. _unlisted];
+            _unlisted.Clear();
+            return batch;
+        }
     }
 }

@@ -1,14 +1,20 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
+using OrleansStore.Archive.Reading;
 
 namespace OrleansStore.Archive.Writing;
 
 /// <summary>Decides whether a run may reuse the objects of the newest backup. It never reuses those of an older one, which pruning may delete.</summary>
-internal static class ParentBackup
+/// <param name="Manifest">The newest backup.</param>
+/// <param name="Check">Its objects that cannot be reused.</param>
+internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck Check)
 {
-    /// <summary>Returns the manifest to reuse, or else the reason for a full backup.</summary>
-    public static async Task<(BackupManifest? Parent, string? Obstacle)> ChooseAsync(
+    // Ends the marker of a backup whose lost objects are all known. Such damage needs no full backup.
+    private const string KnownDamage = "The next backup writes them again.";
+
+    /// <summary>Returns the backup to reuse, or else the reason for a full backup.</summary>
+    public static async Task<(ParentBackup? Parent, string? Obstacle)> ChooseAsync(
         StoreFolder folder, BackupId newest, ObjectCodec codec, CancellationToken cancellationToken)
     {
         BackupManifest parent;
@@ -27,18 +33,24 @@ internal static class ParentBackup
         }
 
         // Verification stops at the first damage, so any object since the last full backup may be affected.
-        if ((await folder.ListIdsAsync(Area.Damaged, cancellationToken)).Exists(damaged => damaged.Sequence >= parent.Summary.Base.Sequence))
+        foreach (var damaged in (await folder.ListIdsAsync(Area.Damaged, cancellationToken)).Where(id => id.Sequence >= parent.Summary.Base.Sequence))
         {
-            return (null, "an earlier one failed verification.");
+            if ((await folder.ReadTextAsync($"{Area.Damaged}/{damaged}", cancellationToken))?.EndsWith(KnownDamage, StringComparison.Ordinal) == false)
+            {
+                return (null, "an earlier one failed verification.");
+            }
         }
 
-        var missing = parent.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.Chunks)
-            .Select(chunk => ObjectFiles.NameOf(Area.Chunks, chunk.Object)).ToHashSet(StringComparer.Ordinal);
-        await foreach (var name in folder.ListAsync(Area.Chunks, cancellationToken))
+        var check = await ParentCheck.RunAsync(folder, parent, codec, cancellationToken);
+        var finding = $"{check.Lost.Count} objects of backup {newest} are missing or altered.";
+
+        // A runner that has lost its lock may find that the backup was pruned meanwhile.
+        if (check.Lost.Count > 0 && await folder.ExistsAsync($"{Area.Manifests}/{newest}", cancellationToken))
         {
-            missing.Remove(name);
+            var damage = new StoreException(ErrorCode.BackupDamaged, check.MayHaveMissedDamage ? finding : $"{finding} {KnownDamage}");
+            await BackupCatalog.RecordDamageAsync(folder, newest, damage, cancellationToken);
         }
 
-        return missing.Count == 0 ? (parent, null) : (null, $"{missing.Count} chunks of backup {newest} are missing.");
+        return check.MayHaveMissedDamage ? (null, finding) : (new ParentBackup(parent, check), null);
     }
 }

@@ -5,7 +5,7 @@ using OrleansStore.Archive.Manifests;
 namespace OrleansStore.Archive.Writing;
 
 /// <summary>Finds the blobs that the previous backup has for a bucket. Keys are looked up in ascending order, so it holds one chunk at a time.</summary>
-internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkReference> chunks)
+internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkReference> chunks, IReadOnlySet<ObjectReference> lost)
 {
     private int _nextChunk;
     private List<BackupRecord> _records = [];
@@ -31,7 +31,8 @@ internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkRefere
         }
 
         return _nextRecord < _records.Count && _records[_nextRecord] is var (previous, blob)
-            && previous.Key == record.Key && previous.Value.Span.SequenceEqual(record.Value.Span) ? blob : null;
+            && previous.Key == record.Key && previous.Value.Span.SequenceEqual(record.Value.Span)
+            && blob is not null && !lost.Contains(blob.Object) ? blob : null;
     }
 
     private async Task<List<BackupRecord>> ReadAsync(ChunkReference chunk, CancellationToken cancellationToken)

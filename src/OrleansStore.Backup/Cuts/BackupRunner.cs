@@ -13,8 +13,8 @@ namespace OrleansStore.Backup.Cuts;
 /// <param name="router">The router of the default keyspace.</param>
 /// <param name="silo">The buckets of this process.</param>
 /// <param name="random">The source of ids. It is safe for concurrent use.</param>
-/// <param name="hold">The longest time for which one attempt to find a cut postpones writes, from <see cref="MinHold"/> to <see cref="MaxHold"/>.</param>
-internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRandomSource random, TimeSpan hold)
+/// <param name="hold">The longest time for which one attempt to find a cut postpones writes; null to derive it from the round trips.</param>
+internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRandomSource random, TimeSpan? hold)
 {
     public static readonly TimeSpan DefaultHold = TimeSpan.FromMilliseconds(500);
     public static readonly TimeSpan MinHold = TimeSpan.FromMilliseconds(100);
@@ -24,8 +24,6 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
 
     // Each needs a page of records, the buffers of its writer, and at most one block.
     private const int ConcurrentBuckets = 4;
-
-    private readonly CutFinder _finder = new(router, silo, random, hold);
 
     // A log index identifies a state only within one history. If all data folders are restored from older copies, the store uses the same indexes again,
     // but with other processes. So a bucket counts as unchanged only if this process copied it. Zero until the first backup.
@@ -39,7 +37,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         Interlocked.CompareExchange(ref _origin, random.NextUInt64(), 0);
         for (var cuts = 1; ; cuts++)
         {
-            await using var cut = await _finder.FindAsync(cancellationToken);
+            await using var cut = await new CutFinder(router, silo, random, hold).FindAsync(cancellationToken);
             try
             {
                 await CopyAsync(cut, writer, cancellationToken);
@@ -78,9 +76,13 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
             throw new StoreException(ErrorCode.Unavailable, "No backup can be taken while the keyspace default is being restored.", isTransient: true);
         }
 
+        keyspaces.RemoveAll(keyspace => writer.Excluded.Contains(keyspace.Name));
         List<KeyspaceStatus> restoring = keyspaces.FindAll(keyspace => topology.FindRestore(keyspace.Id) is not null);
         keyspaces.RemoveAll(restoring.Contains);
+        List<KeyspaceStatus> unavailable = keyspaces.FindAll(keyspace => cut.Unavailable.Contains(keyspace.Id));
+        keyspaces.RemoveAll(unavailable.Contains);
         writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, keyspaces.Select(Describe));
+        unavailable.ForEach(keyspace => writer.AddOmission($"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
         foreach (var keyspace in keyspaces)
         {
             try
@@ -125,6 +127,11 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
             if (!writer.TryReuse(id, origin, index))
             {
                 var bucket = await reader.DecideAsync(id, stop);
+                if (bucket.HasUndecided)
+                {
+                    writer.AddOmission($"Bucket {id.Number} of the keyspace {keyspace.Name} may lack a transaction with a keyspace that has no majority.");
+                }
+
                 using var target = writer.OpenBucket(id, new BucketPosition(origin, index, bucket.Revision.Value, bucket.HadPrepared));
                 await copier.CopyAsync(after => reader.ListAsync(bucket, after, stop), target, stop);
                 await target.CompleteAsync(stop);
@@ -144,9 +151,9 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                 if (name.Owner is null && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var failure))
                 {
                     var file = $"the file '{name.Key.GetText()}' of the keyspace {keyspace.Name}";
-                    throw failure.Code == ErrorCode.FileDamaged
-                        ? new StoreException(ErrorCode.FileDamaged, $"A block of {file} has no intact copy. Replace or delete the file, and try again.")
-                        : new CutLostException($"the blocks of {file} were removed before they were copied");
+                    writer.AddOmission(failure.Code == ErrorCode.FileDamaged
+                        ? $"The backup lacks {file}, because no intact copy of one of its blocks could be read."
+                        : throw new CutLostException($"the blocks of {file} were removed before they were copied"));
                 }
             }
         }

@@ -14,7 +14,10 @@ internal sealed class BlockReader(KeyspaceRouter router)
     private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The contents with a block that is gone or damaged. That matters only if a file refers to them.</summary>
+    // Set once a block has stayed out of reach. A dead datacenter can have millions, and the run must not wait for each.
+    private volatile bool _hasGivenUp;
+
+    /// <summary>The contents with a block that is gone, damaged or out of reach. That matters only if a file refers to them.</summary>
     public ConcurrentDictionary<ContentId, StoreException> Unreadable { get; } = new();
 
     /// <summary>Whether the store has lost its majority. A block that the reachable datacenters cannot provide then counts as damaged.</summary>
@@ -51,10 +54,16 @@ internal sealed class BlockReader(KeyspaceRouter router)
         {
             try
             {
+                if (_hasGivenUp && !block.Copies.Any(copy => router.Environment.Client.IsReachable(copy.Datacenter)))
+                {
+                    throw new StoreException(ErrorCode.Unavailable, "No datacenter with a copy of the block can be reached.", isTransient: true);
+                }
+
                 await ReadCopiesAsync(home, block, destination, cancellationToken);
                 return;
             }
-            catch (StoreException failure) when (failure.Code is ErrorCode.FileDamaged or ErrorCode.Unavailable or ErrorCode.Throttled && attempt < MaxAttempts)
+            catch (StoreException failure) when (failure.Code == ErrorCode.Unavailable
+                || (failure.Code is ErrorCode.FileDamaged or ErrorCode.Throttled && attempt < MaxAttempts))
             {
                 var tried = block.Copies;
                 block = await RefreshAsync(key, cancellationToken);
@@ -62,6 +71,12 @@ internal sealed class BlockReader(KeyspaceRouter router)
                 if (!hasMoved && failure.Code == ErrorCode.FileDamaged)
                 {
                     throw;
+                }
+
+                if (failure.Code == ErrorCode.Unavailable && (attempt == MaxAttempts || (_hasGivenUp && !hasMoved)))
+                {
+                    _hasGivenUp = true;
+                    throw new StoreException(ErrorCode.FileDamaged, failure.Message, innerException: failure);
                 }
 
                 await Task.Delay(hasMoved ? TimeSpan.Zero : RetryInterval, router.Time, cancellationToken);

@@ -34,8 +34,11 @@ internal sealed class Cut : IAsyncDisposable
     /// <summary>The keyspaces and buckets at the instant.</summary>
     public required PlacementMap Placement { get; init; }
 
-    /// <summary>The position of a bucket; <see cref="LogIndex.None"/> if it was never written, or its keyspace did not exist.</summary>
-    public LogIndex IndexOf(BucketId bucket) => Placement.Contains(bucket) ? _first.CommitOf(bucket) : LogIndex.None;
+    /// <summary>The keyspaces that are not in the cut, because one of their buckets had no majority.</summary>
+    public required IReadOnlySet<KeyspaceId> Unavailable { get; init; }
+
+    /// <summary>The position of a bucket; <see cref="LogIndex.None"/> if it was never written, or its keyspace is not in the cut.</summary>
+    public LogIndex IndexOf(BucketId bucket) => Placement.Contains(bucket) && !Unavailable.Contains(bucket.Keyspace) ? _first.CommitOf(bucket) : LogIndex.None;
 
     /// <summary>The datacenters that should retain the state of a bucket, starting with the local one.</summary>
     public List<DatacenterId> SourcesOf(BucketId bucket) => [.. _second.EndingAt(bucket, IndexOf(bucket)).OrderBy(source => source != _silo.Local)];

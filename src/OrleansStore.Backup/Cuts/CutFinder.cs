@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -6,11 +7,12 @@ using OrleansStore.Service.Wire;
 namespace OrleansStore.Backup.Cuts;
 
 /// <summary>Finds a <see cref="Cut"/>: it has all silos postpone their writes, and queries the log positions until two rounds in a row agree.</summary>
+/// <remarks>An instance finds one cut.</remarks>
 /// <param name="router">The router of the default keyspace.</param>
 /// <param name="silo">The buckets of this process.</param>
 /// <param name="random">The source of cut ids.</param>
-/// <param name="hold">The longest time for which one attempt postpones writes.</param>
-internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomSource random, TimeSpan hold)
+/// <param name="fixedHold">The longest time for which one attempt postpones writes; null to derive it from the round trips.</param>
+internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomSource random, TimeSpan? fixedHold)
 {
     private const int MaxAttempts = 10;
     private const int MaxWaking = 32;
@@ -18,11 +20,18 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
     // The pause after an attempt is at least as long as the hold, so writes run for most of the time.
     private const int MaxPauseInHolds = 4;
     private const int RoundsPerHold = 3;
+    private const int RoundTripsPerHold = 5;
+    private const double HoldGrowth = 1.5;
     private const int RoundTripsPerPause = 8;
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(3);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(10);
 
-    /// <exception cref="StoreException">A bucket has no majority, or no attempt succeeded.</exception>
+    private TimeSpan _hold = fixedHold ?? BackupRunner.DefaultHold;
+
+    // The keyspaces with a bucket that has no majority. The cut leaves them out.
+    private ImmutableHashSet<KeyspaceId> _unavailable = [];
+
+    /// <exception cref="StoreException">A bucket of the default keyspace has no majority, or no attempt succeeded.</exception>
     public async Task<Cut> FindAsync(CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
@@ -38,7 +47,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
                 throw Unavailable($"The backup found no consistent state of the store in {MaxAttempts} attempts. In the last one, {obstacle}");
             }
 
-            await Task.Delay(hold * Math.Min(attempt, MaxPauseInHolds), router.Time, cancellationToken);
+            await Task.Delay(_hold * Math.Min(attempt, MaxPauseInHolds), router.Time, cancellationToken);
         }
     }
 
@@ -73,9 +82,10 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         var since = router.Now;
         var responses = await Task.WhenAll(silo.AnnounceAndQuery(mark).Select(async each => (each.From, Report: await each.Report, Took: router.Now - since)));
         var all = responses.Where(static each => each.Report is not null).ToList();
-        var prompt = all.FindAll(each => each.From == silo.Local || each.Took * RoundsPerHold <= hold);
+        var prompt = all.FindAll(each => each.From == silo.Local || each.Took * RoundsPerHold <= _hold);
+        ExtendHold(all.Select(static each => each.Took).DefaultIfEmpty().Max() * RoundTripsPerHold);
         var round = new PositionRound(placement, prompt.Select(static each => (each.From, each.Report)));
-        var isEnough = placement.AllBuckets.All(bucket => round.Compare(bucket, LogIndex.None) != LogComparison.TooFewVoters);
+        var isEnough = BucketsOf(placement).All(bucket => round.Compare(bucket, LogIndex.None) != LogComparison.TooFewVoters);
         return (new(placement, all.Select(static each => (each.From, each.Report))), [.. (isEnough ? prompt : all).Select(static each => each.From)]);
     }
 
@@ -85,23 +95,31 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
     /// </summary>
     private async Task WakeUnsettledAsync(PlacementMap placement, PositionRound round, CancellationToken cancellationToken)
     {
-        List<BucketId> unsettled = [.. placement.AllBuckets.Where(bucket => round.Compare(bucket, round.CommitOf(bucket)) != LogComparison.Confirmed)];
+        List<BucketId> unsettled = [.. BucketsOf(placement).Where(bucket => round.Compare(bucket, round.CommitOf(bucket)) != LogComparison.Confirmed)];
         await Workers.ForEachAsync(unsettled, MaxWaking, WakeAsync, cancellationToken);
 
         async Task WakeAsync(BucketId bucket, CancellationToken stop)
         {
             // If the topology has changed, the bucket may be gone. The attempt then fails, and the next one has the new topology.
-            if (IsCurrent(placement) && !await router.Directory.TryReachLeaderAsync(bucket, LeaderTimeout, stop) && IsCurrent(placement))
+            if (_unavailable.Contains(bucket.Keyspace) || !IsCurrent(placement) || await router.Directory.TryReachLeaderAsync(bucket, LeaderTimeout, stop)
+                || !IsCurrent(placement))
             {
-                throw Unavailable($"A backup needs a majority of every bucket, but {Describe(placement, bucket)} has none. See 'ostore status'.");
+                return;
             }
+
+            if (bucket.Keyspace == KeyspaceId.Default)
+            {
+                throw Unavailable($"A backup needs a majority of {Describe(placement, bucket)}, but it has none. See 'ostore status'.");
+            }
+
+            ImmutableInterlocked.Update(ref _unavailable, keyspaces => keyspaces.Add(bucket.Keyspace));
         }
     }
 
     private async Task<(Cut? Cut, string? Obstacle)> HoldAsync(
         PlacementMap placement, CutMessage mark, HashSet<DatacenterId> awaited, CancellationToken cancellationToken)
     {
-        var since = router.Now;
+        var (since, hold) = (router.Now, _hold);
         var first = await QueryAsync(placement, mark with { Hold = hold }, awaited);
         var pause = ShortestPause + ((router.Now - since) / RoundTripsPerPause);
         while (true)
@@ -120,7 +138,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
                 // This query begins after the instant of the cut. A keyspace that was created before, or a bucket that moved, shows as a later epoch.
                 return await router.Status.FindLatestEpochAsync() <= placement.Topology.Epoch
-                    ? (new Cut(silo, mark, first, second) { Time = time, Placement = placement }, null)
+                    ? (new Cut(silo, mark, first, second) { Time = time, Placement = placement, Unavailable = _unavailable }, null)
                     : (null, "the datacenters or keyspaces changed.");
             }
 
@@ -131,6 +149,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
             if (router.Now - since >= hold)
             {
+                ExtendHold(hold * HoldGrowth);
                 return (null, $"{Describe(placement, bucket)} did not come to rest in {hold.TotalMilliseconds:F0} ms. A longer --backup-hold may help.");
             }
 
@@ -138,9 +157,9 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         }
     }
 
-    private static (BucketId Bucket, LogComparison Comparison)? FindUnconfirmed(PlacementMap placement, PositionRound first, PositionRound second)
+    private (BucketId Bucket, LogComparison Comparison)? FindUnconfirmed(PlacementMap placement, PositionRound first, PositionRound second)
     {
-        foreach (var bucket in placement.AllBuckets)
+        foreach (var bucket in BucketsOf(placement))
         {
             if (second.Compare(bucket, first.CommitOf(bucket)) is not LogComparison.Confirmed and var comparison)
             {
@@ -150,6 +169,10 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
         return null;
     }
+
+    private void ExtendHold(TimeSpan wanted) => _hold = fixedHold ?? TimeSpan.FromTicks(Math.Clamp(wanted.Ticks, _hold.Ticks, BackupRunner.MaxHold.Ticks));
+
+    private IEnumerable<BucketId> BucketsOf(PlacementMap placement) => placement.AllBuckets.Where(bucket => !_unavailable.Contains(bucket.Keyspace));
 
     private bool IsCurrent(PlacementMap placement) => router.Map.Topology.Epoch == placement.Topology.Epoch;
 

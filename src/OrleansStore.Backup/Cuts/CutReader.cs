@@ -48,7 +48,10 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
             answer = await AskAsync(bucket, RequestOf(bucket, CutQuery.Records) with { Parts = committed }, cancellationToken);
         }
 
-        return new DecidedBucket(bucket, answer.Revision, HadPrepared: prepared.Count > 0, committed);
+        return new DecidedBucket(bucket, answer.Revision, HadPrepared: prepared.Count > 0, committed)
+        {
+            HasUndecided = participants.Any(each => cut.Unavailable.Contains(each.Other.Bucket.Keyspace)),
+        };
     }
 
     /// <summary>Lists the records of all namespaces in ascending order.</summary>

@@ -29,7 +29,11 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public MasterKeys? Keys => options.Keys;
 
-    public OperationTable Operations { get; } = new(environment.Time, environment.Random, environment.Scheduler, environment.Logger);
+    public OperationTable Operations { get; } = new(
+        environment.Time, environment.Random, environment.Scheduler, environment.Logger,
+        new OperationMetrics(environment.Store.Datacenter, options.Targets.Keys));
+
+    public TargetGuard Guard { get; } = new(environment.Store);
 
     public IReadOnlyList<string> TargetNames { get; } = [.. options.Targets.Keys.Order(StringComparer.Ordinal)];
 

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Service;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
@@ -6,9 +7,10 @@ using OrleansStore.Service.Routing.Access;
 namespace OrleansStore.Backup.Hosting;
 
 /// <summary>The store lock that lets one process at a time write or prune backups.</summary>
+/// <remarks>A store that has no space even for deletions grants the lock to no process. The work then runs without it.</remarks>
 internal sealed class RunnerLock
 {
-    public const string Name = "orleansstore/backup";
+    public const string Name = BackupKeys.LockName;
 
     // A crashed runner blocks the next one for this long.
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(15);
@@ -23,13 +25,15 @@ internal sealed class RunnerLock
 
     public ulong FencingToken => _token.Fence.Value;
 
+    public bool IsHeld => FencingToken != 0;
+
     /// <summary>Runs work under the lock. The work is cancelled if the lock is lost.</summary>
     /// <returns>False if another runner held the lock for all of <paramref name="wait"/>.</returns>
     /// <exception cref="StoreException">The store did not serve the request for the lock, or the lock was lost.</exception>
     public static async Task<bool> TryRunAsync(
         IStoreService store, TimeProvider time, TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        var request = new AcquireLockRequest(Placement.Keyspace.DefaultName, StoreKey.FromText(Name), TimeToLive, identity: default, time)
+        var request = new AcquireLockRequest(Placement.Keyspace.DefaultName, BackupKeys.Lock, TimeToLive, identity: default, time)
         {
             Wait = wait,
             Value = Encoding.UTF8.GetBytes(store.Datacenter),
@@ -40,9 +44,15 @@ internal sealed class RunnerLock
             return false;
         }
 
+        if (reply.Write?.Status is WriteStatus.DiskFull or WriteStatus.MemoryFull)
+        {
+            await work(new RunnerLock(store, token: default), cancellationToken);
+            return true;
+        }
+
         var held = reply.Status == CoordinationStatus.Ok ? new RunnerLock(store, reply.Value) : throw new StoreException(
             ErrorCode.Unavailable,
-            $"The lock {Name} could not be taken: {reply.Write?.Status}. A backup needs a majority of every bucket. See 'ostore status'.",
+            $"The lock {Name} could not be taken: {reply.Write?.Status}. Its bucket needs a majority. See 'ostore status'.",
             isTransient: true);
         using var working = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var keeping = held.KeepAsync(time, working);
@@ -66,9 +76,15 @@ internal sealed class RunnerLock
         }
     }
 
-    /// <summary>Proves with a linearizable read that no other runner has had the lock since it was taken.</summary>
+    /// <summary>Proves with a linearizable read that no other runner has had the lock since it was taken. Without the lock, proves that it is free.</summary>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
+        if (!IsHeld)
+        {
+            await RequireFreeAsync(cancellationToken);
+            return;
+        }
+
         var reply = await new KeepLockRequest(_token).RunAsync(_store, Context, cancellationToken);
         if (reply.Status != CoordinationStatus.Ok)
         {
@@ -79,6 +95,16 @@ internal sealed class RunnerLock
     }
 
     private static StoreException Lost() => new(ErrorCode.LockLost, $"The operation was stopped, because it lost the lock {Name}. Start it again.");
+
+    private async Task RequireFreeAsync(CancellationToken cancellationToken)
+    {
+        var reply = await new GetLockRequest(BackupKeys.Lock).RunAsync(_store, Context, cancellationToken);
+        if (reply.Status != CoordinationStatus.NotFound)
+        {
+            throw new StoreException(
+                ErrorCode.Unavailable, $"The store is too full to grant the lock {Name}, and another operation may hold it. Add space.", isTransient: true);
+        }
+    }
 
     // A keep-alive without an answer does not stop the work. Only ConfirmAsync decides whether something may be deleted.
     private async Task KeepAsync(TimeProvider time, CancellationTokenSource working)

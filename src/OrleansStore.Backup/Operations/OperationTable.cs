@@ -4,7 +4,8 @@ using OrleansStore.Archive.Manifests;
 namespace OrleansStore.Backup.Operations;
 
 /// <summary>Runs the long operations of one process, and remembers the last ones. It needs no majority. Safe for concurrent use.</summary>
-internal sealed partial class OperationTable(TimeProvider time, IRandomSource random, TaskScheduler scheduler, ILogger logger) : IAsyncDisposable
+internal sealed partial class OperationTable(TimeProvider time, IRandomSource random, TaskScheduler scheduler, ILogger logger, OperationMetrics metrics)
+    : IAsyncDisposable
 {
     public const int MaxRunning = 8;
 
@@ -59,18 +60,16 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
     /// <exception cref="StoreException"><see cref="ErrorCode.NotFound"/>: this process does not know it.</exception>
     public async Task<OperationStatus> WaitAsync(string id, TimeSpan wait, CancellationToken cancellationToken)
     {
-        RunningOperation operation;
-        lock (_operations)
-        {
-            operation = _operations.Find(each => each.Status.Id == id) ?? throw new StoreException(
-                ErrorCode.NotFound, "This process has no such operation. Only the process that started an operation knows it, and only until it restarts.");
-        }
-
+        var operation = Find(id);
         await operation.Completion.WaitAsync(wait, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         return operation.Status;
     }
+
+    /// <summary>Tells an operation to stop. It has no effect on one that has ended.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotFound"/>: this process does not know it.</exception>
+    public void Cancel(string id) => Find(id).Cancellation.TrySetResult();
 
     /// <summary>Cancels all operations and waits for them.</summary>
     public async ValueTask DisposeAsync()
@@ -83,6 +82,16 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
         }
 
         await all;
+        metrics.Dispose();
+    }
+
+    private RunningOperation Find(string id)
+    {
+        lock (_operations)
+        {
+            return _operations.Find(each => each.Status.Id == id) ?? throw new StoreException(
+                ErrorCode.NotFound, "This process has no such operation. Only the process that started an operation knows it, and only until it restarts.");
+        }
     }
 
     private async Task RunAsync(RunningOperation operation, Func<RunningOperation, CancellationToken, Task> work)
@@ -91,7 +100,18 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
         Exception? unexpected = null;
         try
         {
-            await work(operation, _stop.Token);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            var working = work(operation, stop.Token);
+            if (await Task.WhenAny(working, operation.Cancellation.Task) != working)
+            {
+                stop.Cancel();
+            }
+
+            await working;
+        }
+        catch (OperationCanceledException) when (operation.Cancellation.Task.IsCompleted)
+        {
+            error = new StoreException(ErrorCode.Unavailable, "The operation was cancelled by an administrator.");
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
@@ -102,6 +122,11 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
             // This is the top level of a driver task.
             unexpected = failure is StoreException ? null : failure;
             error = failure as StoreException ?? new StoreException(ErrorCode.StorageFailed, $"Internal error: {failure.Message}", innerException: failure);
+        }
+
+        if (error is not null && operation.Status.Target is { } target)
+        {
+            metrics.CountFailure(target);
         }
 
         operation.End(time.GetUtcNow(), error);

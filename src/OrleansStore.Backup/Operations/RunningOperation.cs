@@ -25,6 +25,9 @@ internal sealed class RunningOperation(OperationStatus initial)
     /// <summary>Completes when the operation has ended. It never faults.</summary>
     public Task Completion { get; set; } = Task.CompletedTask;
 
+    /// <summary>Completed when an operator cancels the operation.</summary>
+    public TaskCompletionSource Cancellation { get; } = new();
+
     public string? Step
     {
         get => Status.Step;

@@ -12,31 +12,48 @@ namespace OrleansStore.Backup.Requests;
 internal abstract class JobRequest : BackupRequest<OperationStatus>
 {
     protected static OperationStatus Start(
-        BackupService service, string kind, string target, StoreFolder folder, BackupId? backup, Func<BackupJobs, CancellationToken, Task> work) =>
-        service.Operations.Start(kind, target, backup, async (operation, cancellationToken) =>
+        BackupService service, string kind, string target, StoreFolder folder, BackupId? backup, Func<BackupJobs, CancellationToken, Task> work)
+    {
+        var started = service.Operations.Start(kind, target, backup, (operation, cancellationToken) =>
         {
-            try
-            {
-                operation.Step = "waiting";
-                await work(new BackupJobs(service.Environment, folder, operation), cancellationToken);
-            }
-            finally
-            {
-                // The check updates the metrics. It handles its own errors.
-                _ = ScheduleTimer.CheckAsync(service, target, TimeSpan.Zero);
-            }
+            operation.Step = "waiting";
+            return work(new BackupJobs(service, folder, operation), cancellationToken);
         });
+
+        // The check updates the metrics. It handles its own errors.
+        _ = CheckWhenEndedAsync();
+        return started;
+
+        async Task CheckWhenEndedAsync()
+        {
+            await service.Operations.WaitAsync(started.Id, Timeout.InfiniteTimeSpan, CancellationToken.None);
+            await ScheduleTimer.CheckAsync(service, target, TimeSpan.Zero);
+        }
+    }
 }
 
 /// <summary>Starts a backup. It waits for another one to end.</summary>
-internal sealed class CreateBackupRequest(string? target) : JobRequest
+internal sealed class CreateBackupRequest(string? target, BackupSpec? spec = null) : JobRequest
 {
     public override string OperationName => "create-backup";
 
-    public override string ChangeDescription => $"a backup to {Describe(target)}";
+    public override string ChangeDescription => $"a backup to {Describe(target)}"
+        + (spec?.AllowsPlaintext == true ? ", allowing plaintext" : null) + (spec?.IsNewTarget == true ? ", as a new target" : null);
 
-    protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) => Task.FromResult(
-        Start(service, "backup", service.NameOf(target), service.Folder(target), null, (jobs, token) => service.ExclusiveAsync(jobs.CreateAsync, token)));
+    protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        BackupSpec.CheckExcluded(spec?.Excluded ?? [], Router.Map.Topology);
+        return Task.FromResult(Start(service, "backup", service.NameOf(target), service.Folder(target), backup: null, (jobs, token) =>
+            service.ExclusiveAsync((held, inner) => CreateAsync(jobs, held, inner), token)));
+    }
+
+    private async Task CreateAsync(BackupJobs jobs, RunnerLock held, CancellationToken cancellationToken)
+    {
+        if (await jobs.CreateAsync(held, spec ?? new BackupSpec(), cancellationToken) is { IsPartial: true } backup)
+        {
+            throw BackupJobs.PartialFailure(backup);
+        }
+    }
 }
 
 /// <summary>Starts the verification of a backup of any store. It needs no lock, and so no majority.</summary>

@@ -21,3 +21,17 @@ internal sealed class GetOperationRequest(string id, TimeSpan wait) : BackupRequ
     protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) =>
         service.Operations.WaitAsync(id, context.Timeout > TimeSpan.Zero && context.Timeout / 2 < wait ? context.Timeout / 2 : wait, cancellationToken);
 }
+
+/// <summary>Cancels an operation, and returns it when it has ended or after a second.</summary>
+internal sealed class CancelOperationRequest(string id) : BackupRequest<OperationStatus>
+{
+    public override string OperationName => "cancel-operation";
+
+    public override string ChangeDescription => $"cancellation of operation {(id.Length == 16 && id.All(char.IsAsciiHexDigit) ? id : "with an invalid id")}";
+
+    protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        service.Operations.Cancel(id);
+        return service.Operations.WaitAsync(id, TimeSpan.FromSeconds(1), cancellationToken);
+    }
+}

@@ -14,6 +14,8 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
 
     protected override async Task<BackupSchedule?> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
+        BackupSpec.CheckExcluded(schedule?.Excluded ?? [], Router.Map.Topology);
+        await service.Guard.CheckAsync(service.Folder(target), cancellationToken);
         await BackupSchedule.WriteAsync(service.Folder(target), schedule, cancellationToken);
 
         // The check handles its own errors.

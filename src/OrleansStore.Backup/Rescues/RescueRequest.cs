@@ -13,6 +13,9 @@ namespace OrleansStore.Backup.Rescues;
 /// <param name="isDryRun">Whether to report only.</param>
 internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isDryRun) : BackupRequest<OperationStatus>
 {
+    /// <inheritdoc cref="BackupSpec.AllowsPlaintext"/>
+    public bool AllowsPlaintext { get; init; }
+
     public override string OperationName => "rescue";
 
     public override string? ChangeDescription => isDryRun ? null : $"rescue of the surviving buckets{(fillFrom is null ? null : $", filled from {fillFrom}")}";
@@ -29,7 +32,10 @@ internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isD
         var run = new RescueRun(Router, filling);
         return service.Operations.Start("rescue", name, backup: null, (operation, stopping) => run.RunAsync(operation, isDryRun ? null : StartAsync, stopping));
 
-        Task<BackupWriter> StartAsync(CancellationToken token) =>
-            BackupWriter.StartAsync(service.Folder(name), BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
+        async Task<BackupWriter> StartAsync(CancellationToken token)
+        {
+            await (AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(service.Folder(name), token));
+            return await BackupWriter.StartAsync(service.Folder(name), BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
+        }
     }
 }

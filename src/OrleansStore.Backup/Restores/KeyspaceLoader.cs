@@ -30,15 +30,15 @@ internal sealed class KeyspaceLoader(BackupReader reader, RestoreChannel channel
 
     public async Task LoadAsync(KeyspaceRestore plan, VerifiedKeyspace contents, CancellationToken cancellationToken)
     {
-        await Workers.ForEachAsync(plan.Source.Buckets, ParallelBuckets, LoadBucketAsync, cancellationToken);
+        await Workers.ForEachAsync(plan.Source.Buckets, ParallelBuckets, (bucket, token) => LoadBucketAsync(bucket, contents, token), cancellationToken);
         await Workers.ForEachAsync(contents.Files, ParallelFiles, (file, token) => LoadFileAsync(file, plan.IsResumed, token), cancellationToken);
     }
 
-    private async Task LoadBucketAsync(BackupBucket source, CancellationToken cancellationToken)
+    private async Task LoadBucketAsync(BackupBucket source, VerifiedKeyspace contents, CancellationToken cancellationToken)
     {
         SortedDictionary<BucketId, RecordBatch> waiting = [];
         var waitingBytes = 0;
-        await foreach (var chunk in reader.ReadAsync(source, cancellationToken))
+        await foreach (var chunk in contents.ReadSelectedAsync(source, cancellationToken))
         {
             var now = channel.Router.Wall;
             foreach (var (record, _) in chunk)

@@ -11,6 +11,9 @@ namespace OrleansStore.Backup.Restores;
 /// <param name="Replaces">Whether an existing keyspace, or another restore into the default one, must be removed first.</param>
 internal sealed record KeyspaceRestore(BackupKeyspace Source, KeyspaceWish Spec, bool IsResumed, bool Replaces)
 {
+    /// <summary>Whether the keyspace exists, and is loaded in place because it is empty.</summary>
+    public bool FillsExisting => Spec.MustExist;
+
     public bool IsDefault => Spec.Name == Keyspace.DefaultName;
 
     /// <summary>The keyspace while it is loaded. It has no quotas, because the original may have exceeded them.</summary>

@@ -19,7 +19,7 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
         {
             if (mark.Keyspace == KeyspaceId.Default)
             {
-                await EmptyDefaultAsync(mark, cancellationToken);
+                await EmptyAsync(new RestoreChannel(router, mark), cancellationToken);
                 note($"The keyspace {Keyspace.DefaultName} is open again, without the records of the backup {mark.Backup}.");
             }
             else if (router.Map.Topology is var topology && topology.FindRestore(mark.Keyspace) == mark)
@@ -39,9 +39,10 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
     }
 
     /// <exception cref="StoreException">The keyspace is completely loaded, or the store has failed.</exception>
-    public async Task EmptyDefaultAsync(RestoreMark mark, CancellationToken cancellationToken)
+    public async Task EmptyAsync(RestoreChannel channel, CancellationToken cancellationToken)
     {
-        if (!await new RestoreChannel(router, mark).TryAbortAsync(cancellationToken))
+        var mark = channel.Mark;
+        if (!await channel.TryAbortAsync(cancellationToken))
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed,

@@ -24,13 +24,23 @@ internal static class RestorePlan
             throw Invalid("A new name (--as) needs the keyspace to restore (--keyspace).");
         }
 
+        if (spec.Prefix.Length > StoreLimits.MaxKeyBytes)
+        {
+            throw Invalid($"The prefix has {spec.Prefix.Length} bytes, but at most {StoreLimits.MaxKeyBytes} are allowed.");
+        }
+
+        if (!spec.Prefix.IsEmpty && (spec.Keyspace is null || (spec.Replaces && (spec.As ?? spec.Keyspace) == spec.Keyspace)))
+        {
+            throw Invalid("A prefix needs --keyspace, and cannot replace that keyspace, whose other keys would be lost. Use --keyspace K --as NAME.");
+        }
+
         if (spec is { WithCredentials: true, Keyspace: not null })
         {
             throw Invalid("Credentials are restored only with the whole store. Leave out --keyspace or --with-credentials.");
         }
     }
 
-    /// <summary>Plans the keyspaces. The default one comes first, because only its buckets can still refuse the restore.</summary>
+    /// <summary>Plans the keyspaces. Existing ones come first, because only their buckets can still refuse the restore.</summary>
     /// <exception cref="StoreException">The restore is refused.</exception>
     public static List<KeyspaceRestore> Make(RestoreSpec spec, BackupManifest manifest, Topology topology, WallTime now)
     {
@@ -49,7 +59,7 @@ internal static class RestorePlan
 
         var sources = manifest.Keyspaces.Where(source => spec.Keyspace is null || source.Name == spec.Keyspace).ToList();
         return sources.Count > 0
-            ? [.. sources.Select(source => PlanKeyspace(spec, source, topology)).OrderByDescending(static each => each.IsDefault)]
+            ? [.. sources.Select(source => PlanKeyspace(spec, source, topology)).OrderByDescending(static each => (each.IsDefault, each.FillsExisting))]
             : throw new StoreException(
                 ErrorCode.NotFound,
                 $"The backup {spec.Backup} has no keyspace '{spec.Keyspace}'. It has: {string.Join(", ", manifest.Summary.Keyspaces)}.");
@@ -59,21 +69,22 @@ internal static class RestorePlan
         $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
         $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");
 
+    public static StoreException IsNotEmpty(KeyspaceRestore plan) => plan.IsDefault ? DefaultIsNotEmpty() : Refuse(
+        $"The keyspace {plan.Spec.Name} exists and is not empty. Add --replace to delete it first, or restore beside it with " +
+        $"--keyspace {plan.Source.Name} --as NAME.");
+
     private static KeyspaceRestore PlanKeyspace(RestoreSpec spec, BackupKeyspace source, Topology topology)
     {
         var name = spec.As ?? source.Name;
         var mark = topology.FindRestore(name);
-        var isResumed = mark is not null && (mark.Backup, mark.Source) == (spec.Backup.ToString(), source.Name);
+        var isResumed = mark is not null && (mark.Backup, mark.Source) == (spec.MarkedBackup, source.Name);
         var replaces = !isResumed && (mark is not null || topology.FindKeyspace(name) is not null);
-        if (replaces && !spec.Replaces)
-        {
-            throw Refuse(mark is null
-                ? $"The keyspace {name} exists. Add --replace to delete it first, or restore beside it with --keyspace {source.Name} --as NAME."
-                : $"The keyspace {name} is being restored from the keyspace {mark.Source} of the backup {mark.Backup}. Repeat that restore to finish it, " +
-                    "or add --replace.");
-        }
-
-        return new KeyspaceRestore(source, SpecOf(name, source, spec.UsesDefaultPlacement), isResumed, replaces);
+        var keyspace = SpecOf(name, source, spec.UsesDefaultPlacement);
+        return !replaces || spec.Replaces ? new KeyspaceRestore(source, keyspace, isResumed, replaces)
+            : mark is null ? new KeyspaceRestore(source, keyspace with { MustExist = true }, IsResumed: false, Replaces: false)
+            : throw Refuse(
+                $"The keyspace {name} is being restored from the keyspace {mark.Source} of the backup {mark.Backup}. Repeat that restore to finish it, " +
+                "or add --replace.");
     }
 
     // The default keyspace has no policy, and its placement belongs to its store.

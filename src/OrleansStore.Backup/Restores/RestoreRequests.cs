@@ -17,6 +17,8 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
     public override string ChangeDescription =>
         $"restore of {(spec.Keyspace is null ? "all keyspaces" : $"keyspace {spec.Keyspace}")} from backup {spec.Backup}"
         + (spec.As is null ? string.Empty : $" as {spec.As}")
+        + (spec.Prefix.IsEmpty ? string.Empty : ", only a prefix")
+        + (spec.SkipsDamaged ? ", skipping damage" : string.Empty)
         + (spec.Replaces ? ", replacing" : string.Empty)
         + (spec.WithCredentials ? ", with credentials" : string.Empty);
 
@@ -49,7 +51,12 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
         {
             if (!reader.Manifest.Summary.HasCut)
             {
-                operation.AddNote($"This backup is a rescue, so it does not show one instant. 'ostore backup show {spec.Backup}' says what it may lack.");
+                operation.AddNote($"This backup is a rescue, so it may not show one instant. 'ostore backup show {spec.Backup}' says what it may lack.");
+            }
+
+            if (reader.Manifest.Summary is { IsPartial: true } or { Excluded: not null })
+            {
+                operation.AddNote($"This backup does not have the whole store. 'ostore backup show {spec.Backup}' says what it lacks.");
             }
 
             // Only this store could prune the backup while it is read.

@@ -16,21 +16,30 @@ namespace OrleansStore.Backup.Restores;
 /// <param name="spec">The options.</param>
 internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, RestoreSpec spec)
 {
-    private const int MaxFilesInNotes = 20;
+    private const int MaxFilesInNotes = 900;
 
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
 
-    /// <summary>Plans the keyspaces, and checks everything that needs only the manifest and the topology. It changes nothing.</summary>
+    /// <summary>Plans the keyspaces, and checks them against the manifest and the existing keyspaces. It changes nothing.</summary>
     /// <exception cref="StoreException">The restore is refused.</exception>
     public async Task<List<KeyspaceRestore>> PlanAsync(CancellationToken cancellationToken)
     {
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, reader.Manifest, router.Map.Topology, router.Wall);
+        foreach (var plan in plans.Where(static plan => plan.FillsExisting))
+        {
+            var existing = await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken);
+            if (await existing.Statistics.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 })
+            {
+                throw RestorePlan.IsNotEmpty(plan);
+            }
+        }
+
         try
         {
-            router.Status.Restores.Check([.. plans.Where(static plan => !plan.IsResumed).Select(static plan => plan.Spec)]);
+            router.Status.Restores.Check([.. plans.Where(static plan => !plan.IsResumed && !plan.FillsExisting).Select(static plan => plan.Spec)]);
         }
         catch (StoreException refusal)
         {
@@ -83,10 +92,31 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         Dictionary<string, VerifiedKeyspace> contents = [];
         foreach (var plan in plans)
         {
-            contents[plan.Source.Name] = await VerifiedKeyspace.ReadAsync(reader, plan.Source, records => Count(operation, records), token);
+            var verified = contents[plan.Source.Name] = new VerifiedKeyspace(reader, plan.Source, spec);
+            try
+            {
+                await verified.ReadAsync(records => Count(operation, records), token);
+            }
+            finally
+            {
+                await RecordDamageAsync(verified.Damage, operation, token);
+            }
         }
 
         return contents;
+    }
+
+    // The mark raises the alert, and keeps the next backup from reusing the damaged objects.
+    private async Task RecordDamageAsync(StoreException? damage, RunningOperation operation, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (damage is null ? Task.CompletedTask : BackupCatalog.RecordDamageAsync(reader.Folder, spec.Backup, damage, cancellationToken));
+        }
+        catch (StoreException failure)
+        {
+            operation.AddNote(failure.Message);
+        }
     }
 
     private async Task ChangeAsync(
@@ -97,7 +127,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         foreach (var plan in plans)
         {
             var channel = await CloseAsync(plan, token);
-            keyspaces.Add((plan, channel, await BeginAsync(channel, contents[plan.Source.Name].Highest, token)));
+            keyspaces.Add((plan, channel, await BeginAsync(plan, channel, contents[plan.Source.Name].Highest, token)));
         }
 
         operation.Step = "loading";
@@ -114,15 +144,12 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         foreach (var (plan, channel, _) in keyspaces)
         {
             await channel.FinishAsync(token);
-            if (plan.Spec != plan.LoadingSpec)
+
+            // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
+            var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, FileCopies = null };
+            if (plan.Spec != plan.LoadingSpec || ((plan.FillsExisting || plan.IsResumed) && policy != new KeyspacePolicy()))
             {
-                var quotas = new KeyspacePolicy
-                {
-                    QuotaBytes = plan.Spec.Policy.QuotaBytes,
-                    QuotaFileBytes = plan.Spec.Policy.QuotaFileBytes,
-                    QuotaRequests = plan.Spec.Policy.QuotaRequests,
-                };
-                await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = quotas }, token);
+                await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = policy }, token);
             }
         }
 
@@ -139,24 +166,24 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         }
         else if (plan.Replaces && router.Map.Topology.FindRestore(KeyspaceId.Default) is { } other)
         {
-            await new RestoreAbort(router).EmptyDefaultAsync(other, cancellationToken);
+            await new RestoreAbort(router).EmptyAsync(new RestoreChannel(router, other), cancellationToken);
         }
 
-        var mark = await router.Status.Restores.MarkAsync(plan.LoadingSpec, spec.Backup.ToString(), plan.Source.Name, cancellationToken);
+        var mark = await router.Status.Restores.MarkAsync(plan.LoadingSpec, spec.MarkedBackup, plan.Source.Name, cancellationToken);
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         return new RestoreChannel(await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken), mark);
     }
 
     /// <returns>Whether an earlier attempt has loaded everything.</returns>
-    private async Task<bool> BeginAsync(RestoreChannel channel, Revision highest, CancellationToken cancellationToken)
+    private async Task<bool> BeginAsync(KeyspaceRestore plan, RestoreChannel channel, Revision highest, CancellationToken cancellationToken)
     {
         var outcome = await channel.BeginAsync(highest, cancellationToken);
         if (outcome == RestoreOutcome.NotEmpty)
         {
-            // A caller wrote to the default keyspace just before it was closed. No other keyspace has been touched yet.
-            await new RestoreAbort(router).EmptyDefaultAsync(channel.Mark, cancellationToken);
+            // A caller wrote to the keyspace just before it was closed. No keyspace has been deleted or loaded yet.
+            await new RestoreAbort(router).EmptyAsync(channel, cancellationToken);
             await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
-            throw RestorePlan.DefaultIsNotEmpty();
+            throw RestorePlan.IsNotEmpty(plan);
         }
 
         return outcome == RestoreOutcome.Complete;
@@ -185,12 +212,18 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         [
             $"Keyspace {name}: restored {contents.Records - expired} records and files"
                 + (expired > 0 ? $", and left out {expired} that have expired since the backup." : "."),
+            .. contents.LostRanges.Select(range => $"Keyspace {name}: {range} are left out, because their chunk is damaged."),
             .. contents.IncompleteFiles.Take(MaxFilesInNotes)
-                .Select(file => $"Keyspace {name}: the file '{file.GetText()}' is left out, because it lacks blocks."),
+                .Select(file => $"Keyspace {name}: the file '{file.GetText()}' is left out, because it lacks blocks or they are damaged."),
         ];
         if (contents.IncompleteFiles.Count > MaxFilesInNotes)
         {
-            notes.Add($"Keyspace {name}: {contents.IncompleteFiles.Count - MaxFilesInNotes} more files are left out, because they lack blocks.");
+            notes.Add($"Keyspace {name}: {contents.IncompleteFiles.Count - MaxFilesInNotes} more files are left out, because they lack intact blocks.");
+        }
+
+        if (plan.FillsExisting)
+        {
+            notes.Add($"Keyspace {name} existed and was empty, so it keeps its buckets and its placement.");
         }
 
         if (plan.IsDefault && plan.Source.Policy != new KeyspacePolicy())

@@ -23,4 +23,17 @@ internal sealed record RestoreSpec(BackupId Backup)
 
     /// <summary>Whether the settings that depend on the datacenters of the original store are left out.</summary>
     public bool UsesDefaultPlacement { get; init; }
+
+    /// <summary>The prefix of the keys and paths to restore; empty for all.</summary>
+    public ReadOnlyMemory<byte> Prefix { get; init; }
+
+    /// <summary>Whether damaged records and files are left out and named. Otherwise they make the restore fail.</summary>
+    public bool SkipsDamaged { get; init; }
+
+    /// <summary>Names the backup in the marks of the topology. It depends on the prefix, so that only the same selection resumes a restore.</summary>
+    public string MarkedBackup => Prefix.IsEmpty ? $"{Backup}" : $"{Backup}~{Castagnoli.Append(0, Prefix.Span):x8}";
+
+    /// <summary>Whether a record is restored. The records of blocks always pass, because the names decide which of them are used.</summary>
+    public bool Selects(StoreKey key) =>
+        Prefix.IsEmpty || key.Namespace == NamespaceId.Contents || (key.Namespace != NamespaceId.Fronts && key.Bytes.Span.StartsWith(Prefix.Span));
 }

@@ -13,24 +13,42 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
     public static readonly TimeSpan MinEvery = TimeSpan.FromMinutes(1);
     public static readonly TimeSpan MaxEvery = TimeSpan.FromDays(30);
 
-    private const string ObjectName = "schedule";
     private const string Off = "off";
+
+    // An object of its own, because release 0.3 accepts no further word in the schedule.
+    private const string ExcludedName = "excluded";
 
     // Schedules are checked once a minute. Without this allowance, each backup would begin one check later than the last.
     private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(30);
 
+    /// <summary>The keyspaces that scheduled backups leave out.</summary>
+    public IReadOnlyList<string> Excluded { get; init; } = [];
+
     /// <returns>The schedule, if there is one, and whether the target has the object at all.</returns>
     public static async Task<(BackupSchedule? Schedule, bool IsStored)> ReadAsync(StoreFolder folder, CancellationToken cancellationToken) =>
-        await folder.ReadTextAsync(ObjectName, cancellationToken) switch
+        await folder.ReadTextAsync(Area.Schedule, cancellationToken) switch
         {
             null => (null, false),
             Off => (null, true),
-            var text => (Parse(text) ?? throw folder.Damage(ObjectName, "it is not a schedule. Set it again with 'ostore backup schedule'"), true),
+            var text when Parse(text) is { } schedule =>
+                (schedule with { Excluded = (await folder.ReadTextAsync(ExcludedName, cancellationToken))?.Split(',') ?? [] }, true),
+            _ => throw folder.Damage(Area.Schedule, "it is not a schedule. Set it again with 'ostore backup schedule'"),
         };
 
     /// <summary>Stores a schedule, or turns it off with null.</summary>
-    public static Task WriteAsync(StoreFolder folder, BackupSchedule? schedule, CancellationToken cancellationToken) =>
-        folder.WriteTextAsync(ObjectName, schedule is null ? Off : $"{(long)schedule.Every.TotalSeconds} {schedule.Keep}", cancellationToken);
+    public static async Task WriteAsync(StoreFolder folder, BackupSchedule? schedule, CancellationToken cancellationToken)
+    {
+        if (schedule?.Excluded is [_, ..] excluded)
+        {
+            await folder.WriteTextAsync(ExcludedName, string.Join(',', excluded), cancellationToken);
+        }
+        else if (await folder.ExistsAsync(ExcludedName, cancellationToken))
+        {
+            await folder.DeleteAsync(ExcludedName, cancellationToken);
+        }
+
+        await folder.WriteTextAsync(Area.Schedule, schedule is null ? Off : $"{(long)schedule.Every.TotalSeconds} {schedule.Keep}", cancellationToken);
+    }
 
     /// <summary>Returns the time of the next backup, which may have passed.</summary>
     public DateTimeOffset NextDue(BackupId? newest, DateTimeOffset now) =>

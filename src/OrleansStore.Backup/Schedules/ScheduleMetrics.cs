@@ -17,7 +17,7 @@ internal sealed class ScheduleMetrics : IDisposable
         Observe("verified_age", "s", "The age of the newest backup that passed verification, counted likewise.", () => AgeOf(Contents?.NewestVerified));
         Observe("interval", "s", "The interval of the schedule. It is absent without a schedule.", () => (long?)Contents?.Schedule?.Every.TotalSeconds);
         Observe("damaged", "{backup}", "Backups that failed verification and still exist.", () => Contents?.Damaged);
-        Observe("failing", "{state}", "1 while the target cannot be read, or after a scheduled run has failed.", () => HasFailed ? 1 : 0);
+        Observe("failing", "{state}", "1 while the target cannot be used, or the last backup failed or is partial.", () => HasFailed ? 1 : 0);
 
         long? AgeOf(BackupId? backup) => Contents is null ? null : Math.Max(0, (long)(time.GetUtcNow() - (backup?.Time ?? started)).TotalSeconds);
     }

@@ -11,12 +11,27 @@ namespace OrleansStore.Backup.Schedules;
 /// <param name="Damaged">The number of backups that failed verification.</param>
 internal sealed record TargetContents(BackupSchedule? Schedule, bool HasScheduleObject, BackupId? Newest, BackupId? NewestVerified, int Damaged)
 {
+    /// <summary>The summary of the newest backup that has a readable one.</summary>
+    public BackupSummary? Summary { get; init; }
+
+    /// <summary>Whether a rescue is at least as new as every backup.</summary>
+    public bool EndsWithRescue { get; init; }
+
     public static async Task<TargetContents> ReadAsync(StoreFolder folder, CancellationToken cancellationToken)
     {
         var (schedule, isStored) = await BackupSchedule.ReadAsync(folder, cancellationToken);
-        var backups = (await folder.ListIdsAsync(Area.Manifests, cancellationToken)).FindAll(id => !id.IsRescue);
+        var all = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
+        var backups = all.FindAll(id => !id.IsRescue);
         var verified = backups.Intersect(await folder.ListIdsAsync(Area.Verified, cancellationToken));
         var damaged = backups.Intersect(await folder.ListIdsAsync(Area.Damaged, cancellationToken));
-        return new(schedule, isStored, backups.Cast<BackupId?>().LastOrDefault(), verified.Cast<BackupId?>().LastOrDefault(), damaged.Count());
+        return new(schedule, isStored, backups.Cast<BackupId?>().LastOrDefault(), verified.Cast<BackupId?>().LastOrDefault(), damaged.Count())
+        {
+            Summary = await folder.FindNewestSummaryAsync(backups, cancellationToken),
+            EndsWithRescue = all.Exists(id => id.IsRescue && id.UnixSeconds >= backups.LastOrDefault().UnixSeconds),
+        };
     }
+
+    /// <summary>Whether a scheduled backup is due. A backup that excludes more keyspaces than the schedule does not postpone it.</summary>
+    public bool IsDue(DateTimeOffset now) => Schedule is { } schedule
+        && (schedule.IsDue(Newest, now) || Summary?.Excluded?.Except(schedule.Excluded).Any() == true);
 }

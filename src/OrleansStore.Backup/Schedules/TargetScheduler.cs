@@ -25,6 +25,7 @@ internal sealed partial class TargetScheduler : IDisposable
     private Task _checking = Task.CompletedTask;
     private long? _checkedAt;
     private string? _checkError;
+    private string? _backupError;
     private string? _operation;
 
     /// <param name="service">The backups of this process.</param>
@@ -41,8 +42,8 @@ internal sealed partial class TargetScheduler : IDisposable
             Error: $"The backup that began at {new WallTime(since.ToUnixTimeMilliseconds())} was interrupted after {state.Records} records.");
     }
 
-    /// <summary>The reason why the scheduled backups currently fail, or null.</summary>
-    public string? Error => _checkError ?? _state.Error;
+    /// <summary>The reason why backups currently fail, or null.</summary>
+    public string? Error => _checkError ?? _state.Error ?? _backupError;
 
     private DateTimeOffset Now => _service.Time.GetUtcNow();
 
@@ -68,9 +69,13 @@ internal sealed partial class TargetScheduler : IDisposable
         try
         {
             await FollowRunAsync();
-            var contents = await TargetContents.ReadAsync(_service.Folder(_target), timeout.Token).WaitAsync(timeout.Token);
+            var folder = _service.Folder(_target);
+            var contents = await TargetContents.ReadAsync(folder, timeout.Token).WaitAsync(timeout.Token);
             _metrics.Contents = contents;
-            _checkError = _state.WasScheduled && !contents.HasScheduleObject
+            _backupError = FindBackupError(contents);
+            await TargetGuard.RequireKeyAsync(folder, timeout.Token).WaitAsync(timeout.Token);
+            var hasLostSchedule = await _service.Guard.CheckAsync(folder, timeout.Token).WaitAsync(timeout.Token);
+            _checkError = hasLostSchedule || (_state.WasScheduled && !contents.HasScheduleObject)
                 ? "The schedule has vanished from the target. If a volume is not mounted, mount it. Otherwise set the schedule again."
                 : null;
             if (_checkError is null)
@@ -78,9 +83,10 @@ internal sealed partial class TargetScheduler : IDisposable
                 Act(contents);
             }
         }
-        catch (Exception failure) when (failure is StoreException || (failure is OperationCanceledException && timeout.IsCancellationRequested))
+        catch (Exception failure)
         {
-            _checkError = failure is StoreException ? failure.Message : $"The target did not answer within {Durations.Format(CheckTimeout)}.";
+            // This is the top level of a driver task. A target can throw anything, and each failure must reach the metric.
+            _checkError = timeout.IsCancellationRequested ? $"The target did not answer within {Durations.Format(CheckTimeout)}." : failure.Message;
         }
 
         if (_checkError is not null && _checkError != before && !_service.Operations.Stopping.IsCancellationRequested)
@@ -93,6 +99,16 @@ internal sealed partial class TargetScheduler : IDisposable
         {
             await _save(_saved = _state);
         }
+    }
+
+    // This also covers the backups that an operator or a script has started.
+    private string? FindBackupError(TargetContents contents)
+    {
+        var last = _service.Operations.List().Where(each => each is { Kind: "backup" } and not { Backup: null, Error: null } && each.Target == _target)
+            .MaxBy(static each => each.Ended);
+        return last is { Error: { } error } && !(contents.Summary?.Time > last.Ended) ? error.Message
+            : contents.Summary is { IsPartial: true } newest ? BackupJobs.PartialFailure(newest).Message
+            : null;
     }
 
     private async Task FollowRunAsync()
@@ -123,7 +139,7 @@ internal sealed partial class TargetScheduler : IDisposable
         }
 
         var isWaiting = _state.FailedAt is { } failed && failed <= Now && Now - failed < RetryDelay;
-        if (_operation is null && !isWaiting && contents.Schedule?.IsDue(contents.Newest, Now) == true)
+        if (_operation is null && !isWaiting && contents.IsDue(Now))
         {
             _operation = _service.Operations.Start("backup", _target, backup: null, RunAsync).Id;
             _state = _state with { RunningSince = Now, Records = 0 };
@@ -144,7 +160,7 @@ internal sealed partial class TargetScheduler : IDisposable
     private async Task RunAsync(RunningOperation operation, CancellationToken stopping)
     {
         var folder = _service.Folder(_target);
-        var jobs = new BackupJobs(_service.Environment, folder, operation);
+        var jobs = new BackupJobs(_service, folder, operation);
         await RunnerLock.TryRunAsync(_service.Store, _service.Time, TimeSpan.Zero, RunIfDueAsync, stopping);
         if (operation.Backup is null)
         {
@@ -154,16 +170,28 @@ internal sealed partial class TargetScheduler : IDisposable
         async Task RunIfDueAsync(RunnerLock held, CancellationToken cancellationToken)
         {
             var contents = await TargetContents.ReadAsync(folder, cancellationToken);
-            if (contents.Schedule is { } schedule && schedule.IsDue(contents.Newest, Now))
+            if (contents.Schedule is not { } schedule || !contents.IsDue(Now))
             {
-                var id = await jobs.CreateAsync(held, cancellationToken);
-                if (contents.NewestVerified is not { } verified || (Now - verified.Time).Duration() >= VerifyInterval)
-                {
-                    // If this fails, nothing is pruned, because the older backups may be the only intact ones.
-                    await jobs.VerifyAsync(id, cancellationToken);
-                }
+                return;
+            }
 
-                await jobs.PruneAsync(held, schedule.Keep, isDryRun: false, cancellationToken);
+            if (!held.IsHeld && contents.EndsWithRescue)
+            {
+                // Each further backup would be a full one that is never pruned.
+                throw new StoreException(ErrorCode.DiskFull, "The store is too full to grant a lock. The newest rescue in the target has its data. Add space.");
+            }
+
+            var backup = await jobs.CreateAsync(held, new BackupSpec { Excluded = schedule.Excluded }, cancellationToken);
+            if (contents.NewestVerified is not { } verified || (Now - verified.Time).Duration() >= VerifyInterval)
+            {
+                // If this fails, nothing is pruned, because the older backups may be the only intact ones.
+                await jobs.VerifyAsync(backup.Id, cancellationToken);
+            }
+
+            await jobs.PruneAsync(held, schedule.Keep, isDryRun: false, cancellationToken);
+            if (backup.IsPartial)
+            {
+                throw BackupJobs.PartialFailure(backup);
             }
         }
     }

@@ -55,12 +55,14 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
             return topology;
         }
 
-        if (mark is not null || topology.FindKeyspace(spec.Name) is not null)
+        if (mark is not null || (topology.FindKeyspace(spec.Name) is { } existing ? !spec.MustExist || !IsServing(topology, existing.Id) : spec.MustExist))
         {
-            throw new StoreException(ErrorCode.PreconditionFailed, $"Another request has just created or begun to restore the keyspace {spec.Name}.");
+            throw new StoreException(ErrorCode.PreconditionFailed, $"Another request has just created, deleted or begun to restore the keyspace {spec.Name}.");
         }
 
-        var next = spec.Name == Keyspace.DefaultName ? topology.Renew() : KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
+        var next = spec.Name == Keyspace.DefaultName || spec.MustExist
+            ? topology.Renew()
+            : KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
         return next.AmendWithRestore(new RestoreMark(next.FindKeyspace(spec.Name)?.Id ?? KeyspaceId.Default, next.Epoch, backup, source));
     }
 

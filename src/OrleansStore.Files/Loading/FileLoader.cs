@@ -29,7 +29,10 @@ internal sealed class FileLoader
         (_channel, _name) = (channel, name);
         _scope = new FileScope(channel.Router, new RequestContext(StepTimeout, InternalPrincipal.Store));
         var content = ContentId.Create(FileHash.BitsOf(name.Key.Bytes.Span), _scope.Runtime.Random);
-        _file = FileRecordLayout.Decode(name) with { Content = content };
+
+        // A derived entity tag depends on the content id, so the original one is stored.
+        var original = FileRecordLayout.Decode(name);
+        _file = original with { Content = content, Attributes = original.Attributes with { EntityTag = EntityTags.Of(original) } };
         var upload = new StoreFileInfo { Path = _file.Path, Size = 0, Content = content, IsPlainPut = true, Modified = _scope.Now };
         _upload = Operation.Put(
             ContentKeys.Of(ContentKind.Upload, content), FileRecordLayout.Encode(upload, []), expiry: Expiry.After(_scope.Options.PutTimeToLive));

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Contract;
@@ -11,13 +12,13 @@ using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Backups;
 
-/// <summary>Lists, creates, verifies and prunes backups, and sets their schedules. Repeating a request is harmless, so it needs no id.</summary>
+/// <summary>Lists, creates, verifies and prunes backups, and sets their schedules.</summary>
 internal static class BackupHandler
 {
     public const int DefaultLimit = 100;
     public const int MaxLimit = 10_000;
 
-    private const int MaxBodyBytes = 1024;
+    private const int MaxBodyBytes = 8192;
 
     public static async Task ListAsync(Exchange exchange)
     {
@@ -46,8 +47,17 @@ internal static class BackupHandler
         await Reply.LongJsonAsync(exchange, BackupAnswers.AnswerOf(await exchange.AdministerAsync(request)));
     }
 
-    public static async Task CreateAsync(Exchange exchange) =>
-        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new CreateBackupRequest(TargetOf(exchange))));
+    public static async Task CreateAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery("target", "exclude", "allow-plaintext", "new-target");
+        var spec = new BackupSpec
+        {
+            Excluded = query.NonEmpty(1) is { } names ? Uri.UnescapeDataString(names).Split(',') : [],
+            AllowsPlaintext = query.Flag(2, "allow-plaintext") == true,
+            IsNewTarget = query.Flag(3, "new-target") == true,
+        };
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new CreateBackupRequest(query.NonEmpty(0), spec)));
+    }
 
     public static async Task VerifyAsync(Exchange exchange) =>
         await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new VerifyBackupRequest(IdOf(exchange), TargetOf(exchange))));
@@ -67,7 +77,7 @@ internal static class BackupHandler
     {
         var body = StrictBody.Read<BackupScheduleBody>(await exchange.ReadBodyAsync(MaxBodyBytes));
         var every = StrictBody.CheckRange(body.Every, BackupSchedule.MinEvery, BackupSchedule.MaxEvery, "/every");
-        var schedule = new BackupSchedule(TimeSpan.FromSeconds((long)every.TotalSeconds), Retention.Parse(body.Keep));
+        var schedule = new BackupSchedule(TimeSpan.FromSeconds((long)every.TotalSeconds), Retention.Parse(body.Keep)) { Excluded = body.Exclude ?? [] };
         await Reply.JsonAsync(exchange, BodyOf(await exchange.AdministerAsync(new SetScheduleRequest(SegmentOf(exchange), schedule)))!);
     }
 
@@ -78,7 +88,8 @@ internal static class BackupHandler
         await Reply.NoContentAsync(exchange);
     }
 
-    private static BackupScheduleBody? BodyOf(BackupSchedule? schedule) => schedule is null ? null : new(schedule.Every, schedule.Keep.ToString());
+    private static BackupScheduleBody? BodyOf(BackupSchedule? schedule) =>
+        schedule is null ? null : new(schedule.Every, schedule.Keep.ToString(), schedule.Excluded is [] ? null : schedule.Excluded);
 
     private static string SegmentOf(Exchange exchange) => exchange.Target.Path.ToString().Split('/')[3];
 

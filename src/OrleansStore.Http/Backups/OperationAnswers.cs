@@ -36,6 +36,12 @@ internal static class OperationAnswers
         await Reply.JsonAsync(exchange, AnswerOf(await exchange.AdministerAsync(new GetOperationRequest(exchange.Target.Path.ToString().Split('/')[3], wait))));
     }
 
+    public static async Task CancelAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+        await Reply.JsonAsync(exchange, AnswerOf(await exchange.AdministerAsync(new CancelOperationRequest(exchange.Target.Path.ToString().Split('/')[3]))));
+    }
+
     public static WallTime TimeOf(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
 
     private static OperationAnswer AnswerOf(OperationStatus status) => new(

@@ -1,3 +1,4 @@
+using System.Text;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Backup.Rescues;
 using OrleansStore.Backup.Restores;
@@ -8,7 +9,7 @@ namespace OrleansStore.Http.Backups;
 /// <summary>Starts and aborts restores, and starts rescues.</summary>
 internal static class RestoreHandler
 {
-    private const int MaxBodyBytes = 4096;
+    private const int MaxBodyBytes = 16 * 1024;
 
     public static async Task RestoreAsync(Exchange exchange)
     {
@@ -22,6 +23,8 @@ internal static class RestoreHandler
             Replaces = body.Replace,
             WithCredentials = body.WithCredentials,
             UsesDefaultPlacement = body.DefaultPlacement,
+            Prefix = Encoding.UTF8.GetBytes(body.Prefix ?? string.Empty),
+            SkipsDamaged = body.SkipDamaged == true,
         };
         await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new RestoreRequest(spec)));
     }
@@ -34,9 +37,12 @@ internal static class RestoreHandler
 
     public static async Task RescueAsync(Exchange exchange)
     {
-        var query = exchange.ReadQuery("target", "fill-from", "dry-run");
+        var query = exchange.ReadQuery("target", "fill-from", "dry-run", "allow-plaintext");
         var fillFrom = query.NonEmpty(1) is { } id ? BackupId.Parse(id) : default(BackupId?);
-        var request = new RescueRequest(query.NonEmpty(0), fillFrom, isDryRun: query.Flag(2, "dry-run") == true);
+        var request = new RescueRequest(query.NonEmpty(0), fillFrom, isDryRun: query.Flag(2, "dry-run") == true)
+        {
+            AllowsPlaintext = query.Flag(3, "allow-plaintext") == true,
+        };
         await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(request));
     }
 }

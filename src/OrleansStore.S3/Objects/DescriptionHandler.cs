@@ -57,7 +57,7 @@ internal static class DescriptionHandler
     /// <summary>Returns a page of the parts; null unless the object was uploaded in parts through S3.</summary>
     private static async Task<XElement?> DescribePartsAsync(S3Exchange exchange, OpenedFile opened)
     {
-        if (!opened.Info.Attributes.EntityTag.Contains('-', StringComparison.Ordinal))
+        if (!opened.Info.HasLayout || !opened.Info.Attributes.EntityTag.Contains('-', StringComparison.Ordinal))
         {
             return null;
         }

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
-using System.Text;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Files.Contents;
+using OrleansStore.Files.Records;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Checksums;
 using OrleansStore.S3.Xml;
@@ -17,21 +16,7 @@ internal static class ObjectAttributes
     public const string ChecksumTypeHeader = "x-amz-checksum-type";
 
     /// <summary>Returns the ETag of a file, without quotes.</summary>
-    /// <remarks>
-    /// A file that another interface wrote or appended to has no MD5. Clients take 32 bare digits for one and would report damage, so its ETag has the form
-    /// of an upload with one part. Lists do not have the bytes of an inline file, so its checksum and time stand for them.
-    /// </remarks>
-    public static string TagOf(StoreFileInfo file)
-    {
-        if (file.Attributes.EntityTag.Length > 0)
-        {
-            return file.Attributes.EntityTag;
-        }
-
-        var time = file.Content == ContentId.None ? file.Modified.ToUnixTimeMilliseconds() : 0;
-        var identity = FormattableString.Invariant($"{file.Content} {file.Size} {file.Crc32C} {time}");
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(identity)), 0, MD5.HashSizeInBytes) + "-1";
-    }
+    public static string TagOf(StoreFileInfo file) => EntityTags.Of(file);
 
     /// <summary>Returns the number of parts that the ETag states; null for an object that was put whole.</summary>
     public static string? PartCountOf(StoreFileInfo file) => TagOf(file).Split('-') is [_, var count] ? count : null;

@@ -467,9 +467,9 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     private void Tick()
     {
         Cuts.Tick(Now);
-        if (_parts.Memory.State >= MemoryState.Full)
+        if (_parts.Memory.State >= MemoryState.Critical)
         {
-            // Writes matter more than a backup.
+            // A backup goes on while the memory is full, but must not end the process.
             Cuts.DiscardOutdated();
         }
 

@@ -346,6 +346,20 @@ public sealed class BucketReplicaTests
         Assert.Equal(WriteStatus.Applied, group.Write(1, Transaction.Of(Operation.Delete(Key("a")))).Status);
     }
 
+    [Theory, InlineData(WriteStatus.MemoryFull), InlineData(WriteStatus.DiskFull)]
+    public void Shortage_RefusesEveryLock_ButThatOfBackups(WriteStatus shortage)
+    {
+        var group = new ReplicaGroup();
+        group.Elect(1);
+        group[1].Replica.RefusesWritesWith = shortage;
+
+        Assert.Equal(shortage, Acquire("other"));
+        Assert.NotEqual(shortage, Acquire("orleansstore/backup"));
+
+        WriteStatus Acquire(string name) =>
+            group.Write(1, Transaction.Of(Operation.Lock(new LockToken(Key(name), Revision.None, nonce: 1), TimeSpan.FromSeconds(15)))).Status;
+    }
+
     [Fact]
     public void TooManyRequests_AreThrottled()
     {

@@ -3,6 +3,7 @@ using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Schedules;
@@ -82,12 +83,14 @@ public sealed class ScheduleTests : IDisposable
         _store.World.RunFor(Minute);
 
         Assert.Contains("vanished", List(1).LastError, StringComparison.Ordinal);
+        Assert.Null(Finish(1, Execute(1, new CreateBackupRequest("main", new BackupSpec { IsNewTarget = true }))).Error);
+        Assert.Contains("vanished", List(1).LastError, StringComparison.Ordinal);
         Execute(1, new SetScheduleRequest("main", schedule: null));
         Assert.Null(List(1).LastError);
     }
 
     [Fact]
-    public void LockOfAKilledRunner_Expires_AndItsObjectsArePruned()
+    public void LockOfAKilledRunner_Expires_AndItsObjectsAreReused()
     {
         var isStuck = false;
         _target.Before = (action, name) =>
@@ -104,7 +107,8 @@ public sealed class ScheduleTests : IDisposable
         Assert.Null(Finish(3, Execute(3, new PruneBackupsRequest("main", Retention.Parse("0h"), isDryRun: false))).Error);
 
         Assert.Equal([Area.Chunks, Area.Manifests], _target.Names().Select(name => name.Split('/')[1]));
-        Assert.All(_target.Names(), name => Assert.Contains($"{backup}", name, StringComparison.Ordinal));
+        Assert.DoesNotContain($"{backup}", _target.Names()[0], StringComparison.Ordinal);
+        Assert.Null(Finish(3, Execute(3, new VerifyBackupRequest(backup!.Value, null))).Error);
     }
 
     [Fact]

@@ -307,15 +307,15 @@ public sealed class CutTests
     public void Backup_NamesTheBucketWithoutAMajority_AndHoldsNoWrite()
     {
         using var store = new VirtualDatacenters(3, seed: 10, buckets: 2);
-        Put(store, 1, new KeyspaceWish("local") { Buckets = 1, Policy = new KeyspacePolicy { Synchronous = ["dc3"] } });
+        store.Kill(2, CrashLoss.All);
         store.Kill(3, CrashLoss.All);
         var taking = Begin(store);
 
-        store.World.RunUntil(() => taking.IsCompleted || store[2]!.Buckets.Cuts.IsHolding, TimeSpan.FromMinutes(1));
+        store.World.RunUntil(() => taking.IsCompleted || store[1]!.Buckets.Cuts.IsHolding, TimeSpan.FromMinutes(1));
 
         Assert.True(taking.IsCompleted);
         var refusal = Assert.Throws<StoreException>(() => Finish(store, taking));
-        Assert.Contains("bucket 0 of the keyspace local has none", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("of the keyspace default, but it has none", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ internal sealed class TestBackups(MasterKeys? keys = null)
 
     public MemoryBackupTarget Target { get; } = new();
 
-    public TimeSpan Hold { get; init; } = BackupRunner.DefaultHold;
+    public TimeSpan? Hold { get; init; }
 
     /// <summary>Takes a backup and reads it back. Call it in the process of the datacenter.</summary>
     public async Task<TakenBackup> TakeAsync(StoreDatacenter datacenter)

@@ -80,13 +80,13 @@ public sealed class BackupTests
         cluster.Execute(1, new MoveFileRequest("f", moved, null, FileTerms.None));
         cluster.CopiesOf(moved).ForEach(copy => cluster.Damage(copy, frame: 0));
 
-        Assert.Contains($"'{moved}'", Assert.Throws<StoreException>(() => Take(cluster)).Message, StringComparison.Ordinal);
+        Assert.Contains($"'{moved}'", Assert.Single(Take(cluster).Manifest.Notes), StringComparison.Ordinal);
         cluster.Execute(1, new DeleteFileRequest(moved, FileTerms.None));
         Assert.Empty(Take(cluster).Records);
 
         // The bucket of the block is unchanged, but its copy in the last backup lacks the block.
         cluster.Execute(1, new UndeleteFileRequest(moved, null, FileTerms.None));
-        Assert.Equal(ErrorCode.FileDamaged, Assert.Throws<StoreException>(() => Take(cluster)).Code);
+        Assert.True(Take(cluster).Manifest.Summary.IsPartial);
     }
 
     private static string PathInAnotherBucket(VirtualCluster cluster, string path) => Enumerable.Range(0, 99).Select(static i => $"moved{i}")

@@ -89,7 +89,7 @@ public sealed class RescueTests : IDisposable
         var done = restored.Restore(new RestoreSpec(rescue.Backup!.Value));
 
         Assert.Contains(rescue.Notes, static note => note.StartsWith("LOST: up to 1 files", StringComparison.Ordinal));
-        Assert.Contains("Keyspace single: the file 'far' is left out, because it lacks blocks.", done.Notes);
+        Assert.Contains("Keyspace single: the file 'far' is left out, because it lacks blocks or they are damaged.", done.Notes);
         Assert.Equal((true, false), (restored.Read(1, "near", "single") is not null, restored.Read(1, "far", "single") is not null));
     }
 

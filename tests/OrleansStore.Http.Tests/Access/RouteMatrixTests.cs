@@ -98,6 +98,7 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["deleteBackupSchedule"] = new(Who.Admin, "/v1/backup-schedules/main") { IsBadRequest = true },
         ["listBackupOperations"] = new(Who.Admin),
         ["getBackupOperation"] = new(Who.Admin, "/v1/backup-operations/none"),
+        ["cancelBackupOperation"] = new(Who.Admin, "/v1/backup-operations/none"),
         ["listUsers"] = new(Who.Admin),
         ["getUser"] = new(Who.Admin, "/v1/access/users/none"),
         ["putUser"] = new(Who.Admin, "/v1/access/users/matrix"),

@@ -190,7 +190,7 @@ public sealed class FormatTests
 
         var third = await store.BackUpAsync(folder, 3);
 
-        Assert.StartsWith("This is a full backup", Assert.Single(third.Notes), StringComparison.Ordinal);
+        Assert.Matches(damage == "missing" ? "1 of its objects" : "^This is a full backup", Assert.Single(third.Notes));
         await VerifyAsync(folder, third.Summary.Id);
         Assert.Equal(0, (await store.BackUpAsync(folder, 4)).Summary.WrittenBytes);
     }

@@ -147,6 +147,26 @@ public sealed class PruneTests
         Assert.False(Directory.Exists(root.FullName));
     }
 
+    [Fact]
+    public async Task Folder_TakesNoObjectBelowItsReserve_ButCanBePruned()
+    {
+        var (root, isFull) = (Directory.CreateTempSubdirectory("backup-"), false);
+        var folder = new StoreFolder(new FolderBackupTarget(root.FullName).WithReserve(size => isFull ? size : 0), Id, keys: null);
+        try
+        {
+            await _store.BackUpAsync(folder, 1);
+            await _store.Put(0, "a", "2").BackUpAsync(folder, 2);
+            isFull = true;
+
+            Assert.Equal(ErrorCode.DiskFull, (await Assert.ThrowsAsync<StoreException>(() => _store.Put(0, "a", "3").BackUpAsync(folder, 3))).Code);
+            Assert.Single((await PruneAsync(folder, _holder = 4)).Backups);
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
+
     // Like an SMB share, /proc refuses to sync a directory.
     [LinuxFact]
     public void Folder_Works_OnAFileSystemThatCannotSyncDirectories()

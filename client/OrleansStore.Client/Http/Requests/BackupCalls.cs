@@ -5,9 +5,11 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Creates the calls for backups and operations. Repeating one is harmless: at worst it makes a second backup.</summary>
+/// <summary>Creates the calls for backups and operations. A call that starts an operation is never repeated once it may have arrived.</summary>
 internal static class BackupCalls
 {
+    private const string Operations = "/v1/backup-operations";
+
     public static JsonCall<BackupsAnswer> List(string? target, int? limit) =>
         Get<BackupsAnswer>("list-backups", Address("/v1/backups", ("target", target), ("limit", $"{limit}")));
 
@@ -18,7 +20,12 @@ internal static class BackupCalls
             "read-backup",
             $"{Address($"{PathOf(id)}/records", ("target", target), ("keyspace", keyspace), ("cursor", $"{cursor}"))}&prefix={PercentEncoding.Encode(prefix)}");
 
-    public static JsonCall<StoreOperation> Create(string? target) => Start("create-backup", HttpMethod.Post, Address("/v1/backups", ("target", target)));
+    public static JsonCall<StoreOperation> Create(CreateBackupOptions options) => Start("create-backup", HttpMethod.Post, Address(
+        "/v1/backups",
+        ("target", options.Target),
+        ("exclude", options.Exclude.Count > 0 ? string.Join(',', options.Exclude) : null),
+        ("allow-plaintext", options.AllowPlaintext ? "true" : null),
+        ("new-target", options.NewTarget ? "true" : null)));
 
     public static JsonCall<StoreOperation> Verify(string id, string? target) =>
         Start("verify-backup", HttpMethod.Post, Address($"{PathOf(id)}/verify", ("target", target)));
@@ -29,21 +36,27 @@ internal static class BackupCalls
     public static JsonCall<StoreOperation> Prune(string? target, string? keep, bool isDryRun) =>
         Start("prune-backups", HttpMethod.Post, Address("/v1/backups/prune", ("target", target), ("keep", keep), ("dry-run", isDryRun ? "true" : null)));
 
-    /// <summary>Starts a restore. A lost request is not repeated, because it could replace a keyspace that is already in use again.</summary>
     public static JsonCall<StoreOperation> Restore(string id, RestoreOptions options)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
-        var body = new RestoreBody(id, options.Target, options.Keyspace, options.NewName, options.Replace, options.WithCredentials, options.DefaultPlacement);
-        return new RestoreCall(ContractJson.Write(body)) { IsRepeatable = false };
+        var body = new RestoreBody(
+            id, options.Target, options.Keyspace, options.NewName, options.Replace, options.WithCredentials, options.DefaultPlacement, options.Prefix,
+            options.SkipDamaged ? true : null);
+        return Start("restore", HttpMethod.Post, "/v1/restores", ContractJson.Write(body));
     }
 
     public static JsonCall<StoreOperation> AbortRestores() => Start("abort-restores", HttpMethod.Delete, "/v1/restores");
 
-    public static JsonCall<StoreOperation> Rescue(string? target, string? fillFrom, bool isDryRun) =>
-        Start("rescue", HttpMethod.Post, Address("/v1/backups/rescue", ("target", target), ("fill-from", fillFrom), ("dry-run", isDryRun ? "true" : null)));
+    public static JsonCall<StoreOperation> Rescue(string? target, string? fillFrom, bool isDryRun, bool allowsPlaintext = false) =>
+        Start("rescue", HttpMethod.Post, Address(
+            "/v1/backups/rescue",
+            ("target", target),
+            ("fill-from", fillFrom),
+            ("dry-run", isDryRun ? "true" : null),
+            ("allow-plaintext", allowsPlaintext ? "true" : null)));
 
     /// <summary>Sets a schedule, or turns it off with null.</summary>
-    public static JsonCall<bool> Schedule(string target, BackupScheduleBody? schedule)
+    public static AdministrativeCall<bool> Schedule(string target, BackupScheduleBody? schedule)
     {
         ArgumentException.ThrowIfNullOrEmpty(target);
         var path = $"/v1/backup-schedules/{Uri.EscapeDataString(target)}";
@@ -54,10 +67,19 @@ internal static class BackupCalls
     }
 
     /// <summary>Creates a call that starts an operation.</summary>
-    public static JsonCall<StoreOperation> Start(string name, HttpMethod method, string target, byte[]? body = null) =>
-        new(new(name, method, target, body) { Statuses = [HttpStatusCode.Accepted] }, ReadOperation);
+    public static AdministrativeCall<StoreOperation> Start(string name, HttpMethod method, string target, byte[]? body = null) =>
+        new(new(name, method, target, body) { Statuses = [HttpStatusCode.Accepted] }, ReadOperation) { IsRepeatable = false };
 
-    public static JsonCall<StoreOperation> Poll(string id) => new PollCall(id) { WorkTime = TimeSpan.FromSeconds(1) };
+    public static JsonCall<StoreOperation> Poll(string id) =>
+        new OperationCall(id, new("get-operation", HttpMethod.Get, $"{Operations}/{Uri.EscapeDataString(id)}?wait=1s")) { WorkTime = TimeSpan.FromSeconds(1) };
+
+    public static JsonCall<StoreOperation> Cancel(string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        return new OperationCall(id, new("cancel-operation", HttpMethod.Delete, $"{Operations}/{Uri.EscapeDataString(id)}"));
+    }
+
+    public static JsonCall<OperationsAnswer> ListOperations() => Get<OperationsAnswer>("list-operations", Operations);
 
     private static JsonCall<T> Get<T>(string name, string target) => new(new(name, HttpMethod.Get, target), static (_, body) => ContractJson.Read<T>(body));
 
@@ -73,19 +95,8 @@ internal static class BackupCalls
         $"{path}?{string.Join('&', query.Where(each => each.Value is not null).Select(each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"))}"
             .TrimEnd('?');
 
-    private sealed class RestoreCall(byte[] body)
-        : JsonCall<StoreOperation>(new("restore", HttpMethod.Post, "/v1/restores", body) { Statuses = [HttpStatusCode.Accepted] }, ReadOperation)
-    {
-        public override bool PrefersLongAttempts => true;
-
-        public override StoreOperation GiveUp(bool mayBeUnderWay, StoreException fault) => throw (mayBeUnderWay
-            ? new StoreException(ErrorCode.OutcomeUnknown, $"The restore may or may not have begun: {fault.Message}", innerException: fault)
-            : fault);
-    }
-
     /// <summary>Only one process knows an operation, so the call goes on to other endpoints, or through a load balancer again, until it finds it.</summary>
-    private sealed class PollCall(string id)
-        : JsonCall<StoreOperation>(new("get-operation", HttpMethod.Get, $"/v1/backup-operations/{Uri.EscapeDataString(id)}?wait=1s"), ReadOperation)
+    private sealed class OperationCall(string id, JsonRequest request) : JsonCall<StoreOperation>(request, ReadOperation)
     {
         public override StoreOperation GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
             fault.Code is ErrorCode.NotFound or ErrorCode.Unavailable or ErrorCode.OutcomeUnknown

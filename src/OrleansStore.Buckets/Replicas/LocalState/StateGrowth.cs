@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Files;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
@@ -60,5 +61,5 @@ internal static class StateGrowth
 
     // The upkeep of files counts as deleting, because it frees the space of their blocks.
     private static bool Stores(BucketState state, Operation operation) =>
-        !operation.IsDeletion && !operation.IsRead && !FileGrowth.IsUpkeep(state.Records, operation);
+        !operation.IsDeletion && !operation.IsRead && !FileGrowth.IsUpkeep(state.Records, operation) && !BackupKeys.IsWrittenBy(operation);
 }

@@ -42,7 +42,7 @@ function editSchedule({ name, schedule }) {
     title: `Schedule for ${name}`,
     content: [field('Every', every, 'Such as 1h or 1d.'), field('Keep', keep, 'Such as 24h,14d,8w. Each run deletes the backups that this does not keep.')],
     action: 'Save',
-    submit: () => call('PUT', `v1/backup-schedules/${segment(name)}`, { json: { every: every.value.trim(), keep: keep.value.trim() } }),
+    submit: () => call('PUT', `v1/backup-schedules/${segment(name)}`, { json: { ...schedule, every: every.value.trim(), keep: keep.value.trim() } }),
   });
 }
 
@@ -63,6 +63,7 @@ const remove = backup => confirm({
 function stateOf(backup) {
   return [
     backup.damage ? badge('critical', 'damaged') : backup.verified ? badge('good', 'verified') : badge('unknown', 'not verified'),
+    backup.omissions > 0 && badge('critical', 'partial'), backup.excluded && badge('warning', `without ${backup.excluded.join(', ')}`),
     backup.encrypted && badge('info', 'encrypted'), !backup.consistent && badge('warning', 'rescue'), !backup.own && badge('warning', 'other store'),
   ];
 }
@@ -131,7 +132,9 @@ export function backupsPage({ signal }) {
     }
 
     ended = now;
-    return table(OPERATIONS, all.slice(0, MAX_OPERATIONS), 'This process has run no operation.');
+    const cancel = ({ id, state }) => state === 'running'
+      && rowButton('Cancel', id, changing(() => call('DELETE', `v1/backup-operations/${segment(id)}`), 'Cancelled the operation.'), 'danger');
+    return table([...OPERATIONS, ['', cancel, 'buttons']], all.slice(0, MAX_OPERATIONS), 'This process has run no operation.');
   }, signal);
   const timer = setInterval(() => document.hidden || ended === null || operations.refresh(), POLL_MS);
   signal.addEventListener('abort', () => clearInterval(timer));

@@ -1,0 +1,97 @@
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
+
+namespace OrleansStore.Archive.Writing;
+
+/// <summary>Finds the objects of a backup that the next run must write again. It looks for all of them in a list, and reads a bounded share.</summary>
+internal sealed class ParentCheck
+{
+    private const long MaxReadBytes = 256 * 1024 * 1024;
+    private const int MaxReads = 1000;
+    private const int ConcurrentReads = 4;
+
+    private readonly ObjectFiles _files;
+    private readonly HashSet<string> _present = new(StringComparer.Ordinal);
+
+    // One object in this many is read. The seed makes each run choose others.
+    private readonly ulong _stride;
+    private readonly ulong _seed;
+
+    private ParentCheck(ObjectFiles files, ulong stride, ulong seed) => (_files, _stride, _seed) = (files, stride, seed);
+
+    /// <summary>The chunks and blobs that are missing or altered.</summary>
+    public HashSet<ObjectReference> Lost { get; } = [];
+
+    /// <summary>The chunks that are lost, or that refer to a lost blob.</summary>
+    public HashSet<ObjectReference> AffectedChunks { get; } = [];
+
+    /// <summary>Whether an object is altered and others were not read, so that none can be trusted.</summary>
+    public bool MayHaveMissedDamage { get; private set; }
+
+    public static async Task<ParentCheck> RunAsync(StoreFolder folder, BackupManifest parent, ObjectCodec codec, CancellationToken cancellationToken)
+    {
+        var chunks = parent.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.Chunks).ToList();
+        var stride = 1 + Math.Max(parent.Summary.StoredBytes / MaxReadBytes, chunks.Sum(chunk => 1L + chunk.Blobs.Count) / MaxReads);
+        var check = new ParentCheck(new ObjectFiles(folder, codec), (ulong)stride, new SplitMix64(parent.Summary.Id.Sequence).NextUInt64());
+        foreach (var area in (string[])[Area.Chunks, Area.Blobs])
+        {
+            await foreach (var name in folder.ListAsync(area, cancellationToken))
+            {
+                check._present.Add(name);
+            }
+        }
+
+        foreach (var batch in chunks.Chunk(ConcurrentReads))
+        {
+            foreach (var (chunk, lost) in batch.Zip(await Task.WhenAll(batch.Select(chunk => check.FindLostAsync(chunk, cancellationToken)))))
+            {
+                check.Lost.UnionWith(lost);
+                check.AffectedChunks.UnionWith(lost.Count > 0 ? [chunk.Object] : []);
+            }
+        }
+
+        return check;
+    }
+
+    private async Task<List<ObjectReference>> FindLostAsync(ChunkReference chunk, CancellationToken cancellationToken)
+    {
+        List<ObjectReference> blobs = [];
+        List<ObjectReference> lost = await IsIntactAsync(Area.Chunks, chunk.Object, mustRead: chunk.Blobs.Count > 0, ListBlobsAsync) ? [] : [chunk.Object];
+        foreach (var blob in blobs)
+        {
+            if (!await IsIntactAsync(Area.Blobs, blob, mustRead: false, () => _files.CheckAsync(Area.Blobs, blob, cancellationToken)))
+            {
+                lost.Add(blob);
+            }
+        }
+
+        return lost;
+
+        async Task ListBlobsAsync()
+        {
+            using var plain = new PooledBytes(chunk.Object.Bytes);
+            blobs.AddRange((await _files.ReadChunkAsync(chunk, plain.Memory, cancellationToken)).Select(each => each.Blob?.Object).OfType<ObjectReference>());
+        }
+    }
+
+    private async Task<bool> IsIntactAsync(string area, ObjectReference reference, bool mustRead, Func<Task> read)
+    {
+        if (!_present.Contains(ObjectFiles.NameOf(area, reference)))
+        {
+            return false;
+        }
+
+        try
+        {
+            var isChosen = new SplitMix64(_seed ^ ((ulong)reference.Number << 32) ^ reference.Checksum).NextUInt64() % _stride == 0;
+            await (mustRead || isChosen ? read() : Task.CompletedTask);
+            return true;
+        }
+        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        {
+            MayHaveMissedDamage = _stride > 1;
+            return false;
+        }
+    }
+}
