@@ -405,6 +405,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'orleansstore_backup_failures_total{datacenter="dc1",target="main"}', values: 0x9 1x90}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupOperationFailed, eval_time: 80m}
+      - alertname: OrleansStoreBackupOperationFailed
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, target: main, severity: warning}
+            exp_annotations:
+              summary: "An operation of dc1 on the backup target main has failed."
+              runbook: infra/docs/monitoring.md#orleansstorebackupoperationfailed
+
+  - interval: 1m
+    input_series:
       - {series: 'orleansstore_backup_damaged{datacenter="dc1",target="main"}', values: 0x9 1x30}
     alert_rule_test:
       - {alertname: OrleansStoreBackupDamaged, eval_time: 9m}

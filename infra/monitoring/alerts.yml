@@ -242,6 +242,13 @@ groups:
           summary: "Backups of {{ $labels.datacenter }} to {{ $labels.target }} are failing."
           runbook: infra/docs/monitoring.md#orleansstorebackupfailing
 
+      - alert: OrleansStoreBackupOperationFailed
+        expr: increase(orleansstore_backup_failures_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "An operation of {{ $labels.datacenter }} on the backup target {{ $labels.target }} has failed."
+          runbook: infra/docs/monitoring.md#orleansstorebackupoperationfailed
+
       - alert: OrleansStoreBackupDamaged
         expr: max by (target) (orleansstore_backup_damaged) > 0
         for: 5m
