@@ -106,7 +106,8 @@ internal sealed class SweepRun(UpkeepContext context)
             else
             {
                 Count(copy);
-                _plaintext += await MeasurePlaintextAsync(copy, cancellationToken);
+                var plaintext = await MeasurePlaintextAsync(copy, cancellationToken);
+                _plaintext += plaintext;
             }
         }
 
