@@ -36,6 +36,6 @@ public enum CommandKind : byte
     /// <summary>Performs steps in order, each on the result of the previous one: <see cref="TransactionCommand"/>. From feature level 3 on.</summary>
     OrderedTransaction = 10,
 
-    /// <summary>Drops the older half of the history. From feature level 4 on.</summary>
+    /// <summary>Drops the older half of the history, except for recent changes. From feature level 4 on.</summary>
     TrimHistory = 11,
 }

@@ -358,7 +358,7 @@ public sealed class BucketState
             case ResolveCommand resolve:
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Resolve(resolve) };
             case TrimHistoryCommand:
-                _state.Journal.History.Trim(int.MaxValue, HistoryBytes / 2);
+                HistoryRetention.Halve(_state.Journal.History, AppliedTime);
                 return default;
             default:
                 _state.Settings.Apply(command);

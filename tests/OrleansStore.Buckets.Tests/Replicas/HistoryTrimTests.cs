@@ -8,11 +8,14 @@ public sealed class HistoryTrimTests
     [Theory]
     [InlineData(FeatureLevels.Restore, 0)]
     [InlineData(FeatureLevels.Trimming, 16)]
-    public void Shortage_HalvesTheHistoryOfAllReplicas_UntilItIsAffordable(ushort level, ulong compacted)
+    public void Shortage_HalvesTheHistoryOfAllReplicas_ButSparesRecentChanges(ushort level, ulong compacted)
     {
         var group = Overwrite(level);
 
         group[1].Replica.AffordableHistoryBytes = 100_000;
+        group.Tick(5);
+        Assert.Equal(Revision.None, group[1].Replica.State.CompactedRevision);
+        group.SetWallClocks(TimeSpan.FromSeconds(20));
         group.Tick(20);
 
         Assert.All([1, 2, 3], id => Assert.Equal(compacted, group[id].Replica.State.CompactedRevision.Value));
@@ -30,13 +33,25 @@ public sealed class HistoryTrimTests
         Assert.Equal(compacted, group[1].Replica.State.CompactedRevision.Value);
     }
 
-    private static ReplicaGroup Overwrite(ushort level)
+    [Fact]
+    public void Shortage_DropsRecentChangesToo_AboveTheDefaultSize()
+    {
+        var group = Overwrite(FeatureLevels.Trimming, valueBytes: 500_000);
+
+        group[1].Replica.AffordableHistoryBytes = 0;
+        group.Tick(20);
+
+        Assert.InRange(group[2].Replica.State.HistoryBytes, 3 << 20, 4 << 20);
+    }
+
+    private static ReplicaGroup Overwrite(ushort level, int valueBytes = 10_000)
     {
         var group = new ReplicaGroup(featureLevel: level);
         group.Elect(1);
+        group[1].Replica.Policy = new BucketPolicy(new Epoch(2), TimeSpan.Zero, TimeSpan.FromHours(1), 256 << 20);
         for (var i = 0; i < 20; i++)
         {
-            group.Write(1, Transaction.Of(ReplicaGroup.Put("status", new string('v', 10_000))));
+            group.Write(1, Transaction.Of(ReplicaGroup.Put("status", new string('v', valueBytes))));
         }
 
         return group;

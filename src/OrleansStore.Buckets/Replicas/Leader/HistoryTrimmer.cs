@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.StateMachine.Changes;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Leader;
@@ -21,7 +22,8 @@ internal sealed class HistoryTrimmer(RaftCore core, AppliedState applied, Replic
     {
         if (applied.State.HistoryBytes > AffordableBytes && applied.State.FeatureLevel >= FeatureLevels.Trimming
             && core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake } && clock.Now - _last.At >= Interval
-            && (applied.Index > _last.After || applied.Index == core.LastEntry.Index))
+            && (applied.Index > _last.After || applied.Index == core.LastEntry.Index)
+            && HistoryRetention.CanHalve(applied.State.CurrentHistory, applied.State.HistoryBytes, clock.ReadBucketTime()))
         {
             _last = (clock.Now, core.LastEntry.Index);
             proposals.AddOwn(new TrimHistoryCommand(clock.ReadBucketTime()));

@@ -8,6 +8,10 @@ internal readonly struct HistoryRetention(BucketSettings settings)
     // The default limits allow about one event per this many bytes of history. A policy with more bytes keeps that ratio.
     private const int BytesPerEvent = 400;
 
+    // A watch must be able to resume through another datacenter during a shortage of memory. Recent changes therefore stay, up to the default size.
+    private const long ResumableBytes = 4 * 1024 * 1024;
+
+    private static readonly TimeSpan ResumableAge = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RecentAge = TimeSpan.FromSeconds(5);
 
     private TimeSpan MaxAge => settings.Policy.HistoryAge > TimeSpan.Zero ? settings.Policy.HistoryAge : StoreLimits.MaxHistoryAge;
@@ -27,6 +31,18 @@ internal readonly struct HistoryRetention(BucketSettings settings)
     private int HardMaxEvents => (int)Math.Min((long)RecentFactor * MaxEvents, int.MaxValue);
 
     private long HardMaxBytes => RecentFactor * MaxBytes;
+
+    /// <summary>Whether <see cref="Halve"/> would drop anything.</summary>
+    public static bool CanHalve(HistoryView history, long bytes, WallTime now) =>
+        bytes > ResumableBytes || (history.Start() is var cursor && cursor.MoveNext() && cursor.Current.Time < now + -ResumableAge);
+
+    /// <summary>Drops the older half of a history to free memory, except for the changes that watches need to resume.</summary>
+    public static void Halve(HistoryLog history, WallTime now)
+    {
+        var half = history.Bytes / 2;
+        history.Trim(int.MaxValue, Math.Max(half, ResumableBytes));
+        history.Trim(int.MaxValue, half, sparedFrom: now + -ResumableAge);
+    }
 
     /// <summary>Whether a history is within the bounds that hold after every command.</summary>
     public bool Allows(HistoryLog history) => history.Count <= HardMaxEvents && history.Bytes <= HardMaxBytes;
