@@ -48,8 +48,9 @@ public sealed class BackupGrainTests : IDisposable
         {
             using var store = await ConnectAsync(first);
             await store.Backups.WaitAsync(await store.Backups.CreateAsync());
+            await store.Backups.RemoveScheduleAsync("main");
 
-            // A file in the place of a folder makes every further run fail.
+            // A file in the place of a folder makes every further run fail. The schedule object stays, so the target does not count as unmounted.
             var own = Assert.Single(Directory.GetDirectories(Path.Combine(_folder.Path, "backups")));
             Array.ForEach(Directory.GetDirectories(own), folder => Directory.Delete(folder, recursive: true));
             await File.WriteAllTextAsync(Path.Combine(own, "runs"), "");
