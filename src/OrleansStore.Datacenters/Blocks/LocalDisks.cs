@@ -154,7 +154,7 @@ internal sealed partial class LocalDisks(
         }
     }
 
-    private async Task AddAsync(IDisk disk)
+    private async Task AddAsync(DatabaseDisk disk)
     {
         if (Open.FirstOrDefault(other => other.Disk.Id == disk.Id).Disk is { } original)
         {
