@@ -53,6 +53,14 @@ public sealed class MalformedInputTests
     }
 
     [Fact]
+    public void Head_IsRefused_WhenAHeaderHasNoName()
+    {
+        byte[] payload = [1, 1, 0, (byte)'/', MessageHead.OtherName, 0, 0, 0, 0, MessageHead.EndOfHeaders];
+
+        Assert.NotNull(FuzzTarget.All["frames"].Run(FramesTarget.Encode(FrameKind.Request, 1, payload)));
+    }
+
+    [Fact]
     public void Transaction_IsRefused_WhenNestedDeeply() =>
         AssertRefused("etcd-json", "t" + string.Concat(Enumerable.Repeat("""{"success":[{"request_txn":""", 500)), "depth");
 

@@ -35,7 +35,7 @@ internal ref struct HeadReader(ReadOnlySpan<byte> payload)
 
         name = number == MessageHead.OtherName ? ReadText() : Find(MessageHead.Names, number);
         value = ReadText();
-        return true;
+        return name.Length > 0 ? true : throw Invalid("a header without a name");
     }
 
     private static string Find(string[] list, byte number) => number >= 1 && number <= list.Length ? list[number - 1] : throw Invalid("an unknown name");
