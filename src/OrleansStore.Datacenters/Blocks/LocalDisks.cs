@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Disks;
@@ -154,7 +155,8 @@ internal sealed partial class LocalDisks(
         }
     }
 
-    private async Task AddAsync(DatabaseDisk disk)
+    [SuppressMessage("Performance", "CA1859", Justification = "Disks in folders are added through a delegate, which the analyzer does not follow.")]
+    private async Task AddAsync(IDisk disk)
     {
         if (Open.FirstOrDefault(other => other.Disk.Id == disk.Id).Disk is { } original)
         {
