@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Retries;
@@ -126,6 +127,13 @@ public sealed class StoreClientOptions : IRetryOptions
     /// <summary>The intermediate certificates that are sent with <see cref="ClientCertificate"/>. Empty by default.</summary>
     public X509Certificate2Collection ClientCertificateChain { get; init; } = [];
 
+    /// <summary>Supplies a certificate that is renewed, with its private key and followed by its intermediate certificates. Default: none.</summary>
+    /// <remarks>
+    /// The client calls it for each new connection, possibly on several threads, and does not dispose of the result. If it throws, that attempt fails and is
+    /// retried. All its certificates must belong to one user. It cannot be combined with <see cref="ClientCertificate"/> or <see cref="ConfigureHandler"/>.
+    /// </remarks>
+    public Func<X509Certificate2Collection>? ClientCertificateProvider { get; set; }
+
     /// <summary>Changes the handler before it is used, for example to set a proxy. It must not turn on redirects or retries. Null for no change.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
 
@@ -134,6 +142,9 @@ public sealed class StoreClientOptions : IRetryOptions
     /// Empty by default.
     /// </summary>
     public IDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the TLS options for a new connection, or null while the certificates and authorities above are current.</summary>
+    internal Func<SslClientAuthenticationOptions?>? FindRenewedTls { get; set; }
 
     // A program that configures the handler may rely on it to see or to change every request.
     internal bool IsMultiplexed => Multiplexes && ConfigureHandler is null;
@@ -175,6 +186,12 @@ public sealed class StoreClientOptions : IRetryOptions
         if ((Token is not null || TokenProvider is not null) && Headers.Keys.Contains("Authorization", StringComparer.OrdinalIgnoreCase))
         {
             errors.Add($"{nameof(Headers)} has Authorization, which also carries the token; set only one of them.");
+        }
+
+        // With a provider the client performs the handshake itself, which would bypass the certificate checks that a program sets on the handler.
+        if (ClientCertificateProvider is not null && (ClientCertificate is not null || ConfigureHandler is not null))
+        {
+            errors.Add($"{nameof(ClientCertificateProvider)} cannot be combined with {nameof(ClientCertificate)} or {nameof(ConfigureHandler)}.");
         }
 
         if (ClientCertificate is { HasPrivateKey: false })

@@ -61,6 +61,30 @@ public sealed class ClientCertificateTests
     }
 
     [LinuxFact]
+    public async Task CertificateProvider_IsCalledForEachConnection_AlsoAfterItFailed()
+    {
+        using var root = Issue("root", issuer: null, isAuthority: true);
+        using var intermediate = Issue("intermediate", root, isAuthority: true);
+        using var former = Issue("client", issuer: null, isAuthority: false);
+        using var renewed = Issue("client", intermediate, isAuthority: false);
+        using var serverCertificate = Issue("127.0.0.1", root, isAuthority: false);
+        var (current, calls) = (new X509Certificate2Collection(former), 0);
+        await using var server = new TlsServer(serverCertificate, root) { InsteadOfFirstConnection = () => current = [renewed, intermediate] };
+        using var store = new HttpStore(new StoreClientOptions
+        {
+            Endpoints = [new UriBuilder(server.Address) { Scheme = "https" }.Uri],
+            LearnsEndpoints = false,
+            Timeout = TimeSpan.FromSeconds(60),
+            TrustedAuthorities = [root],
+            ClientCertificateProvider = () => Interlocked.Increment(ref calls) == 1 ? throw new IOException("The file is being replaced.") : current,
+        });
+
+        var item = await store.GetAsync("a");
+
+        Assert.Equal("x"u8.ToArray(), item!.Value.ToArray());
+    }
+
+    [LinuxFact]
     public async Task Handshake_MayTakeLongerThanTheConnectTimeout()
     {
         using var root = Issue("root", issuer: null, isAuthority: true);

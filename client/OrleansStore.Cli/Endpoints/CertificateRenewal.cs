@@ -1,6 +1,4 @@
 using System.Net.Security;
-using System.Security.Authentication;
-using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Endpoints;
 
@@ -11,35 +9,8 @@ internal sealed class CertificateRenewal(ConnectionSecurity initial, Func<Connec
 {
     private volatile ConnectionSecurity? _renewed;
 
-    /// <summary>A handler fixes its TLS options at its first request. After a renewal, it is therefore given streams that already use TLS.</summary>
-    public void Configure(SocketsHttpHandler handler)
-    {
-        ConnectTimeouts.Separate(handler);
-        var connect = handler.ConnectCallback
-            ?? (static (context, cancellationToken) => ConnectTimeouts.ConnectAsync(context.DnsEndPoint, Timeout.InfiniteTimeSpan, cancellationToken));
-        handler.ConnectCallback = async (context, cancellationToken) =>
-        {
-            var address = context.InitialRequestMessage.RequestUri!;
-            var options = address.Scheme == Uri.UriSchemeHttps ? FindRenewed()?.CreateTlsOptions(address.IdnHost) : null;
-            var stream = await connect(context, cancellationToken);
-            return options is null ? stream : await SecureAsync(stream, options, cancellationToken);
-        };
-    }
-
-    private static async Task<Stream> SecureAsync(Stream stream, SslClientAuthenticationOptions options, CancellationToken cancellationToken)
-    {
-        var tls = new SslStream(stream);
-        try
-        {
-            await tls.AuthenticateAsClientAsync(options, cancellationToken);
-            return tls;
-        }
-        catch (Exception failure) when (failure is AuthenticationException or IOException or OperationCanceledException)
-        {
-            await tls.DisposeAsync();
-            throw;
-        }
-    }
+    /// <summary>Returns the options for a new connection, or null if the files have not changed.</summary>
+    public SslClientAuthenticationOptions? FindTlsOptions() => FindRenewed()?.CreateTlsOptions(host: null);
 
     private static IEnumerable<string> ThumbprintsOf(ConnectionSecurity security) =>
         security.Chain.Concat(security.Authorities).Select(static each => each.Thumbprint);

@@ -45,7 +45,7 @@ internal sealed class ConnectionSecurity
         options.TrustedAuthorities.AddRange(Authorities);
         options.ClientCertificate = Chain.FirstOrDefault();
         options.ClientCertificateChain.AddRange(Chain.Skip(1).ToArray());
-        options.ConfigureHandler += Renewal is null ? null : Renewal.Configure;
+        options.FindRenewedTls = Renewal is null ? null : Renewal.FindTlsOptions;
         return options;
     }
 

@@ -31,7 +31,14 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
             }
         }
 
-        if (options.ClientCertificate is { } certificate)
+        if (options.ClientCertificateProvider is { } provider)
+        {
+            var chain = provider();
+            tls.ClientCertificateContext = chain is [{ HasPrivateKey: true } own, ..]
+                ? SslStreamCertificateContext.Create(ForThisSystem(own), [.. chain.Skip(1)], offline: true)
+                : throw new InvalidOperationException("ClientCertificateProvider must return a certificate with its private key, followed by its chain.");
+        }
+        else if (options.ClientCertificate is { } certificate)
         {
             tls.ClientCertificateContext = SslStreamCertificateContext.Create(ForThisSystem(certificate), options.ClientCertificateChain, offline: true);
         }
@@ -49,13 +56,22 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
             ConnectTimeout = options.ConnectTimeout,
             MaxConnectionsPerServer = maxConnections,
             PooledConnectionLifetime = options.ConnectionLifetime,
-            SslOptions = CreateTlsOptions(options),
+            SslOptions = options.ClientCertificateProvider is null ? CreateTlsOptions(options) : new(),
 
             // The trace context belongs to the call, not to each attempt, and is set with the other headers.
             ActivityHeadersPropagator = null,
         };
         options.ConfigureHandler?.Invoke(sockets);
         ConnectTimeouts.Separate(sockets);
+        if (options.ClientCertificateProvider is not null)
+        {
+            RenewedTls.Use(sockets, () => CreateTlsOptions(options));
+        }
+        else if (options.FindRenewedTls is { } findRenewed)
+        {
+            RenewedTls.Use(sockets, findRenewed);
+        }
+
         HttpMessageHandler handler = options.Headers.Count == 0 ? sockets : new HeaderHandler(new Dictionary<string, string>(options.Headers), sockets);
         handler = multiplexes ? new MultiplexingHandler(options, time, handler) : handler;
         return Tokens is null ? handler : new TokenHandler(Tokens, handler);
