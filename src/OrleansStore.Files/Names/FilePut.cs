@@ -43,6 +43,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
         try
         {
             await writer.WriteAsync(reader, cancellationToken);
+            await quota.ConfirmAsync(cancellationToken);
             var change = NameChange.Put(await CompleteAsync(body, reader, cancellationToken), [], terms.Expiry, terms.Lease);
             return result = await commit.RunAsync(request ?? Describe(change.File), plan => new(Plan(plan, writer, change)), cancellationToken);
         }

@@ -24,15 +24,25 @@ internal sealed class QuotaLedger(KeyspaceRouter router)
     private MonotonicTime? _measuredAt;
     private TaskCompletionSource? _measuring;
 
+    private TimeSpan Age => _measuredAt is { } at ? router.Now - at : TimeSpan.MaxValue;
+
+    /// <summary>Returns whether a recent measurement leaves ample space for some more bytes.</summary>
+    public bool HasAmpleSpace(long bytes, long quota)
+    {
+        lock (_gate)
+        {
+            return Age <= _interval * StaleIntervals && bytes <= (quota - _usage.Bytes - _reservedBytes) / UnmeasuredDivisor;
+        }
+    }
+
     /// <summary>Raises a reservation if a recent measurement leaves ample space for it.</summary>
     public bool TryReserveAtOnce(QuotaReservation reservation, long bytes, long quota)
     {
         TimeSpan age;
         lock (_gate)
         {
-            age = _measuredAt is { } at ? router.Now - at : TimeSpan.MaxValue;
-            var free = quota - _usage.Bytes - _reservedBytes;
-            if (age > _interval * StaleIntervals || bytes - _reserved.GetValueOrDefault(reservation) > free / UnmeasuredDivisor)
+            age = Age;
+            if (!HasAmpleSpace(bytes - _reserved.GetValueOrDefault(reservation), quota))
             {
                 return false;
             }
@@ -62,7 +72,10 @@ internal sealed class QuotaLedger(KeyspaceRouter router)
             // All uploads to a path share the size of its file. Otherwise each further upload could store that much again.
             var uploaded = reservation.Part is null ? 0 : _usage.BytesOfUploadsTo(reservation.Path);
             usedBytes = _usage.Bytes;
-            foreach (var (other, reserved) in _reserved.Where(each => each.Key != reservation))
+
+            // A reservation that does not grow was already counted against the others of this process, so only stored bytes can displace it.
+            var grows = bytes > _reserved.GetValueOrDefault(reservation);
+            foreach (var (other, reserved) in _reserved.Where(each => grows && each.Key != reservation))
             {
                 var unmeasured = Math.Max(0, reserved - _usage.BytesOfPart(other.Part));
                 usedBytes += unmeasured;

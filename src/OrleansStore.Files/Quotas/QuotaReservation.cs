@@ -28,6 +28,13 @@ internal sealed class QuotaReservation(QuotaLedger? ledger, FileRecords records,
     /// <exception cref="StoreException"><see cref="ErrorCode.QuotaExceeded"/>.</exception>
     public ValueTask AppendAsync(long bytes, CancellationToken cancellationToken) => RaiseAsync(bytes, replaces: false, cancellationToken);
 
+    /// <summary>Checks the quota again before the commit, because other silos may have used it while the body arrived.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.QuotaExceeded"/>.</exception>
+    public ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
+        ledger is not null && _bytes > 0 && records.Rules.QuotaFileBytes is > 0 and var quota && !ledger.HasAmpleSpace(_bytes, quota)
+            ? MeasureAndReserveAsync(ledger, _bytes, quota, replaces: true, cancellationToken)
+            : default;
+
     public void Dispose() => _hasEnded = true;
 
     private async ValueTask RaiseAsync(long bytes, bool replaces, CancellationToken cancellationToken)
@@ -40,22 +47,27 @@ internal sealed class QuotaReservation(QuotaLedger? ledger, FileRecords records,
         // A body of unknown length comes here with every read. After its first measurement, it waits for another only before a refusal.
         if (!ledger.TryReserveAtOnce(this, bytes, quota) && !(_replacedBytes is { } known && ledger.TryReserve(this, bytes, known, quota, out _)))
         {
-            await await Task.WhenAny(ledger.MeasureAsync(), Task.Delay(records.Context.Timeout / 2, records.Router.Time, cancellationToken));
-            _replacedBytes = 0;
-            if (!ledger.TryReserve(this, bytes, replacedBytes: 0, quota, out _))
-            {
-                var present = replaces ? await records.GetAsync(FileLimits.KeyOf(path), cancellationToken) : null;
-                _replacedBytes = present is null ? 0 : FileRecordLayout.SizeOf(present.Value.Span);
-                if (!ledger.TryReserve(this, bytes, _replacedBytes.Value, quota, out var used))
-                {
-                    throw new StoreException(
-                        ErrorCode.QuotaExceeded,
-                        $"Files and open uploads use {ByteText.Of(used)} of the keyspace's quota of {ByteText.Of(quota)}, so {ByteText.Of(bytes)} do not fit. "
-                        + "Nothing changed. Delete files, abort uploads or raise the quota.");
-                }
-            }
+            await MeasureAndReserveAsync(ledger, bytes, quota, replaces, cancellationToken);
         }
 
         _bytes = bytes;
+    }
+
+    private async ValueTask MeasureAndReserveAsync(QuotaLedger shared, long bytes, long quota, bool replaces, CancellationToken cancellationToken)
+    {
+        await await Task.WhenAny(shared.MeasureAsync(), Task.Delay(records.Context.Timeout / 2, records.Router.Time, cancellationToken));
+        _replacedBytes = 0;
+        if (!shared.TryReserve(this, bytes, replacedBytes: 0, quota, out _))
+        {
+            var present = replaces ? await records.GetAsync(FileLimits.KeyOf(path), cancellationToken) : null;
+            _replacedBytes = present is null ? 0 : FileRecordLayout.SizeOf(present.Value.Span);
+            if (!shared.TryReserve(this, bytes, _replacedBytes.Value, quota, out var used))
+            {
+                throw new StoreException(
+                    ErrorCode.QuotaExceeded,
+                    $"Files and open uploads use {ByteText.Of(used)} of the keyspace's quota of {ByteText.Of(quota)}, so {ByteText.Of(bytes)} do not fit. "
+                    + "Nothing changed. Delete files, abort uploads or raise the quota.");
+            }
+        }
     }
 }

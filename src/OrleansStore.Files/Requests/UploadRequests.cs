@@ -85,6 +85,7 @@ internal sealed class PutPartRequest(UploadName name, int number, FileBody body)
         var (id, reader) = (scope.Runtime.Random.NextUInt64() | 1, new BodyReader(body, FileLimits.MaxFileBytes) { Quota = quota });
         using var writer = new ContentWriter(scope, Upload.Content, id);
         await writer.WriteAsync(reader, cancellationToken);
+        await quota.ConfirmAsync(cancellationToken);
         var attributes = FileDescription.Checked(await reader.CompleteAsync(cancellationToken));
         var part = new FilePartInfo(number, reader.Length, reader.Crc32C, scope.Now) { Id = id, Durability = writer.Durability ?? 0, Attributes = attributes };
         await FilePlan.RunAsync(scope, Plan, cancellationToken);

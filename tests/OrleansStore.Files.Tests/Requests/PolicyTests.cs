@@ -72,6 +72,26 @@ public sealed class PolicyTests : IDisposable
         Assert.Equal(2, puts.Count(static put => put.IsCompletedSuccessfully));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void RunningWrite_IsRefused_WhenAnotherDatacenterHasUsedTheQuota(bool isPart)
+    {
+        var (upload, resume) = (Upload("a"), new TaskCompletionSource());
+        using var stream = new ScriptedBody(Bytes(600_000), 10_000, () => resume.Task);
+        var body = new FileBody(stream) { Length = stream.Length };
+        Task write = isPart
+            ? _cluster.Begin(1, () => _cluster.ExecuteAsync(1, new PutPartRequest(upload, 1, body), Tenant))
+            : _cluster.Begin(1, () => _cluster.ExecuteAsync(1, new PutFileRequest("a", body, FileDescription.None, FileTerms.None), Tenant));
+        _cluster.RunUntil(() => stream.Position >= 10_000);
+
+        Run(PutOf("b", Bytes(600_000)), through: 2);
+        resume.SetResult();
+        _cluster.RunUntil(() => write.IsCompleted);
+
+        Assert.Equal(ErrorCode.QuotaExceeded, Assert.IsType<StoreException>(write.Exception?.InnerException).Code);
+    }
+
     [Fact]
     public void CopyAppendAndUndelete_AreRefused_WhenTheyDoNotFit()
     {
