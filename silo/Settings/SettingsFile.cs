@@ -84,7 +84,9 @@ internal static class SettingsFile
         const string Remedy = $$"""Put the settings into the section { "{{Section}}": { … } }.""";
         if (byOwnership[false].Where(LooksLikeSettings).Select(static member => member.Name).ToList() is { Count: > 0 } misplaced)
         {
-            (seen.Count == 0 ? settings.Errors : settings.Warnings).Add($"{path}: {string.Join(", ", misplaced)} has no effect. {Remedy}");
+            // Another program's section in appsettings.json may use the name of a setting, and earlier releases started with it.
+            var isOurs = needsSection || misplaced.Exists(static name => Find(name) is not null || name.Contains("Store", StringComparison.OrdinalIgnoreCase));
+            (seen.Count == 0 && isOurs ? settings.Errors : settings.Warnings).Add($"{path}: {string.Join(", ", misplaced)} has no effect. {Remedy}");
         }
         else if (needsSection && seen.Count == 0 && (!byOwnership.Contains(true) || byOwnership[false].Any(static member => !IsForeign(member))))
         {

@@ -36,6 +36,19 @@ public sealed class SettingsFileTests
     public void IgnoredSetting_IsReported(string json, string warning) =>
         Assert.Contains(warning, Assert.Single(Read(json).Warnings), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("""{"Agent": {"Datacenter": "west"}}""", 0, 1)]
+    [InlineData("""{"OrleanStore": {"Access": "on"}}""", 1, 0)]
+    public void DefaultFile_MayHaveSectionsOfOtherPrograms(string json, int errors, int warnings)
+    {
+        var (path, raw) = (Path.GetTempFileName(), new RawSettings());
+        File.WriteAllText(path, json);
+        SettingsFile.Read(path, raw);
+        File.Delete(path);
+
+        Assert.Equal((errors, warnings), (raw.Errors.Count, raw.Warnings.Count));
+    }
+
     [Fact]
     public void VariableInTwoSpellings_IsReported() =>
         Assert.Single(Reading.Of("", new Hashtable { ["ORLEANSSTORE__ACCESS"] = "off", ["OrleansStore__Access"] = "on" }).Warnings);
