@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
 
 namespace OrleansStore.Client.Http;
 
@@ -14,7 +16,9 @@ internal static class TransportFailure
 
     /// <summary>Describes a failure to connect. An untrusted certificate is not an outage, so a TLS failure includes its reason.</summary>
     public static string DescribeUnreachable(string origin, Exception exception) =>
-        exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+        exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } or { InnerException: AuthenticationException }
             ? $"The TLS handshake with {origin} failed: {(exception.InnerException ?? exception).Message}"
+            : exception.InnerException is CryptographicException or FileNotFoundException or UnauthorizedAccessException or InvalidOperationException
+                ? $"No connection to {origin} could be opened: {exception.InnerException.Message}"
             : $"{origin} cannot be reached.";
 }
