@@ -19,21 +19,27 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         var intact = regular.Except(damaged).ToList();
 
         // A backup that lacks data never takes the place of one that has them.
-        List<BackupId> lacking = [.. damaged];
+        List<BackupId> flawed = [.. damaged], selective = [];
         foreach (var id in intact)
         {
-            if (await folder.TryReadSummaryAsync(id, cancellationToken) is not { IsPartial: false, Excluded: null })
+            if (await folder.TryReadSummaryAsync(id, cancellationToken) is not { IsPartial: false } summary)
             {
-                lacking.Add(id);
+                flawed.Add(id);
+            }
+            else if (summary.Excluded is not null)
+            {
+                selective.Add(id);
             }
         }
 
         List<BackupId> doomed =
         [
-            .. regular.Except(retention.Select(regular, damaged, now)).Except(listing.Needed).Except(intact.TakeLast(1))
-                .Except(intact.Intersect(verified).TakeLast(1)).Except(retention.Select(regular, lacking, now)).Except(regular.Except(lacking).TakeLast(1)),
+            .. regular.Except(listing.Needed).Except(intact.Intersect(verified).TakeLast(1))
+                .Except(KeptWithout(damaged)).Except(KeptWithout(flawed)).Except(KeptWithout([.. flawed, .. selective])),
         ];
         return isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken);
+
+        IEnumerable<BackupId> KeptWithout(List<BackupId> lacking) => retention.Select(regular, lacking, now).Concat(regular.Except(lacking).TakeLast(1));
     }
 
     /// <summary>Deletes one backup.</summary>

@@ -157,6 +157,22 @@ public sealed class TroubledBackupTests : IDisposable
     }
 
     [Fact]
+    public void PartialBackup_DisplacesNoSuccessfulOne_WhenBothExcludeAKeyspace()
+    {
+        _store.PutKeyspace(new KeyspaceWish("cache") { Buckets = 1 });
+        _store.PutKeyspace(new KeyspaceWish("local") { Buckets = 1, Policy = new KeyspacePolicy { Synchronous = ["dc3"] } });
+        _store.Write("a", "1", "local");
+        var spec = new BackupSpec { Excluded = ["cache"] };
+        var successful = _store.Perform(new CreateBackupRequest(null, spec)).Backup!.Value;
+        _store.Kill(3);
+        Assert.Matches("is partial", Assert.Throws<StoreException>(() => _store.Perform(new CreateBackupRequest(null, spec))).Message);
+
+        Prune();
+
+        Assert.Contains(List().Backups, backup => backup.Id == successful);
+    }
+
+    [Fact]
     public void Schedule_LeavesOutItsKeyspaces_AndRefusesUnknownOnes()
     {
         _store.PutKeyspace(new KeyspaceWish("cache") { Buckets = 1 });
