@@ -151,7 +151,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     private void FindFiles(FileIndex index)
     {
         // A partial backup has said what it lacks. It still must not replace a keyspace unasked, because that may have the only copies.
-        var mayLackFiles = spec.SkipsDamaged || !reader.Manifest.Summary.HasCut || (reader.Manifest.Summary.IsPartial && !spec.Replaces);
+        var mayLackFiles = spec.SkipsDamaged || (reader.Manifest.Summary.IsPartial ? !spec.Replaces : !reader.Manifest.Summary.HasCut);
         foreach (var name in index.Names)
         {
             if (index.Find(name) is { } file)

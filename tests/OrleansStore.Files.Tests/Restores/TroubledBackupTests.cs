@@ -173,6 +173,24 @@ public sealed class TroubledBackupTests : IDisposable
     }
 
     [Fact]
+    public void PartialBackup_ReplacesNoKeyspaceUnasked_WhenItIsStoredAsARescue()
+    {
+        _store.PutKeyspace(new KeyspaceWish("cache") { Buckets = 1, Policy = new KeyspacePolicy { FileCopies = 1 } });
+        _store.Put(3, "far", ClusterCalls.RandomBytes(10_000), "cache");
+        _store.Kill(3);
+        var service = BackupService.Of(_store.RouterOf(1));
+        var id = BackupId.ForRescue(service.StoreId, service.Time.GetUtcNow());
+        _store.Run(1, async () =>
+        {
+            var writer = await BackupWriter.StartAsync(service.Folder(null), id, default);
+            await service.Environment.CopyAsync(writer, default);
+            await writer.CommitAsync(default);
+        });
+
+        Assert.Matches("--skip-damaged", _scene.Start().Refuse(new RestoreSpec(id) { Replaces = true }).Message);
+    }
+
+    [Fact]
     public void Schedule_LeavesOutItsKeyspaces_AndRefusesUnknownOnes()
     {
         _store.PutKeyspace(new KeyspaceWish("cache") { Buckets = 1 });
