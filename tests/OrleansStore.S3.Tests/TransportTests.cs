@@ -5,6 +5,7 @@ using Amazon.S3;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Hosting;
 using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Exchanges;
@@ -57,6 +58,29 @@ public sealed class TransportTests(S3Store store)
 
         await Until.TrueAsync("the broken upload has left", async () => await Record.ExceptionAsync(() => s3.GetBucketLocationAsync(bucket)) is null);
         await RefusedAsync(404, "NoSuchKey", store.S3.GetObjectAsync(bucket, "k"));
+    }
+
+    [Fact]
+    public async Task Xml_TakesMemory_OnlyAsItArrives()
+    {
+        var (bucket, shared) = (await store.CreateBucketAsync(), new SharedLimits(new(), TimeProvider.System));
+        using var s3 = Connect(await store.ServeS3Async(new(new(KeyId, Secret, "default"), new() { Shared = shared })), KeyId, Secret, retries: 0);
+        var url = new Uri(await s3.GetPreSignedURLAsync(
+            new() { Verb = HttpVerb.PUT, BucketName = bucket, Protocol = Protocol.HTTP, Expires = DateTime.UtcNow.AddHours(1) }));
+        using (var slow = new TcpClient())
+        {
+            await slow.ConnectAsync(url.Host, url.Port);
+            var head = $"PUT {url.PathAndQuery} HTTP/1.1\r\nHost: {url.Authority}\r\nContent-Length: 4000000\r\nExpect: 100-continue\r\n\r\n";
+            await slow.GetStream().WriteAsync(Encoding.ASCII.GetBytes(head));
+            using var answer = new StreamReader(slow.GetStream());
+            Assert.Equal("HTTP/1.1 100 Continue", await answer.ReadLineAsync());
+            Assert.Equal(0, shared.Answers.Used);
+
+            await slow.GetStream().WriteAsync(new byte[1_000_000]);
+            await Until.TrueAsync("the received bytes are counted", () => shared.Answers.Used > 0);
+        }
+
+        await Until.TrueAsync("the memory is released", () => shared.Answers.Used == 0);
     }
 
     [Fact]

@@ -22,9 +22,6 @@ namespace OrleansStore.S3.Exchanges;
 /// <param name="time">The clock.</param>
 internal sealed class S3Exchange(Exchange request, S3Target target, IStoreService store, RequestContext context, TimeProvider time) : IAsyncDisposable
 {
-    // The buffer of a document, its tree, and a response that repeats it take this multiple of its length.
-    private const int XmlMemoryFactor = 8;
-
     private VerifiedBody? _body;
 
     public Exchange Request => request;
@@ -69,12 +66,8 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
         : OpenBody(claims);
 
     /// <summary>Reads and verifies a body of XML; null if it is empty.</summary>
-    public async Task<XElement?> ReadXmlAsync(string root, BodyClaims claims)
-    {
-        var length = claims.Length ?? (Headers.TransferEncoding.Count > 0 ? S3Xml.MaxDocumentBytes : 0);
-        await request.ReserveAnswerAsync(XmlMemoryFactor * Math.Min(length, S3Xml.MaxDocumentBytes));
-        return await S3Xml.ReadAsync(OpenBody(claims), root, Aborted);
-    }
+    public Task<XElement?> ReadXmlAsync(string root, BodyClaims claims) =>
+        S3Xml.ReadAsync(OpenBody(claims), root, Aborted, reserve: bytes => request.Answer.Cover(bytes, mayRefuse: true));
 
     /// <summary>Creates the element that names the owner of something. Objects have no owners here, so it names the caller.</summary>
     public XElement Owner(string element = "Owner")

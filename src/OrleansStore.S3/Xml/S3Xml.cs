@@ -11,6 +11,9 @@ internal static class S3Xml
     /// <summary>The limit of a request's document. It fits 10,000 parts with their checksums, or 1,000 long keys.</summary>
     public const int MaxDocumentBytes = 4 * 1024 * 1024;
 
+    // The buffer of a document, its tree, and a response that repeats it take this multiple of its length.
+    private const int MemoryFactor = 8;
+
     private static readonly XNamespace Namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 
     // Keys may have control characters. Like S3, we write and accept them as character references, which XML 1.0 does not allow.
@@ -50,10 +53,10 @@ internal static class S3Xml
         return bytes.GetBuffer().AsMemory(0, (int)bytes.Length);
     }
 
-    /// <summary>Reads a body to its end, and parses it.</summary>
+    /// <summary>Reads a body to its end, and parses it. It reports its memory to <paramref name="reserve"/> as the bytes arrive.</summary>
     /// <returns>The root element; null if the body is empty.</returns>
     /// <exception cref="S3Exception">The body is too long, is not XML, or has another root element.</exception>
-    public static async Task<XElement?> ReadAsync(Stream body, string root, CancellationToken cancellationToken)
+    public static async Task<XElement?> ReadAsync(Stream body, string root, CancellationToken cancellationToken, Action<long>? reserve = null)
     {
         using var bytes = new MemoryStream();
         var buffer = new byte[4096];
@@ -65,8 +68,10 @@ internal static class S3Xml
             }
 
             bytes.Write(buffer, 0, count);
+            reserve?.Invoke(bytes.Capacity);
         }
 
+        reserve?.Invoke(MemoryFactor * bytes.Length);
         return bytes.Length == 0 ? null : Parse(bytes, root);
     }
 
