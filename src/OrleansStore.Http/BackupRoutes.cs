@@ -14,6 +14,7 @@ internal static class BackupRoutes
     private static readonly ApiParameter Target = new("target", "The name of the target. It can be left out if there is only one.") { Problems = [NotFound] };
     private static readonly ApiParameter AnyTarget = Target with { Description = "The name of a target. By default, all targets are read." };
     private static readonly ApiParameter AllowPlaintext = ApiParameter.Flag("allow-plaintext", "Writes without a key among encrypted backups.");
+    private static readonly ApiParameter NewTarget = ApiParameter.Flag("new-target", "Accepts that the earlier backups have vanished from the target.");
 
     public static void Map(RouteGroup api)
     {
@@ -22,7 +23,7 @@ internal static class BackupRoutes
             .Returns<BackupsAnswer>();
         api.Post("/v1/backups", "createBackup", BackupHandler.CreateAsync, "Starts a backup of all keyspaces.")
             .With(Target, new("exclude", "At most 50 keyspaces to leave out, separated by commas."), AllowPlaintext)
-            .With(ApiParameter.Flag("new-target", "Accepts that the earlier backups have vanished from the target."))
+            .With(NewTarget)
             .StartsOperation();
         api.Get("/v1/backups/{id}", "getBackup", BackupHandler.GetAsync, "Shows a backup and its keyspaces.")
             .With(Id, AnyTarget).Returns<BackupAnswer>().Fails(BackupDamaged);
@@ -49,7 +50,7 @@ internal static class BackupRoutes
             .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, PreconditionFailed, NotUpgraded, BackupDamaged);
         api.Delete("/v1/restores", "abortRestores", RestoreHandler.AbortAsync, "Starts to give up all unfinished restores.").StartsOperation();
         api.Post("/v1/backups/rescue", "rescueSurvivors", RestoreHandler.RescueAsync, "Starts to save what is left of a store that has lost its majority.")
-            .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."), AllowPlaintext)
+            .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."), AllowPlaintext, NewTarget)
             .With(ApiParameter.Flag("dry-run", "Only reports what would be saved and what may be lost."))
             .StartsOperation().Fails(BackupDamaged);
 

@@ -96,10 +96,10 @@ internal sealed class BackupCommand : CommandGroup
         Add(
             "rescue",
             "Saves what is left of a store that has lost its majority, as a backup.\nIt first says what may be lost. Send it to a survivor.",
-            [_target, _fillFrom, _isDryRun, _allowPlaintext],
+            [_target, _fillFrom, _isDryRun, _allowPlaintext, _newTarget],
             (session, arguments, cancellationToken) => BackupRescue.RunAsync(
                 session, arguments.GetValue(_target), arguments.GetValue(_fillFrom), arguments.GetValue(_isDryRun), arguments.GetValue(_allowPlaintext),
-                cancellationToken),
+                arguments.GetValue(_newTarget), cancellationToken),
             "ostore backup rescue --dry-run",
             $"ostore backup rescue --fill-from {ExampleId}");
     }

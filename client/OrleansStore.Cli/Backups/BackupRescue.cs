@@ -11,7 +11,7 @@ internal static class BackupRescue
     private const string BucketNote = "Bucket ";
 
     public static async Task<ExitCode> RunAsync(
-        CliSession session, string? target, string? fillFrom, bool isDryRun, bool allowsPlaintext, CancellationToken cancellationToken)
+        CliSession session, string? target, string? fillFrom, bool isDryRun, bool allowsPlaintext, bool isNewTarget, CancellationToken cancellationToken)
     {
         if (isDryRun || session.IsJson)
         {
@@ -29,7 +29,7 @@ internal static class BackupRescue
 
         async Task<StoreOperation> RescueAsync(bool reportsOnly) => await OperationProgress.FollowAsync(
             session,
-            await session.Connection.Backups.RunAsync(BackupCalls.Rescue(target, fillFrom, reportsOnly, allowsPlaintext), cancellationToken),
+            await session.Connection.Backups.RunAsync(BackupCalls.Rescue(target, fillFrom, reportsOnly, allowsPlaintext, isNewTarget), cancellationToken),
             cancellationToken);
     }
 }

@@ -36,28 +36,37 @@ internal sealed class TargetGuard(IStoreService store)
     /// <exception cref="StoreException">The target is empty, but has been used.</exception>
     public async Task<bool> CheckAsync(StoreFolder folder, CancellationToken cancellationToken)
     {
-        var key = new StoreKey(
-            NamespaceId.System, (byte[])[.. BackupKeys.TargetPrefix, .. SHA256.HashData(Encoding.UTF8.GetBytes($"{store.Datacenter} {folder.Location}"))]);
-        var past = await RecallAsync(folder.Location, key, cancellationToken);
-        var use = await folder.ExistsAsync(Area.Schedule, cancellationToken) ? TargetUse.Scheduled
-            : (await folder.ListIdsAsync(Area.Manifests, cancellationToken)).Exists(static id => !id.IsRescue) ? TargetUse.HasBackups
-            : TargetUse.Empty;
-        if (use == TargetUse.Empty && past != TargetUse.Empty)
-        {
-            throw new StoreException(
-                ErrorCode.Unsafe,
-                $"The backups and the schedule of this store have vanished from {folder.Location}. If its volume is not mounted, mount it. " +
-                "If it was emptied or replaced on purpose, run 'ostore backup create --new-target'.");
-        }
+        var (past, use) = await CompareAsync(folder, "create", cancellationToken);
 
         // If the store refuses the write, the next check repeats it.
-        if (use > past && await store.WriteAsync(Transaction.Of(Operation.Put(key, new[] { (byte)use })), default, Context, cancellationToken)
+        if (use > past && await store.WriteAsync(Transaction.Of(Operation.Put(KeyOf(folder), new[] { (byte)use })), default, Context, cancellationToken)
             is { Result.Status: WriteStatus.Applied })
         {
             _remembered[folder.Location] = use;
         }
 
         return use < past;
+    }
+
+    /// <summary>Compares a target with its past. It writes nothing, and needs no majority.</summary>
+    /// <exception cref="StoreException">The target is empty, but has been used.</exception>
+    public Task CheckForRescueAsync(StoreFolder folder, CancellationToken cancellationToken) => CompareAsync(folder, "rescue", cancellationToken);
+
+    private StoreKey KeyOf(StoreFolder folder) => new(
+        NamespaceId.System, (byte[])[.. BackupKeys.TargetPrefix, .. SHA256.HashData(Encoding.UTF8.GetBytes($"{store.Datacenter} {folder.Location}"))]);
+
+    private async Task<(TargetUse Past, TargetUse Present)> CompareAsync(StoreFolder folder, string command, CancellationToken cancellationToken)
+    {
+        var past = await RecallAsync(folder.Location, KeyOf(folder), cancellationToken);
+        var use = await folder.ExistsAsync(Area.Schedule, cancellationToken) ? TargetUse.Scheduled
+            : (await folder.ListIdsAsync(Area.Manifests, cancellationToken)).Exists(static id => !id.IsRescue) ? TargetUse.HasBackups
+            : TargetUse.Empty;
+        return use == TargetUse.Empty && past != TargetUse.Empty
+            ? throw new StoreException(
+                ErrorCode.Unsafe,
+                $"The backups and the schedule of this store have vanished from {folder.Location}. If its volume is not mounted, mount it. " +
+                $"If it was emptied or replaced on purpose, run 'ostore backup {command} --new-target'.")
+            : (past, use);
     }
 
     private async Task<TargetUse> RecallAsync(string location, StoreKey key, CancellationToken cancellationToken)

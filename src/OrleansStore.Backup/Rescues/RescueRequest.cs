@@ -16,6 +16,9 @@ internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isD
     /// <inheritdoc cref="BackupSpec.AllowsPlaintext"/>
     public bool AllowsPlaintext { get; init; }
 
+    /// <inheritdoc cref="BackupSpec.IsNewTarget"/>
+    public bool IsNewTarget { get; init; }
+
     public override string OperationName => "rescue";
 
     public override string? ChangeDescription => isDryRun ? null : $"rescue of the surviving buckets{(fillFrom is null ? null : $", filled from {fillFrom}")}";
@@ -34,6 +37,7 @@ internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isD
 
         async Task<BackupWriter> StartAsync(CancellationToken token)
         {
+            await (IsNewTarget ? Task.CompletedTask : service.Guard.CheckForRescueAsync(service.Folder(name), token));
             await (AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(service.Folder(name), token));
             return await BackupWriter.StartAsync(service.Folder(name), BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
         }

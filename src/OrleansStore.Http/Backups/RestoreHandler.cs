@@ -37,11 +37,12 @@ internal static class RestoreHandler
 
     public static async Task RescueAsync(Exchange exchange)
     {
-        var query = exchange.ReadQuery("target", "fill-from", "dry-run", "allow-plaintext");
+        var query = exchange.ReadQuery("target", "fill-from", "dry-run", "allow-plaintext", "new-target");
         var fillFrom = query.NonEmpty(1) is { } id ? BackupId.Parse(id) : default(BackupId?);
         var request = new RescueRequest(query.NonEmpty(0), fillFrom, isDryRun: query.Flag(2, "dry-run") == true)
         {
             AllowsPlaintext = query.Flag(3, "allow-plaintext") == true,
+            IsNewTarget = query.Flag(4, "new-target") == true,
         };
         await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(request));
     }

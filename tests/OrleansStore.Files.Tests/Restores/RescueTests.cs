@@ -93,6 +93,29 @@ public sealed class RescueTests : IDisposable
         Assert.Equal((true, false), (restored.Read(1, "near", "single") is not null, restored.Read(1, "far", "single") is not null));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void Rescue_RefusesAnEmptiedTarget_UnlessItIsNew(bool restarts)
+    {
+        var store = _scene.Start();
+        store.TakeBackup();
+        store.Write("last", "1");
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+        store.Kill(2);
+        store.Kill(3);
+        if (restarts)
+        {
+            store.Kill(1);
+            store.Start(1);
+        }
+
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+        _scene.Target.Objects.Clear();
+
+        Assert.Matches("rescue --new-target", Assert.Throws<StoreException>(() => Rescue(store)).Message);
+        Assert.Empty(_scene.Target.Objects);
+        Assert.Equal(["last=1"], RestoreElsewhere(store.Perform(new RescueRequest(null, null, isDryRun: false) { IsNewTarget = true })).List());
+    }
+
     [Fact]
     public void Transaction_IsReportedAsTorn_WhenOneParticipantHasNoSurvivor()
     {

@@ -47,13 +47,14 @@ internal static class BackupCalls
 
     public static JsonCall<StoreOperation> AbortRestores() => Start("abort-restores", HttpMethod.Delete, "/v1/restores");
 
-    public static JsonCall<StoreOperation> Rescue(string? target, string? fillFrom, bool isDryRun, bool allowsPlaintext = false) =>
+    public static JsonCall<StoreOperation> Rescue(string? target, string? fillFrom, bool isDryRun, bool allowsPlaintext = false, bool isNewTarget = false) =>
         Start("rescue", HttpMethod.Post, Address(
             "/v1/backups/rescue",
             ("target", target),
             ("fill-from", fillFrom),
             ("dry-run", isDryRun ? "true" : null),
-            ("allow-plaintext", allowsPlaintext ? "true" : null)));
+            ("allow-plaintext", allowsPlaintext ? "true" : null),
+            ("new-target", isNewTarget ? "true" : null)));
 
     /// <summary>Sets a schedule, or turns it off with null.</summary>
     public static AdministrativeCall<bool> Schedule(string target, BackupScheduleBody? schedule)
