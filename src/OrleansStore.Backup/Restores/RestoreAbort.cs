@@ -8,7 +8,7 @@ namespace OrleansStore.Backup.Restores;
 /// <param name="router">The router of the default keyspace.</param>
 internal sealed class RestoreAbort(KeyspaceRouter router)
 {
-    /// <summary>Empties and opens the default keyspace if it is being restored, and deletes the other keyspaces that are.</summary>
+    /// <summary>Deletes the keyspaces that the restores have created. The others are opened again, without the loaded records.</summary>
     /// <param name="note">Receives a sentence for each keyspace.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task RunAsync(Action<string> note, CancellationToken cancellationToken)
@@ -24,11 +24,7 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
             }
             else if (router.Map.Topology is var topology && topology.FindRestore(mark.Keyspace) == mark)
             {
-                var name = topology.Keyspaces.First(keyspace => keyspace.Id == mark.Keyspace).Name;
-
-                // No caller has used the keyspace, so it has no transactions to finish first.
-                await router.Status.DeleteKeyspaceAsync(name, cancellationToken);
-                note($"The keyspace {name}, which was being restored from the backup {mark.Backup}, is deleted.");
+                note(await AbortAsync(topology.Keyspaces.First(keyspace => keyspace.Id == mark.Keyspace), mark, cancellationToken));
             }
         }
 
@@ -50,5 +46,19 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
         }
 
         await router.Status.Restores.OpenAsync([mark], cancellationToken);
+    }
+
+    private async Task<string> AbortAsync(Keyspace keyspace, RestoreMark mark, CancellationToken cancellationToken)
+    {
+        // A restore creates and marks a keyspace in one epoch. One that was changed since then may be older than the mark, so it stays too.
+        if (keyspace.State == KeyspaceState.Active && keyspace.Changed != mark.Epoch)
+        {
+            await EmptyAsync(new RestoreChannel(await router.Directory.OpenAsync(keyspace.Name, cancellationToken), mark), cancellationToken);
+            return $"The keyspace {keyspace.Name} is open again, without the records of the backup {mark.Backup}.";
+        }
+
+        // No caller has used the keyspace, so it has no transactions to finish first.
+        await router.Status.DeleteKeyspaceAsync(keyspace.Name, cancellationToken);
+        return $"The keyspace {keyspace.Name}, which was being restored from the backup {mark.Backup}, is deleted.";
     }
 }

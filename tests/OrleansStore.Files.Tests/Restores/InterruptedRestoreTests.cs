@@ -118,6 +118,35 @@ public sealed class InterruptedRestoreTests : IDisposable
     }
 
     [Fact]
+    public void Abort_KeepsAKeyspaceThatExisted_WithoutTheLoadedRecords()
+    {
+        var store = _scene.Start();
+        store.PutKeyspace(new("mine") { Buckets = 2 });
+        _scene.PauseWhileLoading(store, afterReads: 2);
+        store.Execute(1, new RestoreRequest(_spec with { Keyspace = "default", As = "mine" }));
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.NotEqual(0, store.Execute(2, new KeyspaceUsageRequest(), "mine").Records);
+
+        store.Perform(new AbortRestoresRequest(), through: 2);
+
+        store.Write("a", "1", "mine");
+        Assert.Equal(["a=1"], store.List("mine"));
+    }
+
+    [Fact]
+    public void Abort_KeepsAWriteThatCameJustBeforeTheMark()
+    {
+        var store = _scene.Start();
+        store.PutKeyspace(new("mine") { Buckets = 2 });
+        store.Write("a", "1", "mine");
+        store.Run(1, () => store.RouterOf(1).Status.Restores.MarkAsync(new("mine") { MustExist = true }, _spec.MarkedBackup, "orders", default));
+
+        store.Perform(new AbortRestoresRequest());
+
+        Assert.Equal(["a=1"], store.List("mine"));
+    }
+
+    [Fact]
     public void Restore_Fails_WhenItsKeyspaceIsDeletedMeanwhile()
     {
         var (store, operation, resumed) = BeginAndPause();
