@@ -105,6 +105,22 @@ public sealed class BudgetTests(EtcdStore store)
     }
 
     [Fact]
+    public async Task LargeTransaction_WaitsOnlyForTheMemoryThatItNeeds()
+    {
+        const int Held = Capacity / 3;
+        using var etcd = await ConnectAsync(keys: 4);
+        var records = (await etcd.ListAsync()).Kvs;
+        await Budget.TakeAsync(Held, default);
+
+        Assert.Equal(records, (await etcd.Keys.TxnAsync(new() { Success = { Read(etcd) } })).Responses[0].ResponseRange.Kvs);
+        var larger = etcd.Keys.TxnAsync(new() { Success = { Read(etcd), Read(etcd) } }).ResponseAsync;
+        await Until.TrueAsync("the larger one waits, and holds nothing", () => Budget.Waiting == 1 && Budget.Used == Held);
+        Budget.Return(Held);
+
+        Assert.Equal([records, records], (await larger).Responses.Select(static each => each.ResponseRange.Kvs));
+    }
+
+    [Fact]
     public void TransactionOfManyEmptySteps_IsRefusedBeforeItIsBuilt()
     {
         var json = Bytes($$"""{"success": [{{string.Join(',', Enumerable.Repeat("{}", 1 << 16))}}]}""");

@@ -14,6 +14,8 @@ namespace OrleansStore.Etcd.KeyValues;
 /// </remarks>
 internal sealed class LargeResults(EtcdCall call)
 {
+    private const int FirstAttemptBytes = 4 * 1024 * 1024;
+
     private readonly List<KeyRange> _deleted = [];
     private readonly List<PutRequest> _puts = [];
 
@@ -21,6 +23,8 @@ internal sealed class LargeResults(EtcdCall call)
     private readonly Dictionary<(RangeRequest Range, int Limit), RangeReply> _early = [];
     private long _bytes;
     private long _before;
+    private long _reservedBytes;
+    private long _neededBytes;
 
     private long MaxBytes => call.Front.Facade.Answers.LargestAnswerBytes;
 
@@ -28,18 +32,27 @@ internal sealed class LargeResults(EtcdCall call)
     /// <param name="perform">Applies a transaction, and returns its response and whether it changed a key.</param>
     public async Task<TxnResponse> RunAsync(TxnRequest request, Func<TxnRequest, Task<(TxnResponse Response, bool HasChanged)>> perform)
     {
-        await call.Exchange.ReserveAnswerAsync(MaxBytes);
+        _reservedBytes = Math.Min(FirstAttemptBytes, MaxBytes);
+        await call.Exchange.ReserveAnswerAsync(_reservedBytes);
         if (StepsOf(request).Any(static step => step.RequestRange is null))
         {
-            await RequireFitAsync(request.Failure);
-            await RequireFitAsync(request.Success);
+            await ReadWithinBudgetAsync(() => RequireFitAsync(request.Failure));
+            await ReadWithinBudgetAsync(() => RequireFitAsync(request.Success));
         }
 
         var (response, hasChanged) = await perform(WithoutRecords(request));
-        (_before, _bytes) = (response.Header.Revision - (hasChanged ? 1 : 0), 0);
+        _before = response.Header.Revision - (hasChanged ? 1 : 0);
         try
         {
-            await FillAsync(request, response);
+            await ReadWithinBudgetAsync(async () =>
+            {
+                var filled = response.Clone();
+                _bytes = 0;
+                _deleted.Clear();
+                _puts.Clear();
+                await FillAsync(request, filled);
+                response = filled;
+            });
         }
         catch (Exception failure) when (hasChanged && failure is RpcException or StoreException)
         {
@@ -79,10 +92,38 @@ internal sealed class LargeResults(EtcdCall call)
         _ => null,
     };
 
+    /// <summary>Repeats reads with a larger reservation until they fit. No records are held during the wait, so readers cannot deadlock.</summary>
+    private async Task ReadWithinBudgetAsync(Func<Task> read)
+    {
+        while (true)
+        {
+            try
+            {
+                await read();
+                return;
+            }
+            catch (RpcException) when (_neededBytes > _reservedBytes)
+            {
+                _early.Clear();
+                _reservedBytes = _neededBytes;
+            }
+
+            await call.Exchange.ReserveAnswerAsync(_reservedBytes);
+        }
+    }
+
+    /// <summary>Requests a larger reservation, and returns the error that the caller gets if there can be none.</summary>
+    private RpcException Outgrow(long expectedBytes)
+    {
+        _neededBytes = Math.Min(Math.Max(_reservedBytes + (_reservedBytes / 2), expectedBytes + (expectedBytes / 8)), MaxBytes);
+        return RangeHandler.TooLarge(call);
+    }
+
     /// <summary>Refuses a branch whose records are too large, while nothing has been changed.</summary>
     private async Task RequireFitAsync(IEnumerable<RequestOp> branch)
     {
-        _bytes = 0;
+        // The ranges may also return the values that the branch puts.
+        _bytes = StepsOf(branch).Sum(static step => step.RequestPut?.CalculateSize() ?? 0);
         _early.Clear();
         foreach (var range in StepsOf(branch).Select(ReadOf).OfType<RangeRequest>())
         {
@@ -147,11 +188,12 @@ internal sealed class LargeResults(EtcdCall call)
     {
         if (!_early.Remove((range, limit), out var reply) || Translation.NumberOf(reply.Revision) != revision)
         {
-            var (dated, left) = (new RangeRequest(range) { Revision = revision }, MaxBytes - _bytes);
-            reply = left > 0 ? await RangeHandler.ReadAsync(call, dated, limit, left, ReadConsistency.Linearizable) : throw RangeHandler.TooLarge(call);
+            var (dated, left) = (new RangeRequest(range) { Revision = revision }, _reservedBytes - _bytes);
+            reply = left > 0 ? await RangeHandler.ReadAsync(call, dated, limit, left, ReadConsistency.Linearizable) : throw Outgrow(_bytes);
         }
 
-        _bytes += BudgetedReads.SizeOf(reply.Records);
-        return reply.More && reply.Records.Length < limit ? throw RangeHandler.TooLarge(call) : reply;
+        var (size, count) = (BudgetedReads.SizeOf(reply.Records), reply.Records.Length);
+        _bytes += size;
+        return reply.More && count < limit ? throw Outgrow(_bytes + (size / Math.Max(count, 1) * (Math.Min(reply.Count, limit) - count))) : reply;
     }
 }
