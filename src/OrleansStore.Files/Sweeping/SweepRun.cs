@@ -21,7 +21,7 @@ internal sealed class SweepRun(UpkeepContext context)
     /// <summary>The first error that made the sweep skip a part of the disk; null if there was none.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>Whether the disk has a keyspace that neither serves nor is deleted. It is left alone.</summary>
+    /// <summary>Whether the disk has a keyspace that does not serve and was not dropped. It is left to the next sweep.</summary>
     public bool HasUndecidedKeyspace { get; private set; }
 
     /// <summary>Whether the records were not read, because no disk of the store had a copy.</summary>
@@ -51,7 +51,9 @@ internal sealed class SweepRun(UpkeepContext context)
         {
             var present = await _disk.ListKeyspacesAsync(cancellationToken);
             var serving = _catalog.Keyspaces;
-            HasUndecidedKeyspace = present.Except(serving).Any(keyspace => !_catalog.IsDeleted(keyspace));
+
+            // This includes a keyspace that was deleted after the step above. Its copies are still on the disk, and may be plaintext.
+            HasUndecidedKeyspace = present.Except(serving).Any();
 
             // Records may name copies in keyspaces of which the disk has no trace. But reading them wakes every bucket, which a store without files is spared.
             var mayMissCopies = !isNew && (storeHasBlocks || present.Count > 0);

@@ -27,6 +27,9 @@ internal sealed class FakeCatalog(TimeProvider time) : IBlockCatalog
     /// <summary>Runs after the records of a list were selected, before each is returned. It may throw.</summary>
     public Action<StoreKey>? BeforeRecord { get; set; }
 
+    /// <summary>Runs after <see cref="IsDeleted"/> has chosen its result.</summary>
+    public Action? AfterDeletionCheck { get; set; }
+
     public IReadOnlyList<KeyspaceId> Keyspaces => [.. Serving];
 
     public long DeletedKeyspaceCount => Deleted.Count;
@@ -46,7 +49,12 @@ internal sealed class FakeCatalog(TimeProvider time) : IBlockCatalog
 
     public void Remove(BlockHome home, CopyId copy) => _records.Remove((home.Keyspace, KeyOf(home, copy)));
 
-    public bool IsDeleted(KeyspaceId keyspace) => Deleted.Contains(keyspace);
+    public bool IsDeleted(KeyspaceId keyspace)
+    {
+        var isDeleted = Deleted.Contains(keyspace);
+        AfterDeletionCheck?.Invoke();
+        return isDeleted;
+    }
 
     public ValueTask<BucketId> FindBucketAsync(BlockHome home, CancellationToken cancellationToken) =>
         new(new BucketId((uint)home.Content.Bits >> 8) { Keyspace = home.Keyspace });

@@ -221,6 +221,20 @@ public sealed class SweepTests : IDisposable
     }
 
     [Fact]
+    public void Plaintext_IsNotReportedAsGone_WhileAJustDeletedKeyspaceHasIt()
+    {
+        var copy = _bench.StoreNamed(keyspace: 1);
+        var tally = _bench.Disk.State.Plaintext = new PlaintextTally(isNew: false);
+        _bench.Catalog.AfterDeletionCheck = () => _bench.Catalog.Deleted.Add(copy.Home.Keyspace);
+
+        _bench.Start();
+        _bench.World.RunUntil(() => tally.Count is not null, Day);
+
+        Assert.True(tally.Count is { Copies: 0 });
+        Assert.Equal("gone", _bench.PlaceOf(copy));
+    }
+
+    [Fact]
     public void Sweep_GoesOnWithOtherShards_WhenAFileCannotBeRenamed()
     {
         var (stuck, other) = (_bench.Store(shard: 1), _bench.Store(shard: 2));
