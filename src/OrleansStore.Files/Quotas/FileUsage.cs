@@ -21,19 +21,25 @@ internal sealed class FileUsage(long[] fileBytesByBucket, Dictionary<StoreKey, (
     public long BytesOfUploadsTo(string path) => _parts.Values.Where(part => part.Path == path).Sum(static part => part.Bytes);
 
     /// <summary>Takes the next measurement. A bucket that does not answer counts as it did in this one, so that writes to the others continue.</summary>
+    /// <returns><see cref="None"/> if the first measurement is incomplete.</returns>
     public async Task<FileUsage> MeasureAgainAsync(FileRecords records)
     {
         var statistics = records.Router.Statistics;
         var surveys = await statistics.QueryAllBucketsAsync(
             bucket => statistics.ReadAsync(bucket, ReadConsistency.Linearizable, CancellationToken.None), isFailure: static _ => false);
-        long[] files = [.. surveys.Select((survey, bucket) => survey?.FileBytes ?? _fileBytesByBucket.ElementAtOrDefault(bucket))];
+        if (this == None && surveys.Contains(null))
+        {
+            return None;
+        }
+
+        long[] files = [.. surveys.Select((survey, bucket) => survey?.FileBytes ?? _fileBytesByBucket[bucket])];
         try
         {
             return new FileUsage(files, await ReadPartsAsync(records));
         }
         catch (StoreException failure) when (failure.IsTransient)
         {
-            return new FileUsage(files, _parts);
+            return this == None ? None : new FileUsage(files, _parts);
         }
     }
 

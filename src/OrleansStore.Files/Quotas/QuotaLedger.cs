@@ -24,7 +24,10 @@ internal sealed class QuotaLedger(KeyspaceRouter router)
     private MonotonicTime? _measuredAt;
     private TaskCompletionSource? _measuring;
 
-    private TimeSpan Age => _measuredAt is { } at ? router.Now - at : TimeSpan.MaxValue;
+    /// <summary>Whether a measurement has covered all buckets. Until then the usage is unknown.</summary>
+    public bool IsMeasured => Volatile.Read(ref _usage) != FileUsage.None;
+
+    private TimeSpan Age => IsMeasured && _measuredAt is { } at ? router.Now - at : TimeSpan.MaxValue;
 
     /// <summary>Returns whether a recent measurement leaves ample space for some more bytes.</summary>
     public bool HasAmpleSpace(long bytes, long quota)

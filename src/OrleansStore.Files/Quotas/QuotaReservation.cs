@@ -55,7 +55,14 @@ internal sealed class QuotaReservation(QuotaLedger? ledger, FileRecords records,
 
     private async ValueTask MeasureAndReserveAsync(QuotaLedger shared, long bytes, long quota, bool replaces, CancellationToken cancellationToken)
     {
-        await await Task.WhenAny(shared.MeasureAsync(), Task.Delay(records.Context.Timeout / 2, records.Router.Time, cancellationToken));
+        var timeout = shared.IsMeasured ? records.Context.Timeout / 2 : records.Context.Timeout;
+        await await Task.WhenAny(shared.MeasureAsync(), Task.Delay(timeout, records.Router.Time, cancellationToken));
+        if (!shared.IsMeasured)
+        {
+            throw new StoreException(
+                ErrorCode.Unavailable, "The file quota cannot be checked, because not all buckets reported their size. Nothing changed.", isTransient: true);
+        }
+
         _replacedBytes = 0;
         if (!shared.TryReserve(this, bytes, replacedBytes: 0, quota, out _))
         {

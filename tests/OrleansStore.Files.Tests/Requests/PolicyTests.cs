@@ -105,6 +105,21 @@ public sealed class PolicyTests : IDisposable
     }
 
     [Fact]
+    public void Put_IsNotAdmitted_WhenTheFirstMeasurementFails()
+    {
+        Run(PutOf("a", Bytes(Quota)), through: 2);
+        _cluster.Kill(2);
+        _cluster.Kill(3);
+        _cluster.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Matches("quota cannot be checked", Assert.Throws<StoreException>(() => Run(PutOf("b", Bytes(100_000)))).Message);
+
+        _cluster.Start(2);
+        _cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        Refuse(PutOf("b", Bytes(100_000)));
+    }
+
+    [Fact]
     public void SmallerReplacement_Succeeds_AboveTheQuota()
     {
         Run(PutOf("a", Bytes(Quota)));
