@@ -1,5 +1,12 @@
 using System.Globalization;
+using System.IO.Pipelines;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Tests.Support;
 
@@ -138,6 +145,68 @@ public sealed class SlowCallerTests
         await host.AwaitMetricAsync("orleansstore_http_answer_stalled_total{datacenter=\"dc1\"} 1");
         Assert.True(await stalled.EndsAsync());
         await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"dc1\"} 0");
+    }
+
+    [Fact]
+    public async Task SteadyReader_GetsAllBytes_LongAfterTheStallTimeout()
+    {
+        var (time, http) = (new FakeTimeProvider(), new DefaultHttpContext());
+        var line = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
+        var budget = new AnswerBudget(Mebibyte, time) { StallTimeout = new HttpFacadeOptions().StalledAnswerTimeout };
+        http.Response.Body = line.Writer.AsStream();
+
+        var sending = new PacedOutput(http, budget).WriteAsync(new byte[Mebibyte]).AsTask();
+        for (var received = 0L; received < Mebibyte;)
+        {
+            // The documented minimum is 256 KiB in a minute.
+            var bytes = (await line.Reader.ReadAsync()).Buffer;
+            received += bytes.Length;
+            time.Advance(TimeSpan.FromMinutes(bytes.Length / (256.0 * 1024)));
+            line.Reader.AdvanceTo(bytes.End);
+        }
+
+        await sending;
+        Assert.Equal(0, budget.Stalled);
+    }
+
+    // Kestrel's clock cannot be replaced, so this checks the limit of a running server.
+    [Fact]
+    public async Task Server_CutsOffNoDownload_BeforeTheFacadeWould()
+    {
+        await using var host = await TestHost.StartAsync();
+
+        var rate = host.App.Services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.MinResponseDataRate!;
+
+        Assert.InRange(rate.GracePeriod, 2 * new HttpFacadeOptions().StalledAnswerTimeout, TimeSpan.MaxValue);
+        Assert.InRange(rate.BytesPerSecond, 1, 256 * 1024 / 60);
+    }
+
+    [Fact]
+    public async Task StoreFailure_AfterTheCallerHasLeft_IsNoFault_AndFreesTheSlot()
+    {
+        var (entered, ended) = (new TaskCompletionSource(), new TaskCompletionSource<Exception?>());
+        var store = new ScriptedStore
+        {
+            Read = async (_, left) =>
+            {
+                entered.SetResult();
+                await Task.WhenAny(Task.Delay(Timeout.Infinite, left));
+                throw new StoreException(ErrorCode.Unavailable, "No majority.", isTransient: true);
+            },
+        };
+        await using var host = await TestHost.StartAsync(
+            store,
+            new() { MaxConcurrentRequests = 1 },
+            use: app => app.Use(async (http, next) => ended.TrySetResult(await Record.ExceptionAsync(() => next(http)))));
+        using (var caller = await host.ConnectAsync())
+        {
+            await caller.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\n\r\n");
+            await entered.Task.WaitAsync(host.Client.Timeout);
+        }
+
+        Assert.Null(await ended.Task.WaitAsync(host.Client.Timeout));
+        Assert.Equal(201, (await host.PutAsync("a", "1")).Status);
+        Assert.Empty(host.Complaints);
     }
 
     [Fact]

@@ -22,6 +22,7 @@ public class EtcdStore : IAsyncLifetime, IDisposable
 {
     private readonly TestFolder _folder = new();
     private readonly List<WebApplication> _servers = [];
+    private readonly List<EmbeddedDatacenter> _others = [];
     private EmbeddedDatacenter _datacenter = null!;
     private int _names;
 
@@ -39,18 +40,24 @@ public class EtcdStore : IAsyncLifetime, IDisposable
 
     protected virtual AccessMode Mode => AccessMode.Off;
 
+    protected virtual IReadOnlyList<string> OtherDatacenters => [];
+
     public async Task InitializeAsync()
     {
         await File.WriteAllTextAsync(_folder.Child("root"), $"{TokenHash.Of(RootToken)}\n");
-        var options = new EmbeddedOptions
+        string[] names = ["one", .. OtherDatacenters];
+        var peers = names.ToDictionary(static name => name, static _ => new PeerEndpoint("127.0.0.1", FreePorts.Take()));
+        var options = names.Select(name => new EmbeddedOptions
         {
-            Datacenter = "one",
-            Peers = new Dictionary<string, PeerEndpoint> { ["one"] = new("127.0.0.1", FreePorts.Take()) },
+            Datacenter = name,
+            Peers = peers,
             DataDirectory = _folder.Path,
             BucketCount = 1,
-            Access = new() { Mode = Mode, RootTokenFile = _folder.Child("root"), AuditLogFile = _folder.Child("audit.log") },
-        };
-        _datacenter = await EmbeddedDatacenter.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System);
+            Access = new() { Mode = Mode, RootTokenFile = _folder.Child("root"), AuditLogFile = _folder.Child($"audit-{name}.log") },
+        });
+        var started = await Task.WhenAll(options.Select(static each => EmbeddedDatacenter.StartAsync(each, NullLoggerFactory.Instance, TimeProvider.System)));
+        _datacenter = started[0];
+        _others.AddRange(started.Skip(1));
         var http = await StartAsync(server => server.Listen(IPAddress.Loopback, 0), _ => { }, app => app.MapOrleansStore(Store, new(), TimeProvider.System));
         HttpEndpoint = new Uri(http.Urls.First());
         Endpoint = new Uri((await ServeAsync(OptionsFor("etcd"))).Urls.First());
@@ -67,6 +74,7 @@ public class EtcdStore : IAsyncLifetime, IDisposable
             await server.DisposeAsync();
         }
 
+        await StopOtherDatacentersAsync();
         await _datacenter.DisposeAsync();
     }
 
@@ -89,9 +97,15 @@ public class EtcdStore : IAsyncLifetime, IDisposable
     internal Task<WebApplication> ServeAsync(EtcdOptions options, ServerTls? tls = null) => StartAsync(
         server => server.ListenForEtcd(new(IPAddress.Loopback, 0), tls), services => services.AddEtcd(Store, options, TimeProvider.System), EtcdServer.MapEtcd);
 
+    internal async Task StopOtherDatacentersAsync()
+    {
+        await Task.WhenAll(_others.Select(static other => other.DisposeAsync().AsTask()));
+        _others.Clear();
+    }
+
     internal async Task<string> ReadAuditLogAsync()
     {
-        using var reader = new StreamReader(new FileStream(_folder.Child("audit.log"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        using var reader = new StreamReader(new FileStream(_folder.Child("audit-one.log"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
         return await reader.ReadToEndAsync();
     }
 
@@ -116,6 +130,12 @@ public class EtcdStore : IAsyncLifetime, IDisposable
 public sealed class GuardedEtcdStore : EtcdStore
 {
     protected override AccessMode Mode => AccessMode.On;
+}
+
+/// <summary>The same store with two more datacenters.</summary>
+public sealed class ReplicatedEtcdStore : EtcdStore
+{
+    protected override IReadOnlyList<string> OtherDatacenters => ["two", "three"];
 }
 
 /// <summary>The tests that share one <see cref="EtcdStore"/>. They run one at a time, so each sees only its own revisions.</summary>

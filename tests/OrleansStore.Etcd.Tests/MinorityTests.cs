@@ -1,0 +1,28 @@
+using Etcdserverpb;
+using Grpc.Core;
+using OrleansStore.Etcd.Tests.Support;
+using OrleansStore.Integration.Harness;
+
+namespace OrleansStore.Etcd.Tests;
+
+[Trait("Category", "Integration")]
+public sealed class MinorityTests(ReplicatedEtcdStore store) : IClassFixture<ReplicatedEtcdStore>
+{
+    [Fact]
+    public async Task SingleCall_IsRefusedWithoutAMajority_OnlyIfItRequiresALeader()
+    {
+        using var etcd = store.Connect();
+        var hasLeader = new Metadata { { "hasleader", "true" } };
+        var local = new RangeRequest { Key = etcd.Key("a"), Serializable = true };
+        await etcd.Keys.PutAsync(new() { Key = local.Key }, hasLeader);
+        await Until.TrueAsync("this member has the key", async () => (await etcd.Keys.RangeAsync(local, hasLeader)).Count == 1);
+
+        await store.StopOtherDatacentersAsync();
+
+        await Until.TrueAsync("the member misses its leader", async () => await Record.ExceptionAsync(ReadAsync) is not null);
+        await Connection.RefusedAsync(StatusCode.Unavailable, "etcdserver: no leader", ReadAsync());
+        Assert.Single((await etcd.Keys.RangeAsync(local)).Kvs);
+
+        Task ReadAsync() => etcd.Keys.RangeAsync(local, hasLeader).ResponseAsync;
+    }
+}
