@@ -12,9 +12,6 @@ internal static class Area
     /// <summary>One marker for each run that has not finished. It contains the id of the backup whose objects the run reuses.</summary>
     public const string Runs = "runs";
 
-    /// <summary>Lists of the objects that a run has stored so far. If the run fails, the next one reuses these objects.</summary>
-    public const string Progress = "progress";
-
     /// <summary>One marker for each backup that passed verification. It contains the time.</summary>
     public const string Verified = "verified";
 

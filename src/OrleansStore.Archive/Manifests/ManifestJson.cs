@@ -12,7 +12,6 @@ namespace OrleansStore.Archive.Manifests;
     UseStringEnumConverter = true,
     Converters = [typeof(BackupIdConverter), typeof(StoreIdConverter)])]
 [JsonSerializable(typeof(BackupManifest))]
-[JsonSerializable(typeof(List<ObjectReference>))]
 internal sealed partial class ManifestJson : JsonSerializerContext
 {
     internal sealed class BackupIdConverter : JsonConverter<BackupId>

@@ -86,7 +86,6 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         var objects = await SweepAsync(Area.Chunks, (run, number) => !live.Contains(run, number))
             + await SweepAsync(Area.Blobs, (run, number) => !live.Contains(run, number));
         await SweepAsync(Area.Runs, (_, _) => true);
-        await SweepAsync(Area.Progress, (_, _) => true);
         await SweepAsync(Area.Manifests, (_, rest) => rest.EndsWith(FolderBackupTarget.PartialSuffix, StringComparison.Ordinal));
         await SweepAsync(Area.Verified, (run, _) => !kept.Contains(run));
 

@@ -228,7 +228,7 @@ internal sealed class BackupWriter
             return;
         }
 
-        foreach (var area in (string[])[Area.Chunks, Area.Blobs, Area.Progress])
+        foreach (var area in (string[])[Area.Chunks, Area.Blobs])
         {
             await foreach (var name in _folder.ListAsync($"{area}/{Id}", cancellationToken))
             {

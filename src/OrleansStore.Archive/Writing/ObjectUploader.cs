@@ -8,7 +8,6 @@ namespace OrleansStore.Archive.Writing;
 internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCodec codec, UnfinishedRuns unfinished)
 {
     private readonly List<Task> _pending = [];
-    private readonly List<ObjectReference> _unlisted = [];
     private long _objects;
     private long _writtenBytes;
     private long _resumedBytes;
@@ -64,26 +63,5 @@ internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCod
         stored.Dispose();
         await Files.CheckAsync(area, reference, cancellationToken);
         Interlocked.Add(ref _writtenBytes, reference.StoredBytes);
-        if (!run.IsRescue && AddToBatch(reference) is { } batch)
-        {
-            await folder.WriteAsync(ObjectFiles.NameOf(Area.Progress, reference), UnfinishedRuns.EncodeBatch(batch, codec), cancellationToken);
-        }
-    }
-
-    /// <returns>The batch if it is now full.</returns>
-    private List<ObjectReference>? AddToBatch(ObjectReference reference)
-    {
-        lock (_unlisted)
-        {
-            _unlisted.Add(reference);
-            if (_unlisted.Count < UnfinishedRuns.BatchObjects)
-            {
-                return null;
-            }
-
-            List<ObjectReference> batch = [.. _unlisted];
-            _unlisted.Clear();
-            return batch;
-        }
     }
 }

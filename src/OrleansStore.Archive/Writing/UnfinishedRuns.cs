@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
@@ -8,28 +7,20 @@ namespace OrleansStore.Archive.Writing;
 
 /// <summary>The objects that runs since the newest backup stored before they failed. A run reuses them by their hash. Immutable once it is read.</summary>
 /// <remarks>
-/// A run lists its objects in batches under <see cref="Area.Progress"/>, as JSON in the form of an object. The few that no batch lists are read. An object or
-/// batch that cannot be decoded is damaged or has another key, and is not reused.
+/// Each object is read, and its hash is computed from its present bytes. So an altered object is never found. One that cannot be decoded is damaged or has
+/// another key.
 /// </remarks>
 internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec)
 {
-    public const int BatchObjects = 64;
+    private const int ConcurrentReads = 4;
 
-    // A run has fewer objects that no batch lists, unless it had another key or was one of release 0.3.
-    private const int MaxUnlisted = 4 * BatchObjects;
+    // A run with this many undecodable objects had another key, so its other objects are not read.
+    private const int MaxUndecodable = 256;
 
     private readonly Dictionary<(string Area, string Hash), ObjectReference> _objects = [];
 
     /// <summary>The runs, oldest first.</summary>
     public List<BackupId> Runs { get; } = [];
-
-    public static byte[] EncodeBatch(List<ObjectReference> batch, ObjectCodec codec)
-    {
-        // Without a key, only the hash in front would reveal an altered reference.
-        var json = JsonSerializer.SerializeToUtf8Bytes(batch, ManifestJson.Default.ListObjectReference);
-        using var stored = codec.Encode([.. Convert.FromHexString(codec.Hash(json)), .. json], associatedData: []);
-        return stored.Span.ToArray();
-    }
 
     public ObjectReference? Find(string area, string hash) => _objects.GetValueOrDefault((area, hash));
 
@@ -38,74 +29,54 @@ internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec)
     {
         foreach (var run in (await folder.ListIdsAsync(Area.Runs, cancellationToken)).Where(run => run.Sequence > after && run.Sequence < before))
         {
-            using var buffer = new PooledBytes(ObjectReference.MaxBytes);
-            var listed = await ReadBatchesAsync(run, buffer.Memory, cancellationToken);
-            await AddAsync(run, Area.Chunks, listed, buffer.Memory, cancellationToken);
-            await AddAsync(run, Area.Blobs, listed, buffer.Memory, cancellationToken);
+            await AddAsync(run, Area.Chunks, cancellationToken);
+            await AddAsync(run, Area.Blobs, cancellationToken);
             Runs.Add(run);
         }
     }
 
-    private async Task AddAsync(BackupId run, string area, Dictionary<long, ObjectReference> listed, Memory<byte> buffer, CancellationToken cancellationToken)
+    private async Task AddAsync(BackupId run, string area, CancellationToken cancellationToken)
     {
-        var unlisted = 0;
+        List<string> names = [];
         await foreach (var name in folder.ListAsync($"{area}/{run}", cancellationToken))
         {
-            if (!long.TryParse(name.AsSpan(name.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            {
-                continue;
-            }
+            names.Add(name);
+        }
 
-            if (!listed.TryGetValue(number, out var reference) && ++unlisted <= MaxUnlisted
-                && await TryReadAsync(name, buffer, cancellationToken) is var (bytes, storedBytes, checksum))
+        var undecodable = 0;
+        foreach (var batch in names.Chunk(ConcurrentReads))
+        {
+            foreach (var (name, reference) in batch.Zip(await Task.WhenAll(batch.Select(name => TryReadAsync(run, name, cancellationToken)))))
             {
-                reference = new ObjectReference(run, number, codec.Hash(buffer.Span[..bytes]), bytes, storedBytes, checksum);
-            }
-
-            if (reference is not null && ObjectFiles.NameOf(area, reference) == name)
-            {
-                _objects[(area, reference.Hash)] = reference;
+                if (reference is not null && ObjectFiles.NameOf(area, reference) == name)
+                {
+                    _objects[(area, reference.Hash)] = reference;
+                }
+                else if (++undecodable == MaxUndecodable)
+                {
+                    return;
+                }
             }
         }
     }
 
-    private async Task<Dictionary<long, ObjectReference>> ReadBatchesAsync(BackupId run, Memory<byte> buffer, CancellationToken cancellationToken)
+    private async Task<ObjectReference?> TryReadAsync(BackupId run, string name, CancellationToken cancellationToken)
     {
-        const int HashBytes = ObjectReference.HashBytes;
-        Dictionary<long, ObjectReference> listed = [];
-        await foreach (var name in folder.ListAsync($"{Area.Progress}/{run}", cancellationToken))
+        if (!long.TryParse(name.AsSpan(name.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            if (await TryReadAsync(name, buffer, cancellationToken) is { Bytes: > HashBytes and var end }
-                && codec.Hash(buffer.Span[HashBytes..end]) == Convert.ToHexStringLower(buffer.Span[..HashBytes]))
-            {
-                Parse(name, buffer.Span[HashBytes..end]).FindAll(each => each?.IsValid() == true).ForEach(each => listed[each.Number] = each);
-            }
+            return null;
         }
 
-        return listed;
-    }
-
-    private List<ObjectReference> Parse(string name, ReadOnlySpan<byte> json)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(json, ManifestJson.Default.ListObjectReference) ?? [];
-        }
-        catch (JsonException malformed)
-        {
-            throw folder.Damage(name, "it is not a list of objects. Delete it", malformed);
-        }
-    }
-
-    private async Task<(int Bytes, int StoredBytes, uint Checksum)?> TryReadAsync(string name, Memory<byte> plain, CancellationToken cancellationToken)
-    {
         using var stored = await folder.ReadAsync(name, ObjectReference.MaxStoredBytes, cancellationToken);
         if (stored is not { Length: > 0 })
         {
             return null;
         }
 
+        using var plain = new PooledBytes(ObjectReference.MaxBytes);
         var checksum = Castagnoli.Append(0, stored.Span);
-        return codec.TryDecode(stored.Memory, associatedData: [], plain.Span, out var bytes) ? (bytes, stored.Length, checksum) : null;
+        return codec.TryDecode(stored.Memory, associatedData: [], plain.Memory.Span, out var bytes)
+            ? new ObjectReference(run, number, codec.Hash(plain.Span[..bytes]), bytes, stored.Length, checksum)
+            : null;
     }
 }

@@ -51,7 +51,7 @@ public sealed class TroubledBackupTests : IDisposable
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Backup_ContinuesAFailedRun_AlsoInAnotherDatacenter(bool isKilled)
+    public void Backup_ContinuesAFailedRun_InAnotherDatacenter_WithoutItsAlteredObjects(bool isKilled)
     {
         PutFiles(90);
         _scene.Target.Before = (_, _) => NamesIn("blobs").Count < 80 ? Task.CompletedTask
@@ -68,6 +68,10 @@ public sealed class TroubledBackupTests : IDisposable
             Assert.Throws<StoreException>(() => _store.Await(failing, through: 3));
         }
 
+        var saved = NamesIn("blobs");
+        _scene.Target.Objects[saved[0]][^1] ^= 1;
+        _scene.Target.Objects[saved[1]] = _scene.Target.Objects[saved[1]][..^1];
+        _scene.Target.Objects[saved[2]] = _scene.Target.Objects[saved[3]];
         List<string> calls = [];
         _scene.Target.Before = (action, name) =>
         {
@@ -76,10 +80,8 @@ public sealed class TroubledBackupTests : IDisposable
         };
         var id = _store.TakeBackup();
 
-        Assert.Equal(10, calls.Count(static action => action == "write"));
-        Assert.InRange(calls.Count(static action => action == "read"), 10, 40);
+        Assert.Equal(10 + 3, calls.Count(static action => action == "write"));
         Prune();
-        Assert.Empty(NamesIn("progress"));
         _store.Perform(new VerifyBackupRequest(id, null));
     }
 
