@@ -52,7 +52,7 @@ public sealed class SlowCallerTests
         using var slower = await host.ConnectAsync();
         await slow.SendAsync($"PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 29_000)}");
         await slower.SendAsync(
-            $"PUT /v1/kv/slower HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 7_500)}");
+            $"PUT /v1/kv/slower HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 17_000)}");
         await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 60000");
         await Task.Delay(LongerThanGrace);
 
