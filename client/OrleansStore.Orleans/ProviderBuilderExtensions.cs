@@ -94,6 +94,9 @@ public static class ProviderBuilderExtensions
         silo.Services.AddProviderStore(provider, configure, allowsGrainStore: name != GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY);
         return silo.AddGrainDirectory(name, (container, _) => new ActivationDirectory(
             container.GetProviderStore(provider), container.GetClusterOptions().ClusterId, name,
+            new SiloRoster(
+                address => container.GetRequiredService<IClusterMembershipService>().CurrentSnapshot.Members.ContainsKey(address),
+                token => container.GetRequiredService<IMembershipTable>().ReadAllAsync(token)),
             container.GetRequiredService<ILogger<ActivationDirectory>>()));
     }
 

@@ -1,6 +1,9 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orleans.GrainDirectory;
 using OrleansStore.Client;
 using OrleansStore.Client.Tests.Support;
+using OrleansStore.Orleans.Clustering;
 using OrleansStore.Orleans.Directories;
 using OrleansStore.Orleans.Tests.Support;
 using static OrleansStore.Orleans.Tests.Support.Entries;
@@ -81,5 +84,35 @@ public sealed class ActivationDirectoryTests(StoreSilo silo)
             addresses.Select((address, i) => i % 3 == 1 ? address : null), await Task.WhenAll(addresses.Select(address => Directory.Lookup(address!.GrainId))));
     }
 
-    private ActivationDirectory On(IStore store) => new(StoreSilo.Wrap(store), _cluster, "main", NullLogger<ActivationDirectory>.Instance);
+    [Fact]
+    public async Task EntryOfAnUnknownSilo_CountsUntilItsTableIsDeleted()
+    {
+        var table = new MembershipTable(StoreSilo.Wrap(silo.Http), _cluster);
+        var lagging = new SiloRoster(static _ => false, table.ReadAllAsync);
+        var directory = new ActivationDirectory(StoreSilo.Wrap(silo.Http), _cluster, "main", lagging, NullLogger<ActivationDirectory>.Instance);
+        var (old, next) = (Activation(_grain, 1), Activation(_grain, 2));
+        Assert.True(await table.InsertRow(Member(1), (await table.ReadAll()).Version.Next()));
+        await directory.Register(old);
+        Assert.Equal((old, old), (await directory.Lookup(_grain), await directory.Register(next)));
+
+        await table.DeleteMembershipTableEntries(_cluster);
+        Assert.True(await table.InsertRow(Member(2), (await table.ReadAll()).Version.Next()));
+
+        Assert.Null(await directory.Lookup(_grain));
+        Assert.Equal((next, next), (await directory.Register(next), await directory.Lookup(_grain)));
+    }
+
+    [Fact]
+    public async Task RunningSilo_ReplacesAnEntryOfAnEarlierTable()
+    {
+        var directory = silo.Services.GetRequiredKeyedService<IGrainDirectory>("named");
+        var address = silo.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
+        var own = new GrainAddress { GrainId = _grain, SiloAddress = address, ActivationId = ActivationId.NewId() };
+        await directory.Register(Activation(_grain, 1));
+
+        Assert.Equal(own, await directory.Register(own));
+        Assert.Equal(own, await directory.Register(Activation(_grain, 2)));
+    }
+
+    private ActivationDirectory On(IStore store) => new(StoreSilo.Wrap(store), _cluster, "main", AllSilosKnown, NullLogger<ActivationDirectory>.Instance);
 }

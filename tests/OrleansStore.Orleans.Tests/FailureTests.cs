@@ -29,7 +29,7 @@ public sealed class FailureTests(StoreSilo silo)
         var (store, storage) = (StoreSilo.Wrap(client), silo.StorageOn(client));
         var members = new MembershipTable(store, "c");
         using var reminders = new ReminderTable(store, "s");
-        var directory = new ActivationDirectory(store, "c", "d", NullLogger<ActivationDirectory>.Instance);
+        var directory = new ActivationDirectory(store, "c", "d", AllSilosKnown, NullLogger<ActivationDirectory>.Instance);
         Task[] calls =
         [
             storage.ReadStateAsync("s", _grain, Cart.State()), storage.WriteStateAsync("s", _grain, Cart.State()),
@@ -89,7 +89,7 @@ public sealed class FailureTests(StoreSilo silo)
         [
             silo.StorageOn(faulty).WriteStateAsync("s", _grain, Cart.State()), silo.StorageOn(faulty).ClearStateAsync("t", _grain, Cart.State()),
             new MembershipTable(store, StoreSilo.NewName()).InsertRow(Member(1), new TableVersion(1, "0")), reminders.RemoveRow(_grain, "r", "1"),
-            new ActivationDirectory(store, "c", "d", NullLogger<ActivationDirectory>.Instance).Register(Activation(_grain, 1)),
+            new ActivationDirectory(store, "c", "d", AllSilosKnown, NullLogger<ActivationDirectory>.Instance).Register(Activation(_grain, 1)),
         ];
 
         await Assert.AllAsync(

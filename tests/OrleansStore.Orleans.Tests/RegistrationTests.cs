@@ -42,7 +42,8 @@ public sealed class RegistrationTests(StoreSilo store)
         builder.Services.AddOrleansStoreClient(client => client.Timeout = TimeSpan.FromMinutes(1));
         using var host = builder.Build();
         await host.StartAsync();
-        var (read, address) = (Cart.State(), Entries.Activation(grain, 1));
+        var remaining = store.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
+        var (read, address) = (Cart.State(), new GrainAddress { GrainId = grain, SiloAddress = remaining, ActivationId = ActivationId.NewId() });
 
         await host.Services.GetRequiredService<IGrainStorage>().WriteStateAsync("s", grain, Cart.State("tea"));
         await host.Services.GetRequiredKeyedService<IGrainDirectory>("named").Register(address);

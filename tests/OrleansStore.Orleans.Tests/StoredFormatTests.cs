@@ -28,7 +28,7 @@ public sealed class StoredFormatTests(StoreSilo silo)
         await table.UpdateIAmAlive(member);
         using var reminders = new ReminderTable(StoreSilo.Wrap(_store), "shop");
         await reminders.UpsertRow(Entries.Reminder(_grain));
-        await new ActivationDirectory(StoreSilo.Wrap(_store), "c", "d", NullLogger<ActivationDirectory>.Instance).Register(
+        await new ActivationDirectory(StoreSilo.Wrap(_store), "c", "d", Entries.AllSilosKnown, NullLogger<ActivationDirectory>.Instance).Register(
             new GrainAddress { GrainId = _grain, SiloAddress = Entries.Silo(5), ActivationId = new(Guid.AllBitsSet), MembershipVersion = new(3) });
         await silo.StorageOn(_store).WriteStateAsync("items", _grain, new GrainState<int>(42));
 
@@ -100,7 +100,7 @@ public sealed class StoredFormatTests(StoreSilo silo)
     public async Task DamagedRecord_IsReportedWithItsKey(string value)
     {
         await _store.PutAsync(StoreKey.FromText("orleans/directory/c/d/cart/1"), Encoding.UTF8.GetBytes(value)).ThrowIfNotApplied();
-        var directory = new ActivationDirectory(StoreSilo.Wrap(_store), "c", "d", NullLogger<ActivationDirectory>.Instance);
+        var directory = new ActivationDirectory(StoreSilo.Wrap(_store), "c", "d", Entries.AllSilosKnown, NullLogger<ActivationDirectory>.Instance);
 
         var error = await Assert.ThrowsAsync<OrleansException>(() => directory.Lookup(GrainId.Create("cart", "1")));
 

@@ -6,7 +6,8 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.Directories;
 
 /// <summary>A grain directory with one record for each active grain. Every change is conditional, so all silos agree on one registration.</summary>
-internal sealed partial class ActivationDirectory(ProviderStore store, string clusterId, string name, ILogger<ActivationDirectory> logger) : IGrainDirectory
+internal sealed partial class ActivationDirectory(ProviderStore store, string clusterId, string name, SiloRoster roster, ILogger<ActivationDirectory> logger)
+    : IGrainDirectory
 {
     private const int MaxRegisterAttempts = 16;
     private const int MaxConcurrentDeletions = 16;
@@ -26,7 +27,8 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
             }
 
             var item = await store.GetAsync(key, cancellationToken);
-            if (item is not null && ActivationRecord.Read(item, address.GrainId) is var registered && !registered.Equals(previousAddress))
+            if (item is not null && ActivationRecord.Read(item, address.GrainId) is var registered && !registered.Equals(previousAddress)
+                && !await roster.IsGoneAsync(registered.SiloAddress, cancellationToken))
             {
                 return registered;
             }
@@ -37,8 +39,12 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
         throw ProviderFailure.Create(ErrorCode.Unavailable, $"Directory entry {key} changed during each of {MaxRegisterAttempts} attempts. Try again.");
     }
 
+    // An entry of a silo that is gone stays until the registration that follows replaces it.
     public async Task<GrainAddress?> Lookup(GrainId grainId, CancellationToken cancellationToken) =>
-        await store.GetAsync(KeyOf(grainId), cancellationToken) is { } item ? ActivationRecord.Read(item, grainId) : null;
+        await store.GetAsync(KeyOf(grainId), cancellationToken) is { } item && ActivationRecord.Read(item, grainId) is var registered
+        && !await roster.IsGoneAsync(registered.SiloAddress, cancellationToken)
+            ? registered
+            : null;
 
     public async Task Unregister(GrainAddress address, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansStore.Orleans.Directories;
 
 namespace OrleansStore.Orleans.Tests.Support;
 
@@ -6,6 +7,8 @@ namespace OrleansStore.Orleans.Tests.Support;
 internal static class Entries
 {
     public static readonly DateTime Noon = new DateTime(2026, 3, 4, 12, 0, 0, DateTimeKind.Utc).AddTicks(7);
+
+    public static SiloRoster AllSilosKnown => new(static _ => true, static _ => throw new InvalidOperationException("A known silo needs no read."));
 
     public static SiloAddress Silo(int generation) => SiloAddress.New(IPAddress.Loopback, 11111, generation);
 
