@@ -1,8 +1,13 @@
 using System.Net;
 using DnsClient;
 using DnsClient.Protocol;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Consul.Dns;
 using OrleansStore.Consul.Tests.Support;
+using OrleansStore.Discovery.Model;
 using OrleansStore.Integration.Harness;
+using Wire = DNS.Protocol;
 
 namespace OrleansStore.Consul.Tests;
 
@@ -52,7 +57,7 @@ public sealed class DnsTests(ConsulStore store)
     // Consul issues 788, 1931 and 17228: long answers were cut without notice, to nothing, or into malformed messages.
     [Theory]
     [InlineData(512)]
-    [InlineData(4096)]
+    [InlineData(1232)]
     public async Task LongAnswer_MakesTheClientRetryOverTcp(int udpBytes)
     {
         await Task.WhenAll(Enumerable.Range(1, 30).Select(i => RegisterAsync("public-many", $"many{i}", $""" "Address":"127.0.1.{i}","Port":{i} """)));
@@ -73,6 +78,67 @@ public sealed class DnsTests(ConsulStore store)
         Assert.Equal("db.test.", alias.CanonicalName.Value);
         Assert.Equal("db.test.", Assert.Single((await dns.QueryAsync("public-named.service.consul", QueryType.SRV)).Answers.SrvRecords()).Target.Value);
         Assert.Single((await dns.QueryAsync("ip-127-0-0-1.node.consul", QueryType.A)).Answers.ARecords());
+    }
+
+    // HAProxy offers 8,192 bytes, and never retries over TCP. An instance takes 56 bytes while pointers reach its target.
+    [Theory]
+    [InlineData(512, 30, 8)]
+    [InlineData(8192, 140, 140)]
+    [InlineData(8192, 200, 145)]
+    [InlineData(65535, 900, 900)]
+    public void Datagram_HoldsAllRecordsThatFitTheOfferedSize(int offered, int instances, int expected)
+    {
+        const string WebServices = "12340100000100000000000103776562077365727669636506636F6E73756C0000210001";
+        var query = DnsQuery.Parse(Convert.FromHexString($"{WebServices}000029{offered:X4}000000000000"))!;
+        var entries = Enumerable.Range(1, instances)
+            .Select(static i => new ServiceEntry(new("node", $"127.0.{i / 256}.{i % 256}"), new("web", "web") { Port = i }, []));
+
+        var message = query.Respond(Wire.ResponseCode.NoError, DnsRecords.OfServices(query.Question!, entries), isUdp: true);
+
+        var header = Wire.Header.FromArray(message);
+        Wire.Question.FromArray(message, Wire.Header.SIZE, out var end);
+        var records = Wire.ResourceRecords.ResourceRecordFactory.GetAllFromArray(message, end, header.AnswerRecordCount + header.AdditionalRecordCount);
+        Assert.InRange(message.Length, 0, offered);
+        Assert.Equal((expected, expected < instances), (header.AnswerRecordCount, header.Truncated));
+        Assert.Equal(
+            records.Take(expected).Select(static record => ((Wire.ResourceRecords.ServiceResourceRecord)record).Target.ToString()),
+            records.Skip(expected).SkipLast(1).Select(static record => record.Name.ToString()));
+    }
+
+    [Theory]
+    [InlineData("public-alias1", "public-target.service.consul", 1)]
+    [InlineData("public-alias2", "public-middle.service.consul.", 1)]
+    [InlineData("public-alias3", "private-target.service.consul", 0)]
+    [InlineData("public-alias4", "public-alias4.service.consul", 0)]
+    public async Task NameWithinTheDomain_ComesWithItsAddress_IfDnsMayReadIt(string service, string host, int addresses)
+    {
+        await RegisterAsync("private-target", "private-target", """ "Address":"127.0.0.6" """);
+        await RegisterAsync("public-target", "public-target", """ "Address":"127.0.0.7" """);
+        await RegisterAsync("public-middle", "public-middle", """ "Address":"public-target.service.consul" """);
+        await RegisterAsync(service, service, $""" "Address":"{host}" """);
+        var (dns, expected) = (store.ConnectDns(), Enumerable.Repeat(IPAddress.Parse("127.0.0.7"), addresses).ToList());
+
+        var hosts = await dns.QueryAsync($"{service}.service.consul", QueryType.A);
+        var services = await dns.QueryAsync($"{service}.service.consul", QueryType.SRV);
+
+        Assert.IsType<CNameRecord>(hosts.Answers[0]);
+        Assert.Equal(expected, hosts.Answers.ARecords().Select(static record => record.Address));
+        Assert.Equal(expected, services.Additionals.ARecords().Select(static record => record.Address));
+    }
+
+    [LinuxFact]
+    public async Task EachLocalAddress_GetsOneSocket_WhichIsServedToo()
+    {
+        var (number, second, served) = (FreePorts.Take(), IPAddress.Parse("127.0.0.2"), 0);
+        using var port = new UdpPort(new(IPAddress.Loopback, number), (_, _) => Task.FromResult(Interlocked.Increment(ref served)), NullLogger.Instance);
+
+        foreach (var address in new[] { second, IPAddress.Loopback, second })
+        {
+            Assert.Equal(new IPEndPoint(address, number), port.SocketOf(address, 1).LocalEndPoint);
+        }
+
+        await port.DrainAsync();
+        Assert.Equal(2, served);
     }
 
     // DNS reads what this process knows, and so does a stale query.

@@ -27,8 +27,7 @@ internal sealed partial class DnsListener : IHostedLifecycleService, IDisposable
     private readonly Counter<long> _queries;
     private readonly CancellationTokenSource _stopping = new();
     private ListenOptions? _endpoint;
-    private Socket? _udp;
-    private Task _receiving = Task.CompletedTask;
+    private UdpPort? _udp;
 
     public DnsListener(DnsResolver resolver, string datacenter, TimeProvider time, ILogger logger)
     {
@@ -46,22 +45,16 @@ internal sealed partial class DnsListener : IHostedLifecycleService, IDisposable
     /// <summary>Opens the UDP port after Kestrel has started, because only then is a port known that the system has chosen.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        var address = _endpoint!.IPEndPoint!;
-        var udp = _udp = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        if (address.Address.Equals(IPAddress.IPv6Any))
-        {
-            udp.DualMode = true;
-        }
-
-        udp.Bind(address);
-        _receiving = Task.WhenAll(Enumerable.Range(0, UdpWorkers).Select(_ => ServeUdpAsync(udp, _stopping.Token)));
+        _udp = new UdpPort(_endpoint!.IPEndPoint!, ServeAsync, _logger);
         return Task.CompletedTask;
+
+        Task ServeAsync(UdpPort port, Socket socket) => Task.WhenAll(Enumerable.Range(0, UdpWorkers).Select(_ => ServeUdpAsync(port, socket, _stopping.Token)));
     }
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         await _stopping.CancelAsync();
-        await _receiving;
+        await (_udp?.DrainAsync() ?? Task.CompletedTask);
     }
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -80,17 +73,18 @@ internal sealed partial class DnsListener : IHostedLifecycleService, IDisposable
         _meter.Dispose();
     }
 
-    private async Task ServeUdpAsync(Socket socket, CancellationToken stopping)
+    private async Task ServeUdpAsync(UdpPort port, Socket socket, CancellationToken stopping)
     {
         var (buffer, anyClient) = (new byte[DnsQuery.MaxBytes + 1], socket.LocalEndPoint!);
         while (!stopping.IsCancellationRequested)
         {
             try
             {
-                var received = await socket.ReceiveFromAsync(buffer, anyClient, stopping);
+                var received = await socket.ReceiveMessageFromAsync(buffer, anyClient, stopping);
                 if (await AnswerAsync(buffer[..received.ReceivedBytes], received.RemoteEndPoint, isUdp: true, stopping) is { } response)
                 {
-                    await socket.SendToAsync(response, received.RemoteEndPoint, stopping);
+                    var arrival = received.PacketInformation;
+                    await port.SocketOf(arrival.Address, arrival.Interface).SendToAsync(response, received.RemoteEndPoint, stopping);
                 }
             }
             catch (Exception exception) when (exception is SocketException || stopping.IsCancellationRequested)

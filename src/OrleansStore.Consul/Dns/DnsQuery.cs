@@ -9,10 +9,12 @@ internal sealed class DnsQuery
     /// <summary>The longest query that is read. A real one has less than 600 bytes.</summary>
     public const int MaxBytes = 1024;
 
-    private const int PlainUdpBytes = 512;
+    /// <summary>The most that a datagram can carry over IPv4.</summary>
+    public const int MaxUdpBytes = 65_507;
 
-    // Larger datagrams risk fragmentation.
-    private const int MaxUdpBytes = 1232;
+    private const int PlainUdpBytes = 512;
+    private const int AdvertisedUdpBytes = 1232;
+    private const int MinRecordBytes = 12;
     private const int MaxNameBytes = 255;
     private const int BadVersion = 1;
 
@@ -63,7 +65,33 @@ internal sealed class DnsQuery
     /// <summary>Encodes the response. Answers that do not fit are left out, and over UDP the response then asks the client to retry over TCP.</summary>
     public byte[] Respond(ResponseCode code, IReadOnlyList<DnsAnswer> answers, bool isUdp)
     {
+        var maxBytes = isUdp ? Math.Clamp((int?)_options?.Class ?? 0, PlainUdpBytes, MaxUdpBytes) : ushort.MaxValue;
+
+        // The size of a record depends on the others, so a binary search finds how many fit. It tries the highest number first.
+        var (low, high) = (1, Math.Min(answers.Count, maxBytes / MinRecordBytes));
+        byte[]? longest = null;
+        for (var count = high; low <= high; count = (low + high) / 2)
+        {
+            var message = Encode(code, answers, count, isUdp);
+            (longest, low, high) = message.Length <= maxBytes ? (message, count + 1, high) : (longest, low, count - 1);
+        }
+
+        return longest ?? Encode(code, answers, 0, isUdp);
+    }
+
+    private byte[] Encode(ResponseCode code, IReadOnlyList<DnsAnswer> answers, int count, bool isUdp)
+    {
         var isAuthoritative = Error is null && code is ResponseCode.NoError or ResponseCode.NameError;
+        IResourceRecord[] authority = isAuthoritative && answers.Count == 0 ? [DnsRecords.Authority] : [];
+        var additional = answers.Take(count).SelectMany(static answer => answer.Additional)
+            .DistinctBy(static record => (record.Name.ToString(), Convert.ToHexString(record.Data)))
+            .ToList();
+        if (_options is not null)
+        {
+            var extendedCode = TimeSpan.FromSeconds(HasUnknownVersion ? BadVersion << 24 : 0);
+            additional.Add(new ResourceRecord(new Domain(Array.Empty<string>()), [], RecordType.OPT, (RecordClass)AdvertisedUdpBytes, extendedCode));
+        }
+
         var header = new Header
         {
             Id = _header.Id,
@@ -71,39 +99,13 @@ internal sealed class DnsQuery
             OperationCode = _header.OperationCode,
             RecursionDesired = _header.RecursionDesired,
             AuthorativeServer = isAuthoritative,
+            Truncated = isUdp && count < answers.Count,
             ResponseCode = code,
+            QuestionCount = Question is null ? 0 : 1,
+            AnswerRecordCount = count,
+            AuthorityRecordCount = authority.Length,
+            AdditionalRecordCount = additional.Count,
         };
-        var response = new Response(header, Question is null ? [] : [Question], [], isAuthoritative && answers.Count == 0 ? [DnsRecords.Authority] : [], []);
-        if (_options is not null)
-        {
-            var extendedCode = TimeSpan.FromSeconds(HasUnknownVersion ? BadVersion << 24 : 0);
-            response.AdditionalRecords.Add(new ResourceRecord(new Domain(Array.Empty<string>()), [], RecordType.OPT, (RecordClass)MaxUdpBytes, extendedCode));
-        }
-
-        var maxBytes = isUdp ? Math.Clamp((int?)_options?.Class ?? 0, PlainUdpBytes, MaxUdpBytes) : ushort.MaxValue;
-        response.Truncated = !TryAdd(response, answers, maxBytes) && isUdp;
-        return response.ToArray();
-    }
-
-    private static bool TryAdd(Response response, IReadOnlyList<DnsAnswer> answers, int maxBytes)
-    {
-        var (size, described) = (response.Size, new HashSet<string>());
-        foreach (var answer in answers)
-        {
-            var additional = answer.Additional is { } address && described.Add(address.Name.ToString()) ? address : null;
-            size += answer.Record.Size + (additional?.Size ?? 0);
-            if (size > maxBytes)
-            {
-                return false;
-            }
-
-            response.AnswerRecords.Add(answer.Record);
-            if (additional is not null)
-            {
-                response.AdditionalRecords.Add(additional);
-            }
-        }
-
-        return true;
+        return DnsWriter.Write(header, Question, [.. answers.Take(count).Select(static answer => answer.Record), .. authority, .. additional]);
     }
 }

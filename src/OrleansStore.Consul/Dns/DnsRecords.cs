@@ -41,7 +41,7 @@ internal static class DnsRecords
             if (target is not null)
             {
                 var record = new ServiceResourceRecord(question.Name, priority: 1, (ushort)weight, (ushort)instance.Port, target);
-                answers.Add(new DnsAnswer(record, address is null ? null : new IPAddressResourceRecord(target, address)));
+                answers.Add(new DnsAnswer(record, address is null ? [] : [new IPAddressResourceRecord(target, address)]));
             }
         }
 

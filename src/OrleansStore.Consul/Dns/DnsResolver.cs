@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Claims;
 using DNS.Protocol;
+using DNS.Protocol.ResourceRecords;
 using OrleansStore.Discovery;
 using OrleansStore.Discovery.Model;
 using OrleansStore.Service;
@@ -12,6 +13,10 @@ namespace OrleansStore.Consul.Dns;
 /// <remarks>DNS has no credentials, so every query has the rights of the anonymous user. Safe for concurrent use.</remarks>
 internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
 {
+    private const int MaxAliases = 3;
+    private const int MaxTargets = 1024;
+    private const int MaxRecordsOfTarget = 8;
+
     // Resolvers give up after a few seconds.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly RegistryQuery Stale = new() { AllowStale = true };
@@ -19,6 +24,42 @@ internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
     public async Task<(ResponseCode Code, List<DnsAnswer> Answers)> ResolveAsync(Question question, IPAddress? client, CancellationToken cancellationToken)
     {
         var context = new RequestContext(Timeout, store.FindAccessControl()?.Authenticator.Anonymous ?? new ClaimsPrincipal()) { Address = client };
+        var (code, answers) = await FollowAliasesAsync(question, context, cancellationToken);
+        Dictionary<string, IResourceRecord[]> targets = [];
+        for (var i = 0; i < answers.Count && targets.Count < MaxTargets; i++)
+        {
+            if (answers[i] is { Record: ServiceResourceRecord { Target: var target }, Additional: [] })
+            {
+                if (!targets.TryGetValue(target.ToString(), out var records))
+                {
+                    var (_, found) = await FollowAliasesAsync(new Question(target, RecordType.ANY), context, cancellationToken);
+                    targets[target.ToString()] = records = [.. found.Take(MaxRecordsOfTarget).Select(static answer => answer.Record)];
+                }
+
+                answers[i] = answers[i] with { Additional = records };
+            }
+        }
+
+        return (code, answers);
+    }
+
+    // A stub resolver does not follow an alias by itself. One that leads out of the domain, or to a name that DNS may not read, ends the answer.
+    private async Task<(ResponseCode Code, List<DnsAnswer> Answers)> FollowAliasesAsync(
+        Question question, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (code, answers) = await LookUpAsync(question, context, cancellationToken);
+        HashSet<string> asked = new(StringComparer.OrdinalIgnoreCase) { question.Name.ToString() };
+        while (question.Type is RecordType.A or RecordType.AAAA or RecordType.ANY && asked.Count <= MaxAliases
+            && answers is [.., { Record: CanonicalNameResourceRecord { CanonicalDomainName: var alias } }] && asked.Add(alias.ToString()))
+        {
+            answers.AddRange((await LookUpAsync(new Question(alias, question.Type), context, cancellationToken)).Answers);
+        }
+
+        return (code, answers);
+    }
+
+    private async Task<(ResponseCode Code, List<DnsAnswer> Answers)> LookUpAsync(Question question, RequestContext context, CancellationToken cancellationToken)
+    {
         var text = question.Name.ToString();
         var name = ConsulName.Parse(text, registry.Datacenters);
         try
