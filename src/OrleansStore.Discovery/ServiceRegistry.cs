@@ -141,7 +141,7 @@ internal sealed class ServiceRegistry : IAsyncDisposable
 
             async ValueTask<bool> IsHealthyAsync(NodeState state)
             {
-                await request.RequireAsync(StoreAction.Read, ids.SelectMany(id => AccessKeys.OfCheck(state, id)), caller, token);
+                await request.RequireAsync(StoreAction.Read, ids.Remove(HealthCheck.AgentId).SelectMany(id => AccessKeys.OfCheck(state, id)), caller, token);
                 return (obstacle = NodeEdits.FindSessionObstacle(state, ids)) is null;
             }
         }), context, cancellationToken);

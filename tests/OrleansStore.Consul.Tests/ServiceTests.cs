@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using Consul;
 using OrleansStore.Consul.Tests.Support;
 
@@ -102,6 +103,58 @@ public sealed class ServiceTests(ConsulStore store)
         await Agent.EnableServiceMaintenance("paused", "upgrade");
 
         Assert.Equal((503, "critical"), await store.SendAsync("GET", "agent/health/service/id/paused?format=text"));
+    }
+
+    [LinuxFact]
+    public async Task Deregistration_FromAnotherAddress_FailsAndNamesTheNode()
+    {
+        using var other = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectFromSecondAddressAsync });
+        using var body = new StringContent("""{"Name":"remote","Check":{"TTL":"1h"}}""");
+        (await other.PutAsync($"{store.Endpoint}/v1/agent/service/register?token={store.RootToken}", body)).EnsureSuccessStatusCode();
+
+        foreach (var path in (string[])["agent/service/deregister/remote", "agent/check/deregister/service:remote"])
+        {
+            var (status, text) = await store.SendAsync("PUT", path);
+            Assert.Equal(404, status);
+            Assert.Contains("the node ip-127-0-0-2 has it", text, StringComparison.Ordinal);
+        }
+
+        Assert.Single(Assert.Single((await store.Client.Health.Service("remote")).Response).Checks);
+    }
+
+    [Theory]
+    [InlineData("gone1", "", "deregister", "", true)]
+    [InlineData("gone2", ""","Checks":[]""", "deregister", "", true)]
+    [InlineData("gone3", "", "deregister", ""","CheckID":"serfHealth" """, true)]
+    [InlineData("gone4", "", "register", ""","SkipNodeUpdate":true,"Check":{"CheckID":"serfHealth","Status":"critical"}""", true)]
+    [InlineData("gone5", ""","Checks":[]""", "deregister", ""","CheckID":"serfHealth" """, false)]
+    public async Task Session_EndsWithItsNode_OrWithTheCheckOfItsAgent(string node, string settings, string action, string change, bool ends)
+    {
+        await store.SendAsync("PUT", "catalog/register", $$"""{"Node":"{{node}}","Check":{"CheckID":"serfHealth","Status":"passing"},"Address":"::1"}""");
+        var session = (string)JsonNode.Parse((await store.SendAsync("PUT", "session/create", $$"""{"Node":"{{node}}"{{settings}} }""")).Body)!["ID"]!;
+        var bystander = (await store.Client.Session.Create()).Response;
+        Assert.True((await store.Client.KV.Acquire(new(node) { Session = session })).Response);
+        var token = await store.CreateUserAsync(node, "_nodes/");
+
+        Assert.Equal((200, "true"), await store.SendAsync("PUT", $"catalog/{action}?token={token}", $$"""{"Node":"{{node.ToUpperInvariant()}}"{{change}} }"""));
+
+        Assert.Equal(ends ? null : session, (await store.Client.KV.Get(node)).Response.Session);
+        Assert.NotNull((await store.Client.Session.Info(bystander)).Response);
+    }
+
+    [LinuxFact]
+    public async Task Sessions_OfAMachineThatRegisteredNothing_EndWithItsDeregistration()
+    {
+        using var other = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectFromSecondAddressAsync });
+        await store.Client.Catalog.Deregister(new() { Node = "ip-127-0-0-2" });
+        await Parallel.ForAsync(0, 501, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, token) =>
+            (await other.PutAsync($"{store.Endpoint}/v1/session/create?token={store.RootToken}", null, token)).EnsureSuccessStatusCode());
+        var stranger = await store.CreateUserAsync("stranger", "stranger/");
+
+        Assert.Equal(403, (await store.SendAsync("PUT", $"catalog/deregister?token={stranger}", """{"Node":"ip-127-0-0-2"}""")).Status);
+        Assert.Equal(501, (await store.Client.Session.Node("ip-127-0-0-2")).Response.Length);
+        await store.Client.Catalog.Deregister(new() { Node = "ip-127-0-0-2" });
+        Assert.Empty((await store.Client.Session.Node("ip-127-0-0-2")).Response);
     }
 
     private static async ValueTask<Stream> ConnectFromSecondAddressAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)

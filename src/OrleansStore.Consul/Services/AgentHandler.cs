@@ -28,16 +28,25 @@ internal static class AgentHandler
         await RegisterAsync(call, new(call.Node) { Checks = [check] });
     }
 
-    // An unknown id is no error, because many programs deregister before they register.
     public static async Task DeregisterServiceAsync(ConsulCall call)
     {
-        await call.Registry.DeregisterInstanceAsync(call.Node.Name, call.ReadArgument("service ID"), call.Enter(isWrite: true), call.Aborted);
+        var id = call.ReadArgument("service ID");
+        if (!await call.Registry.DeregisterInstanceAsync(call.Node.Name, id, call.Enter(isWrite: true), call.Aborted))
+        {
+            await RefuseIfElsewhereAsync(call, "service", id, node => node.Instances.Any(instance => instance.Id == id));
+        }
+
         await call.SendEmptyAsync();
     }
 
     public static async Task DeregisterCheckAsync(ConsulCall call)
     {
-        await call.Registry.DeregisterCheckAsync(call.Node.Name, call.ReadArgument("check ID"), call.Enter(isWrite: true), call.Aborted);
+        var id = call.ReadArgument("check ID");
+        if (!await call.Registry.DeregisterCheckAsync(call.Node.Name, id, call.Enter(isWrite: true), call.Aborted))
+        {
+            await RefuseIfElsewhereAsync(call, "check", id, node => node.Checks.Any(check => check.Id == id));
+        }
+
         await call.SendEmptyAsync();
     }
 
@@ -91,6 +100,18 @@ internal static class AgentHandler
     }
 
     private static async Task<NodeEntry> ReadOwnNodeAsync(ConsulCall call) => await call.ReadNodeAsync(call.Node.Name) ?? new NodeEntry(call.Node, [], []);
+
+    // Many programs deregister before they register. An id that no node has is therefore no error, and that of another machine must not be removed.
+    private static async Task RefuseIfElsewhereAsync(ConsulCall call, string kind, string id, Func<NodeEntry, bool> hasId)
+    {
+        var (nodes, _) = await call.Registry.ListNodesAsync(wakeOnHealth: false, query: default, call.Enter(isWrite: false), call.Aborted);
+        if (nodes.FirstOrDefault(hasId) is { Node.Name: var other })
+        {
+            throw ConsulException.NotFound(
+                $"Unknown {kind} ID \"{id}\" on the node {call.Node.Name}, but the node {other} has it. Nothing was changed. " +
+                "Send the request from the address that registered it, or name that node in /v1/catalog/deregister.");
+        }
+    }
 
     private static async Task RegisterAsync(ConsulCall call, Registration registration)
     {

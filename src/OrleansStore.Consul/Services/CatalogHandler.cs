@@ -1,4 +1,5 @@
 using OrleansStore.Consul.Calls;
+using OrleansStore.Consul.Sessions;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Consul.Services;
@@ -41,6 +42,11 @@ internal static class CatalogHandler
         await (instance is not null ? call.Registry.DeregisterInstanceAsync(node, instance, context, call.Aborted)
             : check is not null ? call.Registry.DeregisterCheckAsync(node, check, context, call.Aborted)
             : call.Registry.DeregisterNodeAsync(node, context, call.Aborted));
+        if (instance is null && check is null)
+        {
+            await SessionHandler.EndAllOfNodeAsync(call, node);
+        }
+
         await call.SendJsonAsync(true);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Consul.Calls;
 using OrleansStore.Http.Problems;
 using OrleansStore.Service.Requests;
@@ -7,21 +8,18 @@ namespace OrleansStore.Consul.Sessions;
 /// <summary>Serves <c>/v1/session</c>.</summary>
 internal static class SessionHandler
 {
+    private const int SessionsPerWrite = 500;
+
     public static async Task CreateAsync(ConsulCall call)
     {
         var spec = SessionSpec.Read(await call.ReadFieldsAsync(), call.Node.Name);
-        if (!IsOnNode(spec, call.Node.Name) && (await call.Registry.GetNodeAsync(spec.Node, default, call.Enter(isWrite: false), call.Aborted)).Value is null)
-        {
-            throw ConsulException.Failed("Missing node registration");
-        }
-
         var grant = new GrantLocalLeaseRequest(spec.ToLease())
         {
             Records = id => [Operation.Put(SessionIds.DescriptionOf(id), spec.ToBytes(), owner: id.Owner)],
         };
         var reply = await call.ExecuteAsync(grant, isWrite: true);
         var session = reply.Status == CoordinationStatus.Ok ? reply.Value : throw FailureOf(reply);
-        await TieToChecksAsync(call, spec, session);
+        await TieToNodeAsync(call, spec, session);
         await call.SendJsonAsync(new { ID = SessionIds.Format(session) });
     }
 
@@ -56,22 +54,54 @@ internal static class SessionHandler
         await SendAsync(call, [.. all.Where(description => IsOnNode(SessionSpec.Of(description), node))]);
     }
 
+    /// <summary>Ends the sessions of a node that the caller has just deregistered, whoever created them. Safe to repeat.</summary>
+    public static async Task EndAllOfNodeAsync(ConsulCall call, string node)
+    {
+        for (var rest = SessionIds.Descriptions; ;)
+        {
+            var page = await call.ExecuteAsync(new ReadRangeRequest(rest) { Limit = SessionsPerWrite }, isWrite: false);
+            if (page.Status != ReadStatus.Found)
+            {
+                throw SessionsRemain();
+            }
+
+            var ends = page.Records.Where(each => IsOnNode(SessionSpec.Of(each), node)).Select(static each => OrderedStep.EndLeasesOf(KeyRange.Of(each.Key)));
+            if (ends.ToImmutableArray() is { IsEmpty: false } steps
+                && (await call.ExecuteAsync(new OrderedRequest(new OrderedTransaction(steps)), isWrite: true)).Result.Status != WriteStatus.Applied)
+            {
+                throw SessionsRemain();
+            }
+
+            if (!page.More)
+            {
+                return;
+            }
+
+            rest = new KeyRange(rest.Namespace, KeyRange.Of(page.Records[^1].Key).End, rest.End);
+        }
+
+        static ConsulException SessionsRemain() => ConsulException.Failed("The node was deregistered, but its sessions may remain. Repeat the request.");
+    }
+
     private static bool IsOnNode(SessionSpec spec, string node) => spec.Node.Equals(node, StringComparison.OrdinalIgnoreCase);
 
     private static LeaseId ReadId(ConsulCall call) =>
         SessionIds.Parse(call.ReadArgument("session")) ?? throw ConsulException.Failed("failed session lookup: the id must be a UUID of 36 characters");
 
     // The caller learns the id only if this succeeds, so a session whose removal fails holds no key.
-    private static async Task TieToChecksAsync(ConsulCall call, SessionSpec spec, LeaseId session)
+    private static async Task TieToNodeAsync(ConsulCall call, SessionSpec spec, LeaseId session)
     {
-        if (spec.ListRegisteredChecks() is not { IsEmpty: false } checks)
-        {
-            return;
-        }
-
         try
         {
-            if (await call.Registry.TieSessionAsync(spec.Node, checks, session, call.Context, CancellationToken.None) is { } reason)
+            // The session exists already, so a deregistration of the node either finds it, or precedes this read.
+            var (node, _) = await call.Registry.GetNodeAsync(spec.Node, default, call.Context, CancellationToken.None);
+            if (node is null && !IsOnNode(spec, call.Node.Name))
+            {
+                throw ConsulException.Failed("Missing node registration");
+            }
+
+            if (spec.ListRegisteredChecks(node) is { IsEmpty: false } checks
+                && await call.Registry.TieSessionAsync(spec.Node, checks, session, call.Context, CancellationToken.None) is { } reason)
             {
                 throw ConsulException.Failed(reason);
             }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using OrleansStore.Consul.Calls;
+using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Consul.Sessions;
 
@@ -22,9 +23,6 @@ internal sealed record SessionSpec(
     private const string Release = "release";
     private const string Delete = "delete";
 
-    // Consul's check of its own agents, which every client names by default. There are no agents here, so it never fails.
-    private const string AgentCheck = "serfHealth";
-
     private static readonly TimeSpan MaxTimeToLive = TimeSpan.FromHours(24);
     private static readonly TimeSpan DefaultLockDelay = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan MaxLockDelay = TimeSpan.FromSeconds(60);
@@ -39,11 +37,11 @@ internal sealed record SessionSpec(
             body.Text("TTL") ?? "",
             ReadLockDelay(body),
             body.Text("Behavior") ?? Release,
-            body.Contains("Checks") || body.Contains("NodeChecks") ? [.. body.Texts("Checks").Union(body.Texts("NodeChecks"))] : [AgentCheck],
+            body.Contains("Checks") || body.Contains("NodeChecks") ? [.. body.Texts("Checks").Union(body.Texts("NodeChecks"))] : [HealthCheck.AgentId],
             [.. body.Objects("ServiceChecks").Select(static check => check.Text("ID") ?? "")]);
-        if (spec.Name.Length > MaxTextLength || spec.NodeChecks.Length + spec.ServiceChecks.Length > MaxChecks)
+        if (Math.Max(spec.Name.Length, spec.Node.Length) > MaxTextLength || spec.NodeChecks.Length + spec.ServiceChecks.Length > MaxChecks)
         {
-            throw ConsulException.BadRequest($"A session can have a name of at most {MaxTextLength} characters, and at most {MaxChecks} checks.");
+            throw ConsulException.BadRequest($"A session can have a name and a node of at most {MaxTextLength} characters, and at most {MaxChecks} checks.");
         }
 
         _ = spec.ToLease();
@@ -54,8 +52,9 @@ internal sealed record SessionSpec(
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this);
 
-    /// <summary>Returns the checks that the registry must know.</summary>
-    public ImmutableArray<string> ListRegisteredChecks() => [.. NodeChecks.Union(ServiceChecks).Where(static id => id != AgentCheck)];
+    /// <summary>Returns the checks that the registry must know. There are no agents here, so their check counts only if the node has it.</summary>
+    public ImmutableArray<string> ListRegisteredChecks(NodeEntry? node) =>
+        [.. NodeChecks.Union(ServiceChecks).Where(id => id != HealthCheck.AgentId || node?.Checks.Any(check => check.Id == id) == true)];
 
     /// <summary>Returns the terms of its lease. Like Consul, it allows twice the time to live, and clients such as Patroni count on that.</summary>
     public LocalLease ToLease()

@@ -7,6 +7,9 @@ namespace OrleansStore.Discovery.Model;
 /// <param name="Kind">The source of the status.</param>
 internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
 {
+    /// <summary>The id of Consul's check of its own agents. Every session names it by default, so that needs no right.</summary>
+    public const string AgentId = "serfHealth";
+
     public string Name { get; init; } = "";
 
     public string Notes { get; init; } = "";
