@@ -60,14 +60,14 @@ internal sealed record RouteGroup(IEndpointRouteBuilder Endpoints)
     {
         RequestDelegate run = http => http.Features.Get<Exchange>() is var exchange && exchange!.Target.Keyspace is { } keyspace
             ? HandleInAsync(keyspace, exchange, handler)
-            : handler(exchange);
+            : AmbiguousPlus.GuardAsync(exchange, handler);
         return Endpoints.Map(route.FrameworkPattern, run).WithOrder(route.Order).WithMetadata(route);
     }
 
     private static async Task HandleInAsync(string keyspace, Exchange exchange, Func<Exchange, Task> handler)
     {
         exchange.Store = await exchange.Facade.Store.OpenKeyspaceAsync(keyspace, exchange.Http.RequestAborted);
-        await handler(exchange);
+        await AmbiguousPlus.GuardAsync(exchange, handler);
     }
 
     private static Task RefuseMethodAsync(Exchange exchange)

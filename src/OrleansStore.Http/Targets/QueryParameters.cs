@@ -77,6 +77,20 @@ internal readonly struct QueryParameters
         return false;
     }
 
+    /// <summary>Returns the first value of a parameter without checking the query; null if it is missing or empty.</summary>
+    public static string? Find(ReadOnlySpan<char> query, string name)
+    {
+        foreach (var range in query.Split('&'))
+        {
+            if (query[range].Length > name.Length + 1 && NameOf(query[range]).SequenceEqual(name))
+            {
+                return query[range][(name.Length + 1)..].ToString();
+            }
+        }
+
+        return null;
+    }
+
     private static ReadOnlySpan<char> NameOf(ReadOnlySpan<char> piece)
     {
         var length = piece.IndexOf('=');

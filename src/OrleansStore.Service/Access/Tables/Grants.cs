@@ -46,6 +46,9 @@ internal sealed class Grants
     /// <summary>Whether the right applies to any key of a keyspace.</summary>
     public bool CoversAny(string keyspace, KeyRights right) => !KeysWith(keyspace, right).IsEmpty;
 
+    /// <summary>Returns the parts of a range to which the right applies, in order.</summary>
+    public IEnumerable<KeyRange> PartsOf(string keyspace, KeyRights right, KeyRange range) => KeysWith(keyspace, right).Intersect(range);
+
     private KeyRangeSet KeysWith(string keyspace, KeyRights right)
     {
         var grants = _named.TryGetValue(keyspace, out var named) ? named : _others;

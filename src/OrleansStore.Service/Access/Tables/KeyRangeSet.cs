@@ -31,6 +31,14 @@ internal sealed class KeyRangeSet
     public bool Contains(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         IndexOf(start) is >= 0 and var index && (end.IsEmpty ? _ranges[index].End.IsEmpty : Reaches(_ranges[index].End.Span, end));
 
+    /// <summary>Returns the parts of a range that the set contains, in order.</summary>
+    public IEnumerable<KeyRange> Intersect(KeyRange range) => _ranges
+        .Select(own => new KeyRange(
+            range.Namespace,
+            own.Start.Span.SequenceCompareTo(range.Start.Span) > 0 ? own.Start : range.Start,
+            !range.End.IsEmpty && Reaches(own.End.Span, range.End.Span) ? range.End : own.End))
+        .Where(static part => !part.IsEmpty);
+
     private static bool Reaches(ReadOnlySpan<byte> end, ReadOnlySpan<byte> key) => end.IsEmpty || end.SequenceCompareTo(key) >= 0;
 
     private int IndexOf(ReadOnlySpan<byte> key)

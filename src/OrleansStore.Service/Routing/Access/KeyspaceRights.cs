@@ -14,6 +14,8 @@ internal readonly struct KeyspaceRights(Caller caller, string keyspace)
 
     public bool Covers(KeyRights right, KeyRange range) => caller.Grants.Covers(keyspace, right, range);
 
+    public IEnumerable<KeyRange> ReadablePartsOf(KeyRange range) => caller.Grants.PartsOf(keyspace, KeyRights.Read, range);
+
     /// <summary>Whether the caller may have the keyspace of a lock looked up.</summary>
     /// <remarks>A right in this keyspace is enough, because the random token of an earlier release can seem to name another one.</remarks>
     public bool MayLocate(LockToken token) => caller.Grants.Has(StoreRights.Monitor) || Covers(KeyRights.Lock, token.Name.Bytes.Span)
