@@ -96,7 +96,7 @@ public sealed partial class HttpStore
         _transport.ExecuteAsync(new Request.PutFrontRecord(record), cancellationToken);
 
     /// <summary>Shows a bucket of this keyspace, after an optional action: the rest of the route, such as <c>snapshot</c>.</summary>
-    internal ValueTask<Contract.BucketAnswer> AdministerBucketAsync(int number, string? action, CancellationToken cancellationToken) =>
+    internal ValueTask<Contract.BucketAnswer> AdministerBucketAsync(long number, string? action, CancellationToken cancellationToken) =>
         _transport.ExecuteAsync(new Request.AdministerBucket(number, action), cancellationToken);
 
     /// <summary>Shows the encryption at rest of the datacenter that answers, optionally after adding a data key.</summary>

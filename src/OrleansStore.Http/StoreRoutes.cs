@@ -190,7 +190,8 @@ internal static class StoreRoutes
 
     private static void MapBuckets(RouteGroup api)
     {
-        var number = new ApiParameter("number", "The number of the bucket in its keyspace.", ApiLocation.Path, "'type':'integer','minimum':0");
+        var number = new ApiParameter(
+            "number", "The number of the bucket in its keyspace, or `bucket` of a write.", ApiLocation.Path, "'type':'integer','format':'int64','minimum':0");
         api.Get("/v1/buckets/{number}", "getBucket", BucketHandler.ReadAsync, "Wakes a bucket, and shows its replica in this datacenter.")
             .With(number).Returns<BucketAnswer>().Fails(NotFound);
         api.Post("/v1/buckets/{number}/snapshot", "snapshotBucket", BucketHandler.SnapshotAsync, "Takes a snapshot of this datacenter's replica of a bucket.")

@@ -10,7 +10,7 @@ namespace OrleansStore.Cli.Administration;
 /// <summary><c>ostore bucket</c>: administers the replica of a bucket in the datacenter that answers.</summary>
 internal sealed class BucketCommands : CommandGroup
 {
-    private readonly Argument<int> _number = new("number") { Description = "The number of the bucket in its keyspace, from 0." };
+    private readonly Argument<long> _number = new("number") { Description = "The number of the bucket in its keyspace, from 0, or as a write names it." };
     private readonly Option<string?> _target = NewOption.Text("--to", "DATACENTER", "The datacenter that becomes the leader. Required.");
 
     public BucketCommands(CommandRunner runner)

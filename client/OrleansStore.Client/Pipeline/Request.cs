@@ -92,7 +92,7 @@ internal static class Request
 
     public sealed record PutFrontRecord(Contract.FrontRecordBody Record) : UnaryRequest<bool>;
 
-    public sealed record AdministerBucket(int Number, string? Action) : UnaryRequest<Contract.BucketAnswer>;
+    public sealed record AdministerBucket(long Number, string? Action) : UnaryRequest<Contract.BucketAnswer>;
 
     public sealed record AdministerEncryption(bool Rotates) : UnaryRequest<Contract.EncryptionAnswer>;
 

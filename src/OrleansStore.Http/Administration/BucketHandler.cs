@@ -31,8 +31,8 @@ internal static class BucketHandler
         return AnswerAsync(exchange, new BucketTransferRequest(ReadNumber(exchange), Uri.UnescapeDataString(target)));
     }
 
-    private static uint ReadNumber(Exchange exchange) =>
-        uint.TryParse(exchange.Target.Path[Prefix.Length..].ToString().Split('/')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    private static ulong ReadNumber(Exchange exchange) =>
+        ulong.TryParse(exchange.Target.Path[Prefix.Length..].ToString().Split('/')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : throw ProblemException.BadRequest($"The path must contain the number of a bucket, as in {Prefix}7.");
 

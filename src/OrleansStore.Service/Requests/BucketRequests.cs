@@ -6,7 +6,7 @@ using OrleansStore.Service.Routing.Keyspaces;
 namespace OrleansStore.Service.Requests;
 
 /// <summary>Returns the status of this datacenter's replica of a bucket, in the keyspace in which it is executed. It wakes the bucket.</summary>
-internal sealed class BucketStatusRequest(uint number) : StoreRequest<BucketDetails>
+internal sealed class BucketStatusRequest(ulong number) : StoreRequest<BucketDetails>
 {
     public override string OperationName => "bucket-status";
 
@@ -17,7 +17,7 @@ internal sealed class BucketStatusRequest(uint number) : StoreRequest<BucketDeta
 }
 
 /// <summary>Takes a snapshot of this datacenter's replica of a bucket.</summary>
-internal sealed class BucketSnapshotRequest(uint number) : StoreRequest<BucketDetails>
+internal sealed class BucketSnapshotRequest(ulong number) : StoreRequest<BucketDetails>
 {
     public override string OperationName => "bucket-snapshot";
 
@@ -30,7 +30,7 @@ internal sealed class BucketSnapshotRequest(uint number) : StoreRequest<BucketDe
 }
 
 /// <summary>Transfers the leadership of a bucket to a datacenter.</summary>
-internal sealed class BucketTransferRequest(uint number, string datacenter) : StoreRequest<BucketDetails>
+internal sealed class BucketTransferRequest(ulong number, string datacenter) : StoreRequest<BucketDetails>
 {
     public override string OperationName => "bucket-transfer";
 

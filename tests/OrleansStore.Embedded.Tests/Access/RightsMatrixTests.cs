@@ -51,7 +51,7 @@ public sealed class RightsMatrixTests : IDisposable
     private static readonly object[] Arguments =
     [
         KeyRange.Of(NamespaceId.Default, Key.Bytes), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
-        Key, Token, "unused", 1, 1U, false, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
+        Key, Token, "unused", 1, 1U, 1UL, false, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
         RequestId.ForKey("id"), Transaction.Of(Operation.Put(Key, default)), new ScanRequest(NamespaceId.Default, Key.Bytes), AccessMode.On,
         new PrefixDeletion(NamespaceId.Default, Key.Bytes), new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), Key.Bytes, new AccessRole("unused"),
         new KeyspaceWish("missing") { MustExist = true }, new DatacenterChange(DatacenterChangeKind.Drain, "dc9"), ImmutableArray<string>.Empty,

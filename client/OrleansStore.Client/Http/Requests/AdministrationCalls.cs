@@ -53,7 +53,7 @@ internal static class AdministrationCalls
         ExpectedError = (ErrorCode.PreconditionFailed, static _ => false),
     };
 
-    public static AdministrativeCall<BucketAnswer> AdministerBucket(int number, string? action) => new(
+    public static AdministrativeCall<BucketAnswer> AdministerBucket(long number, string? action) => new(
         action is null ? new("bucket", HttpMethod.Get, $"/v1/buckets/{number}") : new("bucket", HttpMethod.Post, $"/v1/buckets/{number}/{action}"),
         static (_, body) => ContractJson.Read<BucketAnswer>(body))
     {

@@ -59,7 +59,11 @@ internal sealed class KeyspaceRoutes
     public DatacenterId FindLeader(BucketId bucket) => bucket.Keyspace == _map.Keyspace ? _hints.Find(bucket) : DatacenterId.None;
 
     /// <summary>Returns the administration operations for the local replica of a bucket.</summary>
-    public IBucketAdministration AdministrationOf(uint number) => _environment.Client.AdministrationOf(new BucketId(number) { Keyspace = _map.Keyspace });
+    /// <param name="number">The number of the bucket in this keyspace, or its packed id, as the response to a write has it.</param>
+    public IBucketAdministration AdministrationOf(ulong number) =>
+        new BucketId(unchecked((uint)number)) { Keyspace = _map.Keyspace } is var bucket && (number == bucket.Number || number == bucket.Packed)
+            ? _environment.Client.AdministrationOf(bucket)
+            : throw new StoreException(ErrorCode.NotFound, $"Bucket {number} is not in this keyspace. Send the request to the keyspace that named it.");
 
     /// <summary>Plans the route to the leader of a bucket, by the current placement.</summary>
     public RoutePlan ToLeader(BucketId bucket) => ToLeader(_map, bucket);
