@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansStore.Contract;
 
 /// <summary>A request for a lock.</summary>
@@ -25,7 +27,12 @@ internal sealed record HeldLockAnswer(StoreKey Name, LockToken Lock, Revision Fe
 /// <param name="Ttl">How long the lock outlives the first holder's last keep-alive.</param>
 /// <param name="Holders">How many callers hold the lock.</param>
 /// <param name="Waiters">How many callers wait for it.</param>
-internal sealed record LockStateAnswer(StoreKey Name, Revision Holder, byte[] Value, WallTime Since, TimeSpan Ttl, int Holders, int Waiters);
+internal sealed record LockStateAnswer(StoreKey Name, Revision Holder, byte[] Value, WallTime Since, TimeSpan Ttl, int Holders, int Waiters)
+{
+    /// <summary><c>name</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? NameText => PlainText.Of(Name);
+}
 
 /// <summary>A request for a lease.</summary>
 /// <param name="Ttl">How long the lease outlives its last keep-alive: from 1s to 36500d.</param>

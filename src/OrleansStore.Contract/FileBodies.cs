@@ -20,6 +20,10 @@ internal record FileEntry(
 {
     /// <summary>The same number as <c>revision</c>. Pass it as the parameter <c>version</c> to read exactly these bytes.</summary>
     public Revision Version => Revision;
+
+    /// <summary><c>path</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PathText => PlainText.OfPath(Path);
 }
 
 /// <summary>The result of a write of a file: the new version, and how it was stored.</summary>
@@ -46,13 +50,24 @@ internal sealed record FileWriteAnswer(
 /// <param name="Revision">The revision of the change.</param>
 /// <param name="File">For a put: the new version.</param>
 /// <param name="Previous">With <c>previous=true</c>: the version before the change, if there was one.</param>
-internal sealed record FileChangeEntry(string Type, string Path, Revision Revision, FileEntry? File = null, FileEntry? Previous = null);
+internal sealed record FileChangeEntry(string Type, string Path, Revision Revision, FileEntry? File = null, FileEntry? Previous = null)
+{
+    /// <summary><c>path</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PathText => PlainText.OfPath(Path);
+}
 
 /// <summary>One page of a list of files.</summary>
 /// <param name="Items">The files, in the byte order of their paths.</param>
 /// <param name="Prefixes">With <c>delimiter</c>: the directories, percent-encoded and in byte order. Each ends with the delimiter.</param>
 /// <param name="Next">The cursor of the next page, or null on the last page.</param>
-internal sealed record FileListAnswer(IReadOnlyList<FileEntry> Items, IReadOnlyList<string> Prefixes, string? Next);
+internal sealed record FileListAnswer(IReadOnlyList<FileEntry> Items, IReadOnlyList<string> Prefixes, string? Next)
+{
+    /// <summary><c>prefixes</c> as plain text, if any of them differs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? PrefixTexts =>
+        Prefixes.Any(static each => each.Contains('%')) ? [.. Prefixes.Select(static each => PlainText.OfPath(each) ?? each)] : null;
+}
 
 /// <summary>One page of the blocks of a file.</summary>
 /// <param name="File">The file.</param>
@@ -84,7 +99,12 @@ internal sealed record UploadBody(string Path, string? ContentType = null, IRead
 /// <param name="Created">When it began.</param>
 /// <param name="Expires">When it is aborted unless another part arrives.</param>
 /// <param name="Parts">In the response for one upload: its parts, in the order of their numbers.</param>
-internal sealed record UploadAnswer(string Upload, string Path, WallTime Created, WallTime Expires, IReadOnlyList<PartAnswer>? Parts = null);
+internal sealed record UploadAnswer(string Upload, string Path, WallTime Created, WallTime Expires, IReadOnlyList<PartAnswer>? Parts = null)
+{
+    /// <summary><c>path</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PathText => PlainText.OfPath(Path);
+}
 
 /// <summary>A stored part of an upload.</summary>
 /// <param name="Number">Its number, from 1 to 10,000.</param>

@@ -19,6 +19,9 @@ internal static class PercentEncoding
 
     private static ReadOnlySpan<byte> HexDigits => "0123456789ABCDEF"u8;
 
+    /// <summary>Whether the encoded text differs from the bytes.</summary>
+    public static bool NeedsEscapes(ReadOnlySpan<byte> bytes) => bytes.ContainsAnyExcept(Unreserved);
+
     /// <summary>Decodes a text.</summary>
     /// <param name="text">The text.</param>
     /// <param name="maxBytes">The most bytes to decode.</param>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansStore.Contract;
 
 // The server writes these bodies token by token, because they are on hot paths or are streamed. The records describe them in the OpenAPI document.
@@ -48,7 +50,12 @@ internal sealed record CountAnswer(long Count, Revision? Revision = null);
 /// <param name="WideFlags">The 64-bit flags of a Consul record, if they do not fit into <c>flags</c>.</param>
 internal sealed record ScanEntry(
     StoreKey Key, Revision Revision, int Size, string ContentType, byte[]? Value = null, WallTime? Expires = null, LeaseId? Lease = null, uint? Flags = null,
-    ulong? WideFlags = null);
+    ulong? WideFlags = null)
+{
+    /// <summary><c>key</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyText => PlainText.Of(Key);
+}
 
 /// <summary>The result of a long poll.</summary>
 /// <param name="Events">The changes; empty if the wait timed out.</param>
@@ -73,7 +80,12 @@ internal sealed record WatchEventEntry(
 /// <param name="Type"><c>put</c>, <c>delete</c> or <c>expire</c>.</param>
 /// <param name="Key">The key, percent-encoded.</param>
 /// <param name="Previous">With <c>previous=true</c>: the record before the change, if there was one.</param>
-internal sealed record ChangeEntry(string Type, StoreKey Key, WatchedRecordEntry? Previous = null) : WatchedRecordEntry;
+internal sealed record ChangeEntry(string Type, StoreKey Key, WatchedRecordEntry? Previous = null) : WatchedRecordEntry
+{
+    /// <summary><c>key</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyText => PlainText.Of(Key);
+}
 
 /// <summary>A record in a watch.</summary>
 internal record WatchedRecordEntry

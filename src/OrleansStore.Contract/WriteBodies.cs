@@ -40,7 +40,12 @@ internal sealed record StepEntry(
 /// <param name="WideFlags">The 64-bit flags of a Consul record, if they do not fit into <c>flags</c>.</param>
 internal sealed record RecordEntry(
     StoreKey Key, Revision Revision, int Size, string ContentType, Revision CreateRevision, ulong Version, byte[] Value, WallTime? Expires = null,
-    LeaseId? Lease = null, uint? Flags = null, ulong? WideFlags = null);
+    LeaseId? Lease = null, uint? Flags = null, ulong? WideFlags = null)
+{
+    /// <summary><c>key</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyText => PlainText.Of(Key);
+}
 
 /// <summary>The progress of deleting the records with a prefix.</summary>
 /// <param name="Deleted">How many records this request deleted, or would delete in a dry run.</param>

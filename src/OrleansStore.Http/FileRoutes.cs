@@ -24,7 +24,7 @@ internal static class FileRoutes
     private static readonly ApiParameter UploadId = new("id", "The id of the upload.", ApiLocation.Path) { Problems = [UploadNotFound] };
     private static readonly ApiParameter Checksum = new("crc32c", "The CRC-32C that the bytes must have.", Schema: ChecksumSchema);
     private static readonly ApiParameter Metadata = new(FileQuery.MetadataParameters, "Stores the value as metadata under `NAME`. Use one for each name.");
-    private static readonly ApiParameter PathPrefix = Prefix with { Description = "Only paths that start with this text; percent-encoded." };
+    private static readonly ApiParameter PathPrefix = Prefix with { Description = "Only paths that start with this text." };
     private static readonly ApiParameter[] ReadLevels = [.. ReadOptions.Where(static option => option.In == ApiLocation.Query && option.Name != "revision")];
     private static readonly ApiParameter[] DeleteOptions = [HeldLocks, .. Preconditions, Idempotency[0], BucketHeader, PositionHeader];
 
@@ -53,14 +53,17 @@ internal static class FileRoutes
 
     private static void MapOneFile(RouteGroup api)
     {
+        var version = Number("version", "Reads this version, also if it was replaced or deleted recently.", 1);
+        api.Get("/v1/file-info/{**path}", "getFileInfo", FileReadHandler.DescribeAsync, "Describes a file.")
+            .With([FilePath, version, .. ReadLevels, ETag, BucketHeader, PositionHeader]).Returns<FileEntry>().Fails(NotFound, Compacted);
+        api.Get("/v1/file-blocks/{**path}", "listFileBlocks", FileReadHandler.ListBlocksAsync, "Lists the blocks of a file, with the disks of their copies.")
+            .With([FilePath, version, Cursor, .. ReadLevels, ETag, BucketHeader, PositionHeader]).Returns<FileBlocksAnswer>().Fails(NotFound, Compacted);
         api.Get(OneFile, "getFile", FileReadHandler.HandleAsync, "Reads a file, or a range of it.")
             .WithDescription("If a block cannot be read after the response has begun, the server cuts the connection.")
-            .With([FilePath, Number("version", "Reads this version, also if it was replaced or deleted recently.", 1), .. ReadLevels, .. Preconditions])
-            .With(Flag("info", "Returns the description of the file in place of its bytes."))
-            .With(Flag("blocks", "Returns `{\"file\",\"blocks\",\"next\"}`: a page of its blocks, with the disks of their copies."), Cursor)
+            .With([FilePath, version, .. ReadLevels, .. Preconditions])
             .With(new ApiParameter("Range", "One range of bytes (RFC 9110).", ApiLocation.Header) { Problems = [RangeNotSatisfiable] })
             .With([new("If-Range", "The entity tag that the file must have. Otherwise the whole file is sent.", ApiLocation.Header), .. FileHeaders])
-            .Returns<FileEntry>(200, "The bytes, with their content type; with `info`, the description.", "*/*").Returns(206, "The range.", "*/*")
+            .Returns(200, "The bytes, with the content type of the file.", Texts.DefaultContentType).Returns(206, "The range.", Texts.DefaultContentType)
             .Returns(304, "The caller already has this version.").Fails(NotFound, Compacted, FileDamaged);
         api.Put(OneFile, "putFile", FileWriteHandler.PutAsync, "Creates or replaces a file.")
             .WithDescription("The body is streamed, and the deadline counts from its last progress. An upload that breaks off changes nothing.")
@@ -69,7 +72,7 @@ internal static class FileRoutes
             .WithDescription("Give exactly one of `append`, `move-from`, `copy-from` and `undelete`. Conditions apply to the path in the URL.")
             .With(FilePath, Flag("append", "Adds the body, of at most 8 MiB, to the end. A missing file is created."), Checksum, Metadata)
             .With(Number("offset", "With `append`: the size that the file must have.", 0))
-            .With(new("move-from", "Moves the file with this path here; percent-encoded."), new("copy-from", "Copies the file with this path here."))
+            .With(new("move-from", "Moves the file with this path here."), new("copy-from", "Copies the file with this path here."))
             .With(Number("source-revision", "With `move-from` or `copy-from`: the revision that the source must have.", 1))
             .With(Flag("undelete", "Brings back a deleted file."), Number("version", "With `undelete`: the version, which may replace a present file.", 1))
             .With(WriteOptions).Body(json: null, isRequired: false).ReturnsFile().Fails(NotFound, Compacted, FileChanged, FileDamaged);

@@ -50,8 +50,8 @@ internal static class StoreRoutes
     {
         api.Get("/v1/kv/{**key}", "getKey", ReadHandler.HandleAsync, "Reads a record.")
             .With([Key, .. ReadOptions, .. Preconditions, ETag, BucketHeader, PositionHeader, .. RecordHeaders])
-            .Returns(200, "The value, with the content type that it was put with.", "*/*").Returns(304, "The caller already has this revision.")
-            .Fails(NotFound);
+            .Returns(200, "The value, with the content type that it was put with.", Texts.DefaultContentType)
+            .Returns(304, "The caller already has this revision.").Fails(NotFound);
         api.Put("/v1/kv/{**key}", "putKey", WriteHandler.PutAsync, "Creates or replaces a record.")
             .With([Key, TimeToLive, AttachedLease, HeldLocks, .. Preconditions, .. Idempotency, ETag, BucketHeader, PositionHeader])
             .Body(json: null, isRequired: false).Returns<PutAnswer>(200, "Replaced.").Returns<PutAnswer>(201, "Created.").Fails(QuotaExceeded);
@@ -65,36 +65,38 @@ internal static class StoreRoutes
         api.Delete("/v1/kv/{**key}", "deleteKey", WriteHandler.DeleteAsync, "Deletes a record.")
             .With([Key, HeldLocks, .. Preconditions, .. Idempotency, BucketHeader, PositionHeader]).Returns(204, "Deleted.").Fails(NotFound);
         api.Get("/v1/kv", "scan", ScanHandler.HandleAsync, "Lists keys in order, over all buckets.")
-            .WithDescription("A scan is not a snapshot, but a key that exists throughout appears exactly once. With `key64`, this reads one record.")
-            .With([Prefix, Start, End, Limit, Cursor, Flag("values", "Returns the values too."), Key64, .. ReadOptions, .. Preconditions])
+            .WithDescription("A scan is not a snapshot, but a key that exists throughout appears exactly once.")
+            .With([Prefix, Start, End, Limit, Cursor, Flag("values", "Returns the values too."), .. ReadOptions])
             .With(new ApiParameter("at", "Reads the state at this time.", Schema: "'type':'string','format':'date-time'"))
             .With(new ApiParameter(
                 "deleted",
                 "With `at`: lists the records deleted since then. `known` also accepts buckets whose history begins later.",
                 Schema: "'oneOf':[{'type':'boolean'},{'type':'string','enum':['known']}]"))
-            .With(ETag, BucketHeader, PositionHeader).Fails(NotFound)
-            .Returns<ScanAnswer>(200, "A page; with `key64`, the value.", "*/*").Returns(304, "With `key64`: the caller already has this revision.");
+            .With(PositionHeader).Returns<ScanAnswer>();
         api.Delete("/v1/kv", "deleteKeys", PrefixDeletionHandler.HandleAsync, "Deletes all records whose keys start with `prefix`.")
-            .WithDescription("This is not atomic. Repeat the request with `cursor` until `next` is null. With `key64`, this deletes one record.")
-            .With(Prefix, Flag("dry-run", "Only counts the records."), Number("expect", "Deletes nothing unless there are this many records.", 0))
-            .With([Cursor, Key64, HeldLocks, .. Preconditions, .. Idempotency, BucketHeader, PositionHeader])
-            .Returns<PrefixDeletionAnswer>().Returns(204, "With `key64`: deleted.").Fails(NotFound, CountDiffers);
+            .WithDescription("This is not atomic. Repeat the request with `cursor` until `next` is null.")
+            .With(Prefix with { IsRequired = true }, Flag("dry-run", "Only counts the records."))
+            .With(Number("expect", "Deletes nothing unless there are this many records.", 0))
+            .With(Cursor, HeldLocks, Idempotency[0], PositionHeader).Returns<PrefixDeletionAnswer>().Fails(CountDiffers);
         api.Get("/v1/count", "count", CountHandler.HandleAsync, "Counts the records of a range without reading them.")
             .WithDescription("Each bucket is counted at one instant, but the buckets are not counted at the same instant unless `at` is given.")
             .With([Prefix, Start, End, .. ReadOptions.Where(static option => option.In == ApiLocation.Query), PositionHeader])
             .With(new ApiParameter("at", "Counts the records at this time.", Schema: "'type':'string','format':'date-time'"))
             .Returns<CountAnswer>();
-        api.Map([HttpMethods.Get], "/v1/watch", "watch", new WatchHandler(stopping).HandleAsync, "Streams the changes of a key or a range.")
-            .WithDescription("Changes of a bucket come in order and exactly once. A watch that cannot continue ends with an event that says why.")
-            .With(new("key", "One key, percent-encoded, in place of a range."), Prefix, Start, End, new("from", "Resumes after the event with this token."))
+        api.Map([HttpMethods.Get], "/v1/watch", "watch", new WatchHandler(stopping).HandleAsync, "Waits for changes of a key or a range.")
+            .WithDescription(
+                "Changes of a bucket come in order and exactly once. Without `wait`, the response is an endless stream of the same events, as " +
+                $"`{WatchFormat.Events}` or `{WatchFormat.Lines}`, which needs a streaming client.")
+            .With(new("key", "One key, in place of a range."), Prefix, Start, End, new("from", "Resumes after the event with this token."))
             .With(Number("revision", "Starts with the changes of this revision, which may be in the future. All keys must share a bucket.", 1))
-            .With(Flag("initial", "Lists the existing records first."), Flag("values", "Includes the values.", byDefault: true))
-            .With(Flag("previous", "Includes the record before each change."), new("wait", "Returns one page, after waiting up to this long: at most `60s`."))
+            .With(Flag("initial", "In a stream: lists the existing records first."), Flag("values", "Includes the values.", byDefault: true))
+            .With(Flag("previous", "Includes the record before each change."))
+            .With(new ApiParameter("wait", "Returns one page, after waiting up to this long: at most `60s`.") { IsRequired = true })
             .With(Flag("files", "Watches files. A change then has `type`, `path` and `revision`, and describes the `file` and the `previous` one."))
             .With(new ApiParameter(HeaderNames.LastEventId, "Like `from`, and takes precedence over it.", ApiLocation.Header))
             .With(new ApiParameter(
                 HeaderNames.Heartbeat, "The longest silence in milliseconds.", ApiLocation.Header, "'type':'integer','minimum':1000,'maximum':30000"))
-            .Returns<WatchAnswer>(200, "An endless stream of events; with `wait`, one page.", WatchFormat.Events, WatchFormat.Lines).Fails(Compacted);
+            .Returns<WatchAnswer>().Fails(Compacted);
     }
 
     private static void MapTransactions(RouteGroup api)
@@ -215,7 +217,7 @@ internal static class StoreRoutes
         api.Get("/console", "openConsole", ConsoleHandler.RedirectAsync, "Leads to the web console.").Returns(302, "The console is at `console/`.");
         api.Get("/console/{**file}", "getConsoleFile", ConsoleHandler.SendAsync, "Returns a static file of the web console.")
             .With(new ApiParameter("file", "The path of the file; empty for the page.", ApiLocation.Path))
-            .Returns(200, "OK.", "*/*").Returns(304, "The caller already has this file.").Fails(NotFound, Unavailable);
+            .Returns(200, "OK.", Texts.DefaultContentType).Returns(304, "The caller already has this file.").Fails(NotFound, Unavailable);
     }
 
     // These routes answer even when the store is overloaded, and wake no bucket.

@@ -29,7 +29,8 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
         Assert.Equal("""{"outcome":"created"}""", first.Json["results"]![0]!.ToJsonString());
         Assert.Equal("""{"value":41}""", first.Json["results"]![1]!.ToJsonString());
         Assert.Equal(
-            """{"items":[{"key":"%7Bg%7Da","revision":1,"size":1,"contentType":"application/octet-stream","createRevision":1,"version":1,"value":"eA=="}]}""",
+            """{"items":[{"key":"%7Bg%7Da","keyText":"{g}a","revision":1,"size":1""" +
+            ""","contentType":"application/octet-stream","createRevision":1,"version":1,"value":"eA=="}]}""",
             first.Json["results"]![2]!.ToJsonString());
         Assert.Equal("""{"count":1}""", first.Json["results"]![3]!.ToJsonString());
 

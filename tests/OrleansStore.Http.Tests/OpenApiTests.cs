@@ -57,6 +57,42 @@ public sealed class OpenApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public void Operation_HasAtMostOneTypeOfResult() => Assert.All(_document.Paths.Values.SelectMany(path => path.Operations!.Values), operation =>
+    {
+        var bodies = operation.Responses!.Where(each => each.Key[0] == '2').SelectMany(each => each.Value.Content?.ToList() ?? []).ToList();
+        Assert.All(bodies, body => Assert.NotNull(body.Value.Schema));
+        Assert.True(bodies.DistinctBy(body => (body.Key, (body.Value.Schema as OpenApiSchemaReference)?.Reference.Id)).Count() <= 1, operation.OperationId);
+    });
+
+    [Theory]
+    [InlineData("PUT", "/v1/kv/{key}")]
+    [InlineData("GET", "/v1/kv/{key}")]
+    [InlineData("POST", "/v1/files/{path}")]
+    [InlineData("GET", "/v1/keyspaces/{keyspace}/files/{path}")]
+    [InlineData("PUT", "/v1/uploads/{id}/parts/{number}")]
+    public void Bytes_HaveABinarySchema(string verb, string template)
+    {
+        var operation = _document.Paths[template].Operations![new HttpMethod(verb)];
+
+        var (type, body) = Assert.Single(operation.RequestBody?.Content ?? operation.Responses!["200"].Content!);
+
+        Assert.Equal(("application/octet-stream", "binary"), (type, body.Schema!.Format));
+    }
+
+    [Theory]
+    [InlineData("a%20%2B%25/%C3%A4", "a +%/ä")]
+    [InlineData("plain/key", null)]
+    [InlineData("%FF", null)]
+    public async Task ListedKey_HasItsPlainText_IfThatDiffers(string key, string? text)
+    {
+        await SendAsync("POST", "/v1/txn", "/v1/txn", 200, $$$"""{"then":[{"put":{"key":"{{{key}}}","text":"1"}}]}""");
+
+        var item = (await SendAsync("GET", "/v1/kv", "/v1/kv", 200))!["items"]![0]!;
+
+        Assert.Equal((key, text), ((string)item["key"]!, (string?)item["keyText"]));
+    }
+
+    [Fact]
     public void Schemas_HaveTheDocumentationOfTheirTypes()
     {
         var page = _document.Components!.Schemas!["ScanAnswer"];
@@ -100,7 +136,8 @@ public sealed class OpenApiTests : IAsyncLifetime
     {
         using var facade = new StoreFacade(new FacadeContext(new MemoryStore(), new(), TimeProvider.System, NullLogger.Instance), CancellationToken.None);
         var routes = facade.Router.Endpoints.Endpoints.Select(e => e.Metadata.GetRequiredMetadata<Route>()).Distinct().ToList();
-        Assert.Equal(routes.Select(r => r.Template).Order(), _document.Paths.Keys.Order());
+        var inKeyspaces = routes.Where(r => r.IsPerKeyspace).Select(r => "/v1/keyspaces/{keyspace}" + r.Template[3..]);
+        Assert.Equal(routes.Select(r => r.Template).Concat(inKeyspaces).Order(), _document.Paths.Keys.Order());
         foreach (var route in routes)
         {
             // The collection's path stands for one key where key64 is given.
@@ -127,8 +164,8 @@ public sealed class OpenApiTests : IAsyncLifetime
     [InlineData("GET", "/v1/kv/a", "/v1/kv/{key}", 200)]
     [InlineData("HEAD", "/v1/kv/a", "/v1/kv/{key}", 200)]
     [InlineData("GET", "/v1/kv/none", "/v1/kv/{key}", 404)]
-    [InlineData("GET", "/v1/kv?key64=YQ", "/v1/kv", 200)]
-    [InlineData("DELETE", "/v1/kv?key64=YQ", "/v1/kv", 204)]
+    [InlineData("GET", "/v1/keyspaces/default/kv", "/v1/keyspaces/{keyspace}/kv", 200)]
+    [InlineData("PUT", "/v1/keyspaces/none/kv/a", "/v1/keyspaces/{keyspace}/kv/{key}", 404)]
     [InlineData("DELETE", "/v1/kv?prefix=b", "/v1/kv", 200)]
     [InlineData("DELETE", "/v1/kv?prefix=", "/v1/kv", 400)]
     [InlineData("PATCH", "/v1/kv/n?increment=1", "/v1/kv/{key}", 200)]

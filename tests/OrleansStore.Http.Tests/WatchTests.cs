@@ -30,7 +30,8 @@ public sealed class WatchTests
     };
 
     private const string ChangeJson =
-        """{"bucket":7,"revision":5,"time":"1970-01-01T00:00:01.000Z","changes":[{"type":"put","key":"a%20b","revision":5,"createRevision":3,"version":2"""
+        """{"bucket":7,"revision":5,"time":"1970-01-01T00:00:01.000Z","changes":[""" +
+        """{"type":"put","key":"a%20b","keyText":"a b","revision":5,"createRevision":3,"version":2"""
         + ""","value":"aGk=","contentType":"text/plain"},{"type":"expire","key":"c","revision":5,"createRevision":0,"version":0}]}""";
 
     private static readonly WatchEvent Compacted = new(WatchEventKind.Compacted) { Bucket = new BucketId(7), Oldest = new Revision(40), Detail = "gone" };

@@ -32,8 +32,15 @@ internal readonly struct FileQuery
         _values = QueryParameters.TryRead(query, names, out var values, out var problem) ? values : throw new ProblemException(problem);
     }
 
-    /// <summary>The path that follows <see cref="Route.FilePrefix"/> in the raw target.</summary>
-    public string Path => Parse(_target.Path[Route.FilePrefix.Length..].ToString(), FileText.ParsePath);
+    /// <summary>The path that follows the first two segments of the raw target, such as <see cref="Route.FilePrefix"/>.</summary>
+    public string Path
+    {
+        get
+        {
+            var rest = _target.Path["/v1/".Length..];
+            return Parse(rest[(rest.IndexOf('/') + 1)..].ToString(), FileText.ParsePath);
+        }
+    }
 
     public IReadOnlyDictionary<string, string> Metadata =>
         Parse(_target, static target => FileText.ParseMetadata(target.Query, FileText.MetadataParameterPrefix));

@@ -13,15 +13,25 @@ namespace OrleansStore.Http.Files;
 /// <summary>GET and HEAD of a file: its bytes, its description or its blocks.</summary>
 internal static class FileReadHandler
 {
-    private static readonly string[] Names =
-        ["version", "info", "blocks", "cursor", ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+    private static readonly string[] InfoNames = ["version", ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+    private static readonly string[] BlockNames = ["cursor", .. InfoNames];
+    private static readonly string[] Names = ["info", "blocks", .. BlockNames];
 
     private static readonly Problem Missing = new(ProblemTypes.NotFound, "There is no file at this path.");
 
-    public static async Task HandleAsync(Exchange exchange)
+    public static Task HandleAsync(Exchange exchange)
     {
         var query = new FileQuery(exchange, Names);
-        var (level, wantsInfo, wantsBlocks) = (query.Level, query.Flag("info"), query.Flag("blocks"));
+        return ReadAsync(exchange, query, query.Flag("info"), query.Flag("blocks"));
+    }
+
+    public static Task DescribeAsync(Exchange exchange) => ReadAsync(exchange, new FileQuery(exchange, InfoNames), wantsInfo: true, wantsBlocks: false);
+
+    public static Task ListBlocksAsync(Exchange exchange) => ReadAsync(exchange, new FileQuery(exchange, BlockNames), wantsInfo: false, wantsBlocks: true);
+
+    private static async Task ReadAsync(Exchange exchange, FileQuery query, bool wantsInfo, bool wantsBlocks)
+    {
+        var level = query.Level;
         var cursor = query.NonEmpty("cursor") is null ? null : query.Number("cursor", 0, FileLimits.MaxFileBytes);
         _ = RequestConditions.TryRead(exchange.Headers, out var conditions, out var problem);
         ProblemException.ThrowIfAny(cursor is not null && !wantsBlocks ? Problem.BadRequest("cursor needs blocks=true.") : problem);

@@ -7,8 +7,8 @@ namespace OrleansStore.Http.OpenApi;
 /// <param name="Status">The HTTP status.</param>
 /// <param name="Description">The meaning of the status.</param>
 /// <param name="Json">The type of the JSON body, or null if there is none.</param>
-/// <param name="OtherContentTypes">The content types of bodies that are not described by a schema.</param>
-internal sealed record ApiResponse(int Status, string Description, Type? Json, string[] OtherContentTypes);
+/// <param name="ContentType">The content type of any other body, or null if there is none.</param>
+internal sealed record ApiResponse(int Status, string Description, Type? Json, string? ContentType);
 
 /// <summary>The request body of an operation.</summary>
 /// <param name="Json">The type of the JSON body, or null for arbitrary bytes.</param>
@@ -27,13 +27,12 @@ internal static class ApiMetadata
         endpoint.WithMetadata(new ApiBody(json, isRequired), ProblemTypes.ValueTooLarge, ProblemTypes.UnsupportedEncoding);
 
     /// <summary>Declares a response with a JSON body.</summary>
-    public static IEndpointConventionBuilder Returns<T>(
-        this IEndpointConventionBuilder endpoint, int status = 200, string description = "OK.", params string[] otherContentTypes) =>
-        endpoint.WithMetadata(new ApiResponse(status, description, typeof(T), otherContentTypes));
+    public static IEndpointConventionBuilder Returns<T>(this IEndpointConventionBuilder endpoint, int status = 200, string description = "OK.") =>
+        endpoint.WithMetadata(new ApiResponse(status, description, typeof(T), null));
 
     /// <summary>Declares a response without a JSON body.</summary>
-    public static IEndpointConventionBuilder Returns(this IEndpointConventionBuilder endpoint, int status, string description, params string[] contentTypes) =>
-        endpoint.WithMetadata(new ApiResponse(status, description, null, contentTypes));
+    public static IEndpointConventionBuilder Returns(this IEndpointConventionBuilder endpoint, int status, string description, string? contentType = null) =>
+        endpoint.WithMetadata(new ApiResponse(status, description, null, contentType));
 
     /// <summary>Declares the errors that do not already follow from the route, the parameters or the body.</summary>
     public static IEndpointConventionBuilder Fails(this IEndpointConventionBuilder endpoint, params ProblemType[] problems) =>

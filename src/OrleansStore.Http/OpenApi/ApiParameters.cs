@@ -17,9 +17,9 @@ internal static class ApiParameters
     public static readonly ApiParameter KeyspaceName = new(
         "name", "1 to 63 letters, digits, `-` and `_`, starting with a letter or digit.", ApiLocation.Path, "'type':'string','maxLength':63");
 
-    public static readonly ApiParameter Prefix = new("prefix", "Only keys or names that start with this text; percent-encoded.");
-    public static readonly ApiParameter Start = new("start", "The first key of the range; percent-encoded.");
-    public static readonly ApiParameter End = new("end", "The end of the range, exclusive; percent-encoded.");
+    public static readonly ApiParameter Prefix = new("prefix", "Only keys or names that start with this text.");
+    public static readonly ApiParameter Start = new("start", "The first key of the range.");
+    public static readonly ApiParameter End = new("end", "The end of the range, exclusive.");
     public static readonly ApiParameter Cursor = new("cursor", "`next` of the previous response. The parameters that select the items must stay the same.");
     public static readonly ApiParameter Limit = new(
         "limit", "The most items of a page. Any page may be shorter.", Query, "'type':'integer','minimum':1,'maximum':1000,'default':100");

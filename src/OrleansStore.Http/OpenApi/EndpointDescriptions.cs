@@ -20,21 +20,37 @@ internal sealed class EndpointDescriptions(IEnumerable<Endpoint> endpoints) : IA
     // These endpoints also serve /v1/kv?key64=, which OpenAPI counts as another operation.
     private static readonly Dictionary<string, string> Key64Ids = new() { ["putKey"] = "putKeyByKey64", ["incrementKey"] = "incrementKeyByBase64" };
 
+    private static readonly ApiParameter Keyspace =
+        ApiParameters.KeyspaceName with { Name = "keyspace", Problems = [ProblemTypes.KeyspaceNotFound, ProblemTypes.KeyspaceDeleting] };
+
     public ApiDescriptionGroupCollection ApiDescriptionGroups { get; } = new([new ApiDescriptionGroup(null, [.. endpoints.SelectMany(Describe)])], 0);
 
     private static IEnumerable<ApiDescription> Describe(Endpoint endpoint)
     {
-        var metadata = endpoint.Metadata;
-        var route = metadata.GetRequiredMetadata<Route>();
+        var route = endpoint.Metadata.GetRequiredMetadata<Route>();
+        foreach (var (method, template, id, metadata) in OperationsOf(route, endpoint.Metadata))
+        {
+            yield return Describe(method, template, id, route, metadata);
+            if (route.IsPerKeyspace)
+            {
+                var path = $"{Route.KeyspacePrefix}{{{Keyspace.Name}}}{template["/v1".Length..]}";
+                yield return Describe(method, path, $"{id}InKeyspace", route, metadata.Prepend(Keyspace));
+            }
+        }
+    }
+
+    private static IEnumerable<(string Method, string Template, string Id, IEnumerable<object> Metadata)> OperationsOf(
+        Route route, EndpointMetadataCollection metadata)
+    {
         foreach (var method in metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? [])
         {
             var name = metadata.GetRequiredMetadata<IEndpointNameMetadata>().EndpointName;
             var id = HttpMethods.IsHead(method) ? HeadIds.GetValueOrDefault(name, $"head{char.ToUpperInvariant(name[0])}{name[1..]}") : name;
-            yield return Describe(method, route.Template, id, route, metadata);
+            yield return (method, route.Template, id, metadata);
             if (Key64Ids.TryGetValue(name, out var other))
             {
                 var key64 = ApiParameters.Key64 with { IsRequired = true };
-                yield return Describe(method, "/v1/kv", other, route, metadata.Select(item => item.Equals(ApiParameters.Key) ? key64 : item));
+                yield return (method, "/v1/kv", other, metadata.Select(item => item.Equals(ApiParameters.Key) ? key64 : item));
             }
         }
     }

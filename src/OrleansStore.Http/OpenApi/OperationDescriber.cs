@@ -24,14 +24,10 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
         })];
         var route = metadata.OfType<Route>().Single();
         operation.Security = SecuritySchemes.Of(route.Entry, context.Document!);
-        if (route is { IsPerKeyspace: true, Template: var template })
-        {
-            operation.Description = $"{operation.Description} In another keyspace, the path is `{Route.KeyspacePrefix}{{keyspace}}{template[3..]}`.".Trim();
-        }
-
         if (metadata.OfType<ApiBody>().Any(static body => body.Json is null))
         {
-            operation.RequestBody = new OpenApiRequestBody { Content = new Dictionary<string, OpenApiMediaType> { ["*/*"] = new() } };
+            var content = new Dictionary<string, OpenApiMediaType> { [Texts.DefaultContentType] = BodyOf(Texts.DefaultContentType) };
+            operation.RequestBody = new OpenApiRequestBody { Content = content };
         }
 
         foreach (var (key, response) in operation.Responses!)
@@ -46,9 +42,10 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
                 _ => status < StatusCodes.Status400BadRequest ? [.. parameters[true]] : [],
             };
             ((OpenApiResponse)response).Headers = headers.Prepend(ApiParameters.RequestIdHeader).ToDictionary(header => header.Name, Share);
-            foreach (var contentType in metadata.OfType<ApiResponse>().Where(each => each.Status == status).SelectMany(static each => each.OtherContentTypes))
+            if (metadata.OfType<ApiResponse>().FirstOrDefault(each => each.Status == status) is { ContentType: { } contentType }
+                && !HttpMethods.IsHead(context.Description.HttpMethod!))
             {
-                response.Content![contentType] = new();
+                response.Content![contentType] = BodyOf(contentType);
             }
         }
 
@@ -61,6 +58,16 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
             return new OpenApiHeaderReference(header.Name, context.Document);
         }
     }
+
+    // OpenAPI 3.1 needs no schema for bytes, but generators send and expect JSON unless they find this format.
+    private static OpenApiMediaType BodyOf(string contentType) => new()
+    {
+        Schema = new OpenApiSchema
+        {
+            Type = contentType == Texts.Json ? JsonSchemaType.Object : JsonSchemaType.String,
+            Format = contentType == Texts.DefaultContentType ? "binary" : null,
+        },
+    };
 
     private static OpenApiSchema SchemaOf(ApiParameter parameter, OpenApiDocument document)
     {

@@ -13,10 +13,20 @@ internal static class JsonText
         writer.WriteString(name, text[..PercentEncoding.Encode(key.Bytes.Span, text)]);
     }
 
+    /// <summary>Writes a key that the caller may not know yet, together with its <see cref="PlainText"/>.</summary>
+    public static void WriteListedKey(Utf8JsonWriter writer, StoreKey key)
+    {
+        WriteKey(writer, "key"u8, key);
+        if (PlainText.Of(key) is { } text)
+        {
+            writer.WriteString("keyText"u8, text);
+        }
+    }
+
     /// <summary>Writes the members that describe a record in a listing, except its value.</summary>
     public static void WriteRecord(Utf8JsonWriter writer, StoreRecord record)
     {
-        WriteKey(writer, "key"u8, record.Key);
+        WriteListedKey(writer, record.Key);
         writer.WriteNumber("revision"u8, record.ModifyRevision.Value);
         writer.WriteNumber("size"u8, record.ValueBytes);
         writer.WriteString("contentType"u8, Texts.OfContentType(record.ContentType));

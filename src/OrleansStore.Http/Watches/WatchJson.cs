@@ -161,7 +161,7 @@ internal sealed class WatchJson
 
         writer.WriteStartObject();
         writer.WriteString("type"u8, type);
-        JsonText.WriteKey(writer, "key"u8, change.Key);
+        JsonText.WriteListedKey(writer, change.Key);
         writer.WriteNumber("revision"u8, change.Revision.Value);
         writer.WriteNumber("createRevision"u8, change.Record?.CreateRevision.Value ?? 0);
         writer.WriteNumber("version"u8, change.Record?.Version ?? 0);

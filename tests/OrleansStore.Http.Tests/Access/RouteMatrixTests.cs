@@ -38,6 +38,8 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["transact"] = new(Writers, Body: """{"then":[{"delete":{"key":"app/d"}}]}"""),
         ["getOutcome"] = new(Writers, Body: """{"key":"app/a","requestId":"k:1"}"""),
         ["getFile"] = new(Readers, "/v1/files/app/a"),
+        ["getFileInfo"] = new(Readers, "/v1/file-info/app/a"),
+        ["listFileBlocks"] = new(Readers, "/v1/file-blocks/app/a"),
         ["putFile"] = new(Writers, "/v1/files/app/a", "1"),
         ["changeFile"] = new(Writers, "/v1/files/app/b?append=true", "1"),
         ["deleteFile"] = new(Writers, "/v1/files/app/c"),
