@@ -25,7 +25,8 @@ internal static class Fronts
 
         if (settings.S3 is { } s3)
         {
-            yield return new Front("S3", s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, new(s3.RootKey, limits), time));
+            var options = new S3Options(s3.RootKey, limits) { Domains = s3.Domains };
+            yield return new Front("S3", s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, options, time));
         }
 
         if (settings.Consul is { } consul)

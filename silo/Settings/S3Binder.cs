@@ -1,3 +1,4 @@
+using System.Text;
 using OrleansStore.Placement;
 using OrleansStore.S3.Authentication;
 
@@ -7,25 +8,47 @@ namespace OrleansStore.Silo.Settings;
 internal static class S3Binder
 {
     private const int MaxKeyLength = 128;
+    private const int MaxDomains = 64;
 
     /// <summary>Gives each datacenter an S3 front if <c>--s3</c> is set. They listen on adjacent ports.</summary>
     public static List<DatacenterSettings> Bind(RawSettings raw, List<DatacenterSettings> datacenters)
     {
-        var key = ReadKey(raw);
-        return FrontPorts.Bind(raw, SettingDefinitions.S3, datacenters, (each, address) => each with { S3 = new(address, key) });
+        var (key, domains) = (ReadKey(raw), ReadDomains(raw));
+        return FrontPorts.Bind(raw, SettingDefinitions.S3, datacenters, (each, address) => each with { S3 = new(address, key, domains) });
+    }
+
+    private static string[] ReadDomains(RawSettings raw)
+    {
+        if (FindDependent(raw, SettingDefinitions.S3Domain) is not { } value)
+        {
+            return [];
+        }
+
+        var names = value.Text.Split(',', StringSplitOptions.TrimEntries);
+        if (names.Length > MaxDomains || !names.All(static name => Ascii.IsValid(name) && Uri.CheckHostName(name) == UriHostNameType.Dns))
+        {
+            raw.Errors.Add($"{value.Source} is not valid: it must list up to {MaxDomains} host names such as s3.example.com, without a scheme, port or '*'.");
+        }
+
+        return names;
+    }
+
+    private static SettingValue? FindDependent(RawSettings raw, SettingDefinition setting)
+    {
+        if (raw.Find(setting) is { } value && raw.Find(SettingDefinitions.S3) is null)
+        {
+            raw.Errors.Add($"{value.Source} needs {SettingDefinitions.S3.Flag} {SettingDefinitions.S3.Placeholder}.");
+        }
+
+        return raw.Find(setting);
     }
 
     // The messages name only the source of the value, because it contains the secret.
     private static S3RootKey? ReadKey(RawSettings raw)
     {
-        if (raw.Find(SettingDefinitions.S3Key) is not { } value)
+        if (FindDependent(raw, SettingDefinitions.S3Key) is not { } value)
         {
             return null;
-        }
-
-        if (raw.Find(SettingDefinitions.S3) is null)
-        {
-            raw.Errors.Add($"{value.Source} needs {SettingDefinitions.S3.Flag} {SettingDefinitions.S3.Placeholder}.");
         }
 
         if (value.Text.Split(':') is [{ Length: > 0 and <= MaxKeyLength } id, { Length: > 0 and <= MaxKeyLength } secret, .. { Length: <= 1 } keyspace]

@@ -28,6 +28,8 @@ internal static class SettingDefinitions
         "InsecureHttp", string.Empty, "Allow access control beyond loopback without a certificate, behind a proxy that provides TLS.");
     public static readonly SettingDefinition S3 = new(
         "S3", "ADDRESS:PORT", "Serve the files over S3 at this address. With three datacenters, the first of three ports. Default: off.");
+    public static readonly SettingDefinition S3Domain = new(
+        "S3Domain", "NAME,…", "The host names of the S3 port. A request to BUCKET.NAME is for that bucket. BUCKET.localhost works without it.");
     public static readonly SettingDefinition S3Key = new(
         "S3Key",
         "ID:SECRET[:KEYSPACE]",
@@ -156,7 +158,7 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority, HttpRequireClientCertificate,
-        InsecureHttp, S3, S3Key, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
+        InsecureHttp, S3, S3Domain, S3Key, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,

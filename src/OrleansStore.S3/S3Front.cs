@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Fronts;
 using OrleansStore.S3.Authentication;
+using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Signatures;
@@ -24,11 +25,14 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     private readonly S3Options _options;
     private readonly S3Metrics _metrics;
     private readonly S3Authenticator _authenticator;
+    private readonly S3Domains _domains;
+    private readonly AddressingGuard _addressing;
 
     public S3Front(IStoreService store, S3Options options, TimeProvider time, ILogger logger)
         : base("S3")
     {
         (_facade, _options) = (new FacadeContext(store, options.Limits, time, logger), options);
+        (_domains, _addressing) = (new S3Domains(options.Domains), new AddressingGuard(time));
         _metrics = new S3Metrics(store.Datacenter, CountInFlight);
         _authenticator = new S3Authenticator(store, options.RootKey, _facade.Failures, _metrics.Meter);
     }
@@ -50,7 +54,8 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     protected override void FindRoute(S3Request exchange)
     {
         var http = exchange.Http;
-        var target = exchange.Resource = S3Target.Parse(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        var hostBucket = _domains.BucketOf(S3Domains.HostOf(http));
+        var target = exchange.Resource = S3Target.Parse(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget, hostBucket);
         exchange.Signature = RequestSignature.Read(http.Request, target, _facade.Time.GetUtcNow());
         exchange.Action = S3Operations.Find(http.Request, target);
     }
@@ -73,6 +78,7 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         await using var entered = exchange.Entered!;
         UnsupportedFeatures.Refuse(exchange.Action, entered);
         exchange.Admit();
+        await _addressing.CheckAsync(entered, exchange.Caller!.Credential?.Keyspace);
         await exchange.Action.Handler(entered);
     }
 

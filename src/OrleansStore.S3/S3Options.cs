@@ -8,6 +8,9 @@ namespace OrleansStore.S3;
 /// <param name="Limits">The limits of all fronts.</param>
 internal sealed record S3Options(S3RootKey? RootKey, HttpFacadeOptions Limits)
 {
+    /// <summary>The host names of the server. A name below one of them is that of a bucket.</summary>
+    public IReadOnlyList<string> Domains { get; init; } = [];
+
     /// <summary>How long a request to the store may make no progress. It covers an election, and is below the read timeouts of the common clients.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 }

@@ -16,7 +16,14 @@ public sealed class S3SettingsTests
         Assert.DoesNotContain("top/secret", settings.Datacenters[2].S3!.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Domains_AreAList() =>
+        Assert.Equal(["s3.test", "store"], Reading.Settings("--s3 127.0.0.1:9000 --s3-domain s3.test,store").Datacenters[2].S3!.Domains);
+
     [Theory]
+    [InlineData("--s3-domain s3.test", "--s3-domain needs --s3 ADDRESS:PORT")]
+    [InlineData("--s3 127.0.0.1:9000 --s3-domain s3.test:9000", "--s3-domain is not valid")]
+    [InlineData("--s3 127.0.0.1:9000 --s3-domain *.s3.test", "--s3-domain is not valid")]
     [InlineData("--s3 9000", "--s3 9000 is not valid")]
     [InlineData("--s3 127.0.0.1:65534", "the first of 3 ports")]
     [InlineData("--s3 127.0.0.1:5099", "needs the port 5101, on which dc1 serves HTTP")]

@@ -34,8 +34,8 @@ internal sealed class SignatureV2(string keyId, string signature, HttpRequest re
     }
 
     // For a request to a bucket, boto3 signs a slash after its name and does not send it.
-    public override bool Verify(string secret, SigningKeys keys) => Matches(secret, target.RawPath)
-        || (target.Object is { Bucket.Length: > 0, Key: "" } && !target.Path.EndsWith('/') && Matches(secret, target.RawPath + "/"));
+    public override bool Verify(string secret, SigningKeys keys) => Matches(secret, target.RawResource)
+        || (target.Object is { Bucket.Length: > 0, Key: "" } && !target.Path.EndsWith('/') && Matches(secret, target.RawResource + "/"));
 
     private bool Matches(string secret, string path)
     {

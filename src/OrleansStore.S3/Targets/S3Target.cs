@@ -6,10 +6,10 @@ namespace OrleansStore.S3.Targets;
 /// <summary>The bucket, key and query of a request, from its target as it was sent. The server's own path has lost dot segments.</summary>
 internal sealed class S3Target
 {
-    private S3Target(string rawPath, List<(string Name, string Value)> query)
+    private S3Target(string rawPath, List<(string Name, string Value)> query, string? hostBucket)
     {
-        (RawPath, Path, Query) = (rawPath, UriText.Decode(rawPath), query);
-        Object = ObjectName.Parse(Path);
+        (RawPath, Path, Query, HostBucket) = (rawPath, UriText.Decode(rawPath), query, hostBucket);
+        Object = string.IsNullOrEmpty(hostBucket) ? ObjectName.Parse(Path) : new ObjectName(hostBucket, Path[1..]);
     }
 
     /// <summary>The path as it was sent.</summary>
@@ -17,6 +17,12 @@ internal sealed class S3Target
 
     /// <summary>The decoded path.</summary>
     public string Path { get; }
+
+    /// <summary>The bucket in the host name; empty if it has none, and null if its domain is unknown.</summary>
+    public string? HostBucket { get; }
+
+    /// <summary>The path as it would have been sent with the bucket in it.</summary>
+    public string RawResource => string.IsNullOrEmpty(HostBucket) ? RawPath : $"/{HostBucket}{RawPath}";
 
     public ObjectName Object { get; }
 
@@ -41,7 +47,7 @@ internal sealed class S3Target
     }
 
     /// <exception cref="S3Exception">The target is not a path with valid escapes.</exception>
-    public static S3Target Parse(string target)
+    public static S3Target Parse(string target, string? hostBucket = "")
     {
         // A client that talks to a proxy sends the whole URL (RFC 9112, section 3.2.2).
         if (!target.StartsWith('/'))
@@ -59,7 +65,7 @@ internal sealed class S3Target
             query.Add((UriText.Decode(pair[0]), pair.Length == 1 ? "" : UriText.Decode(pair[1])));
         }
 
-        return new S3Target(parts[0], query);
+        return new S3Target(parts[0], query, hostBucket);
     }
 
     /// <summary>Returns a parameter that is a whole number in <c>[min, max]</c>; null if the query does not have it.</summary>

@@ -61,7 +61,7 @@ internal static class UploadHandler
         var request = exchange.Http.Request;
         await exchange.AnswerAsync(Element(
             "CompleteMultipartUploadResult",
-            Element("Location", $"{request.Scheme}://{request.Host}/{UriText.EncodePath(file.Path)}"),
+            Element("Location", $"{request.Scheme}://{request.Host}{UriText.EncodePath(exchange.Target.Path)}"),
             Element("Bucket", name.Bucket),
             Element("Key", name.Key),
             ObjectAttributes.Describe(file)));
