@@ -67,9 +67,13 @@ internal sealed class ConsulFront : RequestSkeleton<ConsulRequest>, IDisposable
 
     protected override async ValueTask<bool> EnterAsync(ConsulRequest exchange)
     {
-        exchange.Caller = await _authenticator.AuthenticateAsync(exchange.Http, FindToken(exchange.Http.Request));
-        var call = exchange.Found!.Value.Call;
-        await exchange.Store.RequireEntryAsync(call.Operation, _front.Keyspace.Name, call.Context, call.Aborted);
+        var (route, call) = exchange.Found!.Value;
+        if (!route.IsPublic)
+        {
+            exchange.Caller = await _authenticator.AuthenticateAsync(exchange.Http, FindToken(exchange.Http.Request));
+            await exchange.Store.RequireEntryAsync(call.Operation, _front.Keyspace.Name, call.Context, call.Aborted);
+        }
+
         call.Query.Validate();
         _ = call.RequireDatacenter(call.Query.Text("dc"));
         return true;

@@ -11,5 +11,8 @@ internal sealed record ConsulRoute(string Method, string Path, Func<ConsulCall, 
     /// <summary>The name in metrics, traces and the audit log.</summary>
     public string Name { get; } = $"{Method} {Path.TrimEnd('/')}";
 
+    /// <summary>Whether everyone may call it. A credential is then not read.</summary>
+    public bool IsPublic { get; init; }
+
     public bool Matches(ReadOnlySpan<char> path) => Path[^1] == '/' ? path.StartsWith(Path, StringComparison.Ordinal) : path.SequenceEqual(Path);
 }

@@ -60,8 +60,8 @@ internal static class ConsulRoutes
         new(Get, "agent/health/service/name/", static call => AgentHandler.GetHealthAsync(call, byName: true)),
 
         new(Get, "agent/self", StatusHandler.GetSelfAsync),
-        new(Get, "status/leader", StatusHandler.GetLeaderAsync),
-        new(Get, "status/peers", StatusHandler.ListPeersAsync),
+        new(Get, "status/leader", StatusHandler.GetLeaderAsync) { IsPublic = true },
+        new(Get, "status/peers", StatusHandler.ListPeersAsync) { IsPublic = true },
     ];
 
     /// <summary>Finds the route of a request, and the encoded argument at the end of its path.</summary>

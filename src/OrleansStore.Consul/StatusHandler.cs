@@ -41,7 +41,7 @@ internal static class StatusHandler
     }
 
     private static ValueTask<FrontStatus> ReadAsync(ConsulCall call) =>
-        call.Front.Keyspace.GetStatusAsync(Protocol, call.Operation, call.Enter(isWrite: false), call.Aborted);
+        call.Front.Keyspace.GetPublicStatusAsync(Protocol, call.Operation, call.Enter(isWrite: false), call.Aborted);
 
     // A datacenter that has no Consul port, or listens on all addresses, has announced none.
     private static string AddressOf(FrontMember member) =>

@@ -13,9 +13,9 @@ namespace OrleansStore.Consul.Tests;
 public sealed class AccessTests(ConsulStore store)
 {
     [Fact]
-    public async Task EveryRoute_RefusesAnUnknownToken()
+    public async Task EveryRouteButTheStatus_RefusesAnUnknownToken()
     {
-        foreach (var route in ConsulRoutes.All)
+        foreach (var route in ConsulRoutes.All.Where(static route => route.Path is not ("status/leader" or "status/peers")))
         {
             var (status, body) = await store.SendAsync(route.Method, $"{route.Path}{(route.Path[^1] == '/' ? "x" : "")}?token={Guid.NewGuid()}");
 
@@ -43,6 +43,12 @@ public sealed class AccessTests(ConsulStore store)
         await DeniedAsync(user.Health.Service("private"));
         Assert.True((await user.Session.Destroy(own)).Response);
     }
+
+    [Theory]
+    [InlineData("leader", "\"one:8500\"")]
+    [InlineData("peers", "[\"one:8500\"]")]
+    public async Task Status_NeedsNoRight(string path, string expected) =>
+        Assert.Equal((200, expected), await store.SendAsync("GET", $"status/{path}?token={Guid.NewGuid()}"));
 
     // Consul accepts the empty header that many clients send when they have no token.
     [Fact]

@@ -104,6 +104,10 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
             [.. status.Datacenters.Select(datacenter => new FrontMember(datacenter.Id, datacenter.Name, addresses.GetValueOrDefault(datacenter.Name)))]);
     }
 
+    /// <summary>As <see cref="GetStatusAsync"/>, for a protocol that shows its leader and members to callers without any right.</summary>
+    public ValueTask<FrontStatus> GetPublicStatusAsync(string protocol, string operation, RequestContext context, CancellationToken cancellationToken) =>
+        GetStatusAsync(protocol, operation, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) }, cancellationToken);
+
     private StoreRouter? FindPrepared() => _prepared is { DefaultKeyspace.Exists: true } opened ? opened : null;
 
     /// <summary>Lets all waiting requests share one preparation, which continues if they give up.</summary>
