@@ -34,7 +34,7 @@ public sealed class AccessTests(ConsulStore store)
         Assert.Equal(own, (await user.Session.Renew(own)).Response.ID);
         await DeniedAsync(user.KV.Get("secret"));
         await DeniedAsync(user.KV.Get("secret", new QueryOptions { WaitIndex = ulong.MaxValue }));
-        await DeniedAsync(user.KV.Keys(""));
+        Assert.All((await user.KV.Keys("")).Response, static key => Assert.StartsWith("app/", key, StringComparison.Ordinal));
         await DeniedAsync(user.KV.DeleteTree("ap"));
         await DeniedAsync(user.KV.Txn([new("app/a", KVTxnVerb.Set), new("secret", KVTxnVerb.Get)]));
         await DeniedAsync(user.KV.Acquire(new("app/other") { Session = foreign }));
@@ -49,6 +49,35 @@ public sealed class AccessTests(ConsulStore store)
     [InlineData("peers", "[\"one:8500\"]")]
     public async Task Status_NeedsNoRight(string path, string expected) =>
         Assert.Equal((200, expected), await store.SendAsync("GET", $"status/{path}?token={Guid.NewGuid()}"));
+
+    [Fact]
+    public async Task List_HasOnlyTheKeysThatTheUserMayRead()
+    {
+        await store.CreateUserAsync("lister2", "tree/c/");
+        using var user = store.Connect(await store.CreateUserAsync("lister", "tree/a/"));
+        await store.Administrator.Access.GrantRolesAsync("lister", ["lister2"]);
+        await Task.WhenAll(((string[])["tree/a", "tree/a/1", "tree/a0", "tree/b/1", "tree/c/1"]).Select(key => store.Client.KV.Put(new(key))));
+
+        Assert.Equal(["tree/a/1", "tree/c/1"], (await user.KV.List("tree")).Response.Select(static pair => pair.Key));
+        Assert.Equal(["tree/a/1", "tree/c/1"], (await user.KV.Txn([new("tree", KVTxnVerb.GetTree)])).Response.Results.Select(static pair => pair.Key));
+        Assert.Equal(["tree/a/", "tree/c/"], (await user.KV.Keys("tree/", "/")).Response);
+        Assert.Equal(["tree/a/1"], (await user.KV.Keys("tree/a", "", new QueryOptions { Consistency = ConsistencyMode.Stale })).Response);
+        Assert.Equal(HttpStatusCode.NotFound, (await user.KV.List("tree/b")).StatusCode);
+    }
+
+    [Fact]
+    public async Task FilteredList_WakesOnlyForReadableKeys()
+    {
+        using var user = store.Connect(await store.CreateUserAsync("waiter", "awaited/own/"));
+        var index = (await user.KV.List("awaited")).LastIndex;
+        await store.Client.KV.Put(new("awaited/other"));
+        var waiting = user.KV.List("awaited", new QueryOptions { WaitIndex = index });
+        await store.WaitForBlockedAsync(1);
+
+        await store.Client.KV.Put(new("awaited/own/1"));
+
+        Assert.Equal("awaited/own/1", Assert.Single((await waiting).Response).Key);
+    }
 
     // Consul accepts the empty header that many clients send when they have no token.
     [Fact]

@@ -30,23 +30,18 @@ internal static class BlockingQueries
         return read.Record;
     }
 
-    /// <summary>Reads all records of a range at one revision, which is the index.</summary>
+    /// <summary>Reads all readable records of a range at one revision, which is the index.</summary>
     public static async ValueTask<ImmutableArray<StoreRecord>> ReadRangeAsync(this ConsulCall call, KeyRange range, bool includeValues)
     {
         var (consistency, maxBytes) = (call.Query.Consistency, call.Exchange.Facade.Answers.LargestAnswerBytes);
-        ReadRangeRequest Within(long bytes) => new(range) { IncludeValues = includeValues, Consistency = consistency, MaxMemoryBytes = bytes };
-        RangeReply read;
-        if (call.Query.Index == Revision.None)
+        if (call.Query.Index != Revision.None)
         {
-            read = Served(await BudgetedReads.ReadRangeAsync(call.Exchange, int.MaxValue, bytes => call.ExecuteAsync(Within(bytes), isWrite: false)));
-        }
-        else
-        {
-            var now = Served(await call.ExecuteAsync(new ReadRangeRequest(range) { Limit = 0, Consistency = consistency }, isWrite: false));
-            await WaitAsync(call, range, StartOfWait(call, now.Revision));
-            read = Served(await BudgetedReads.ReadRangeAsync(call.Exchange, int.MaxValue, bytes => ReadAgainAsync(call, Within(bytes))));
+            var probe = new ReadRangeRequest((await call.NarrowAsync(range))[0]) { Limit = 0, Consistency = consistency };
+            var now = Served(await call.ExecuteAsync(probe, isWrite: false));
+            await WaitAsync(call, range, StartOfWait(call, now.Revision), skipsUnreadable: range.Namespace == NamespaceId.Default);
         }
 
+        var read = await BudgetedReads.ReadRangeAsync(call.Exchange, int.MaxValue, bytes => ReadPartsAsync(call, range, includeValues, bytes));
         call.SetIndex(read.Revision.Value);
         return read.More ? throw ConsulException.Failed($"The {read.Count} records have more than {maxBytes} bytes. Read a longer prefix.") : read.Records;
     }
@@ -63,14 +58,36 @@ internal static class BlockingQueries
         return answer.Value;
     }
 
+    // Joins the readable parts at the revision of the first. Once the memory is used up, the remaining parts are only counted.
+    private static async ValueTask<RangeReply> ReadPartsAsync(ConsulCall call, KeyRange range, bool includeValues, long bytes)
+    {
+        var joined = new RangeReply(ReadStatus.Found, []);
+        foreach (var part in await call.NarrowAsync(range))
+        {
+            var request = new ReadRangeRequest(part)
+            {
+                IncludeValues = includeValues,
+                Consistency = call.Query.Consistency,
+                At = joined.Revision,
+                Limit = bytes > 0 ? int.MaxValue : 0,
+                MaxMemoryBytes = Math.Max(1, bytes),
+            };
+            var read = Served(await (call.Query.Index == Revision.None ? call.ExecuteAsync(request, isWrite: false) : ReadAgainAsync(call, request)));
+            joined = read with { Records = joined.Records.AddRange(read.Records), Count = joined.Count + read.Count };
+            bytes -= BudgetedReads.SizeOf(read.Records);
+        }
+
+        return joined;
+    }
+
     // An index ahead of the leader comes from another store, and must not hide the changes of this one. A replica may simply lag.
     private static Revision StartOfWait(ConsulCall call, Revision read) =>
         call.Query.Consistency == ReadConsistency.Linearizable && read < call.Query.Index ? read : call.Query.Index;
 
     // Every result of the wait leads to a read, which fails by itself if the store is unavailable.
-    private static async Task WaitAsync(ConsulCall call, KeyRange range, Revision after)
+    private static async Task WaitAsync(ConsulCall call, KeyRange range, Revision after, bool skipsUnreadable = false)
     {
-        var (store, request) = (await call.OpenAsync(), new WaitForChangeRequest([range], after, call.Query.Wait));
+        var (store, request) = (await call.OpenAsync(), new WaitForChangeRequest([range], after, call.Query.Wait) { SkipsUnreadable = skipsUnreadable });
         await WaitAsync(call, token => store.ExecuteAsync(request, call.Context, token).AsTask(), IsChange);
 
         static bool IsChange(ChangeWait end) => end is ChangeWait.Changed or ChangeWait.Unknown;

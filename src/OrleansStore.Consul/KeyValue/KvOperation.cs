@@ -72,7 +72,7 @@ internal sealed record KvOperation(string Verb, byte[] Key)
             : operation;
     }
 
-    /// <summary>Returns the step that performs it.</summary>
+    /// <summary>Returns the step that performs it. Reading a tree takes several, which only a transaction has.</summary>
     public OrderedStep ToStep() => Verb switch
     {
         Set => Put(PutOptions.KeepLease),
@@ -87,19 +87,22 @@ internal sealed record KvOperation(string Verb, byte[] Key)
         DeleteTree => OrderedStep.Delete(Tree),
         Get => OrderedStep.Read(RecordKey).Requiring(StepCondition.Exists(RecordKey)),
         GetOrEmpty => OrderedStep.Read(RecordKey),
-        GetTree => OrderedStep.Read(Tree),
         CheckIndex => OrderedStep.Read(RecordKey, WithoutValue).Requiring(StepCondition.Exists(RecordKey), HasIndex),
         CheckSession => OrderedStep.Read(RecordKey, WithoutValue).Requiring(StepCondition.Exists(RecordKey), StepCondition.LeaseIs(RecordKey, Lease)),
         CheckNotExists => OrderedStep.Check(StepCondition.Missing(RecordKey)),
         _ => throw ConsulException.BadRequest($"unknown KV verb \"{Verb[..Math.Min(Verb.Length, 40)]}\""),
     };
 
-    /// <summary>Returns its steps in a transaction. The records of the last one are its result.</summary>
-    public OrderedStep[] ToStepsWithResult() => IsPut ? [ToStep(), OrderedStep.Read(RecordKey, WithoutValue)] : [ToStep()];
+    /// <summary>Returns its steps in a transaction. A tree takes one for each part that the caller may read.</summary>
+    public async ValueTask<OrderedStep[]> ToStepsWithResultAsync(ConsulCall call) =>
+        Verb == GetTree ? Array.ConvertAll(await call.NarrowAsync(Tree), static part => OrderedStep.Read(part))
+        : IsPut ? [ToStep(), OrderedStep.Read(RecordKey, WithoutValue)]
+        : [ToStep()];
 
-    /// <summary>Returns its entries in the response to a transaction, given the result of its last step.</summary>
-    public IEnumerable<KvEntry> EntriesOf(OrderedStepResult result) =>
-        Verb == GetOrEmpty && result.Records.IsEmpty ? [KvEntry.Missing(RecordKey.GetText())] : result.Records.Select(KvEntry.Of);
+    /// <summary>Returns its entries in the response to a transaction, given the results of its steps.</summary>
+    public IEnumerable<KvEntry> EntriesOf(IReadOnlyList<OrderedStepResult> results) => Verb == GetOrEmpty && results[0].Records.IsEmpty
+        ? [KvEntry.Missing(RecordKey.GetText())]
+        : results.Skip(IsPut ? 1 : 0).SelectMany(static result => result.Records).Select(KvEntry.Of);
 
     /// <summary>Whether a lock failed because its session does not exist, which is an error also outside a transaction.</summary>
     public bool LacksSession(OrderedStepResult failure) =>

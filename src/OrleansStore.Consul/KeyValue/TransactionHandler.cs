@@ -15,14 +15,14 @@ internal static class TransactionHandler
     public static async Task RunAsync(ConsulCall call)
     {
         var operations = Read(await call.ReadBodyAsync(MaxBodyBytes));
-        var steps = operations.ConvertAll(static operation => operation.ToStepsWithResult());
+        var steps = await PlanAsync(call, operations);
         var result = await CommitAsync(call, [.. steps.SelectMany(static each => each)], operations.Exists(static operation => operation.IsWrite));
         var (ordered, entries, errors, next) = (result.Ordered!, new List<KvEntry>(), new List<object>(), 0);
         foreach (var (i, operation) in operations.Index())
         {
             var own = ordered.Steps.Slice(next, steps[i].Length);
             next += own.Length;
-            entries.AddRange(operation.EntriesOf(own[^1]));
+            entries.AddRange(operation.EntriesOf(own));
             if (own.FirstOrDefault(static step => step.IsFailure) is { } failure)
             {
                 errors.Add(new { OpIndex = i, What = operation.Explain(failure) });
@@ -52,6 +52,19 @@ internal static class TransactionHandler
         return result is { Status: WriteStatus.Applied or WriteStatus.PreconditionFailed, Ordered: not null }
             ? result
             : throw new ProblemException(ProblemDetails.Of(result, call.Exchange.Facade.Store.Shortage));
+    }
+
+    private static async ValueTask<List<OrderedStep[]>> PlanAsync(ConsulCall call, List<KvOperation> operations)
+    {
+        List<OrderedStep[]> steps = [];
+        foreach (var operation in operations)
+        {
+            steps.Add(await operation.ToStepsWithResultAsync(call));
+        }
+
+        return steps.Sum(static each => each.Length) <= OrderedTransaction.MaxSteps
+            ? steps
+            : throw ConsulException.BadRequest($"Access rules split the transaction into more than {OrderedTransaction.MaxSteps} steps. Read longer prefixes.");
     }
 
     private static List<KvOperation> Read(byte[] body)

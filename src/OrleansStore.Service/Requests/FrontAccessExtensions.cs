@@ -44,6 +44,23 @@ internal static class FrontAccessExtensions
         this IStoreService store, string operation, RequestContext context, CancellationToken cancellationToken) =>
         RequireAsync(store, new FrontCheck(operation, static access => access.Authenticate()), context, cancellationToken);
 
+    /// <summary>Returns the parts of a range of keys that the caller may read in an opened keyspace, in order.</summary>
+    public static async ValueTask<KeyRange[]> ListReadablePartsAsync(
+        this IStoreService store, string operation, KeyRange range, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
+    {
+        KeyRange[] parts = [range];
+        var check = new FrontCheck(operation, access =>
+        {
+            if (access.Limits is { } rights)
+            {
+                access.At(consistency).InKeyspace();
+                parts = [.. rights.ReadablePartsOf(range)];
+            }
+        });
+        await RequireAsync(store, check, context, cancellationToken);
+        return parts;
+    }
+
     private static AccessGate? GateOf(IStoreService store) => (store as IRequestExecutor)?.Gate;
 
     private static async ValueTask EnterAsync(AccessGate gate, EntryCheck check, RequestContext context, CancellationToken cancellationToken) =>

@@ -16,6 +16,12 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
 
     public static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
 
+    // Boxed, because the supervision of the wait replaces it from another thread.
+    private volatile object? _rights;
+
+    /// <summary>Whether changes of keys that the caller may not read are ignored. Otherwise the caller needs the right for the whole ranges.</summary>
+    public bool SkipsUnreadable { get; init; }
+
     // The time of a wait would distort the latencies of the metrics.
     public override string? OperationName => null;
 
@@ -51,7 +57,14 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
 
     public override void RequireAccess(AccessCheck access)
     {
-        foreach (var range in ranges)
+        var rights = SkipsUnreadable ? access.Limits : null;
+        _rights = rights;
+        if (rights is not null)
+        {
+            access.InKeyspace();
+        }
+
+        foreach (var range in ranges.SelectMany(whole => rights?.ReadablePartsOf(whole) ?? [whole]))
         {
             access.Records(StoreAction.Watch, range);
         }
@@ -68,6 +81,9 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
 
     public override string StatusOf(ChangeWait result) => result.ToString();
 
+    private bool IsVisible(WatchEvent change) =>
+        _rights is not KeyspaceRights rights || change.Changes!.Changes.Any(each => rights.Covers(KeyRights.Read, each.Key.Bytes.Span));
+
     /// <summary>Waits for one range, and then ends the waits for the others.</summary>
     private async Task<ChangeWait> WatchAsync(KeyspaceRouter router, KeyRange range, CancellationTokenSource end)
     {
@@ -77,7 +93,7 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
         {
             await foreach (var next in router.Watches.Open(request, end.Token))
             {
-                if (next.Kind is WatchEventKind.Change or WatchEventKind.Compacted)
+                if (next.Kind == WatchEventKind.Compacted || (next.Kind == WatchEventKind.Change && IsVisible(next)))
                 {
                     return next.Kind == WatchEventKind.Change ? ChangeWait.Changed : ChangeWait.Unknown;
                 }
