@@ -70,7 +70,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>Fails if the datacenter cannot continue.</summary>
     public Task Completion => _engine.Completion;
 
-    /// <summary>Opens the data folder, the peer port, the HTTP port and the ports of the fronts, in this order. The store forms in the background.</summary>
+    /// <summary>Opens the data folder, the peer port, the ports of the fronts and the HTTP port, in this order. The store forms in the background.</summary>
     /// <param name="settings">The settings of this datacenter.</param>
     /// <param name="shutdown">How long requests may take to finish once the application stops.</param>
     /// <param name="callers">The resource limits for clients; shared by all datacenters, not owned.</param>
@@ -102,18 +102,22 @@ internal sealed class DatacenterHost : IAsyncDisposable
         var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
         var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry, Shared = new(callers.Facade, time) };
         List<(Front Front, WebApplication Application)> fronts = [];
+        Front? opening = null;
         try
         {
             application.MapOrleansStore(engine.Store, facade with { AllowsMultiplexing = true }, time);
-            await application.StartAsync();
             foreach (var front in Fronts.Of(settings, engine.Store, tls, facade, time))
             {
+                opening = front;
                 var server = Build(front.Listen, shutdown, callers, loggers, front.AddServices);
                 fronts.Add((front, server));
                 front.Map(server);
                 await server.StartAsync();
             }
 
+            // This port reports readiness, after which clients expect the other ports to be open.
+            opening = null;
+            await application.StartAsync();
             return new DatacenterHost(engine, registry, application, fronts, tls, settings, time);
         }
         catch (Exception exception)
@@ -124,7 +128,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
             await engine.DisposeAsync();
             if (exception is IOException or SocketException)
             {
-                var port = fronts is [.., var (last, _)] ? $"{last.Name} on {last.Address}" : $"HTTP on {settings.Http}";
+                var port = opening is not null ? $"{opening.Name} on {opening.Address}" : $"HTTP on {settings.Http}";
                 throw new IOException($"{settings.Datacenter} cannot listen for {port}: {exception.Message}", exception);
             }
 

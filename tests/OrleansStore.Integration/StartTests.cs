@@ -99,6 +99,20 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         await Until.TrueAsync("the port is told", () => run.Errors.Contains($"127.0.0.1:{port}", StringComparison.Ordinal));
     }
 
+    // The HTTP port reports readiness. If both ports are taken, the error shows which one is opened first.
+    [LinuxFact]
+    public async Task Program_OpensItsFronts_BeforeItsHttpPort()
+    {
+        using TcpListener http = new(IPAddress.Loopback, 0), consul = new(IPAddress.Loopback, 0);
+        http.Start();
+        consul.Start();
+        var ports = $"--http {http.LocalEndpoint} --consul {consul.LocalEndpoint}";
+        await using var run = new SiloRun(_folder.Path, $"--datacenter a {ports} --peers a=127.0.0.1:{_peerPort}");
+
+        Assert.Equal(1, await run.ExitAsync());
+        await Until.TrueAsync("the front is named", () => run.Errors.Contains($" on {consul.LocalEndpoint}", StringComparison.Ordinal));
+    }
+
     [LinuxFact]
     public async Task Program_StopsAtASignal_AlsoBeforeItsStoreIsFormed()
     {
