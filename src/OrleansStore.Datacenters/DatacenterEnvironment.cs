@@ -28,6 +28,9 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>The scheduler of the background work in a simulated run, if that is not <see cref="Scheduler"/>.</summary>
     public TaskScheduler? BackgroundScheduler { get; init; }
 
+    /// <summary>Replaces the measurement of the memory, so that a test can cause a shortage.</summary>
+    public Func<MemoryReading>? ReadMemory { get; init; }
+
     /// <summary>The release of this program and the feature levels that it supports. Tests substitute older releases.</summary>
     public ProgramRelease Program { get; init; } = ProgramRelease.Current;
 
@@ -40,7 +43,7 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>Creates a function that measures the available memory. In a simulated run, memory is unlimited.</summary>
     /// <param name="limitBytes">The memory limit of the process, or null for the limit that the runtime detects.</param>
     public Func<MemoryReading> CreateMemoryReader(long? limitBytes) =>
-        Scheduler is null ? new HeapWatch(Time, limitBytes).Read : static () => MemoryReading.Unlimited;
+        ReadMemory ?? (Scheduler is null ? new HeapWatch(Time, limitBytes).Read : static () => MemoryReading.Unlimited);
 
     /// <summary>Creates the environment for the links and cluster bootstrap (formation), which runs one task at a time.</summary>
     public LinkEnvironment CreateLinkEnvironment() =>

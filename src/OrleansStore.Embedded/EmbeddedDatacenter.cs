@@ -62,7 +62,8 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
         credentials?.Watch(loggers.CreateLogger($"OrleansStore.{options.Datacenter}"), time);
         try
         {
-            var datacenter = await StoreDatacenter.StartAsync(options.ToDatacenter(), ListenAsync, new OpenGate(), loggers, time);
+            var environment = options.AdaptEnvironment(new DatacenterEnvironment(time, loggers.CreateLogger($"OrleansStore.{options.Datacenter}")));
+            var datacenter = await StoreDatacenter.StartAsync(options.ToDatacenter(), ListenAsync, new OpenGate(), environment);
             datacenter.Backups.RunSchedules();
             credentials?.ReportTo(datacenter.Store);
             return new EmbeddedDatacenter(datacenter, credentials);

@@ -78,6 +78,9 @@ public sealed class EmbeddedOptions
     /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; init; } = new();
 
+    /// <summary>Lets a test replace parts of the environment, such as the file system.</summary>
+    internal Func<DatacenterEnvironment, DatacenterEnvironment> AdaptEnvironment { get; set; } = static environment => environment;
+
     /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate() =>
         [.. ToDatacenter().Validate(), .. Security.FindErrors(Listen is { } listen ? Peers.Values.Append(listen) : Peers.Values)];
