@@ -17,10 +17,12 @@ internal static class SecondReleaseContents
         ["single"] = """{"buckets":1,"history":"1h"}""",
     };
 
-    public static async Task AssertPresentAsync(StoreClient client)
+    public static Task AssertPresentAsync(StoreClient client) => AssertPresentAsync(client, laterKeyspaces: []);
+
+    public static async Task AssertPresentAsync(StoreClient client, params string[] laterKeyspaces)
     {
         var keyspaces = await ListAsync(client, "keyspaces", "keyspaces");
-        Assert.Equal(["default", "extra", "mirrored", "orders", "single"], keyspaces.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal(["default", "extra", "mirrored", "orders", "single"], keyspaces.Keys.Except(laterKeyspaces).Order(StringComparer.Ordinal));
         foreach (var (name, policy) in Policies)
         {
             Assert.All(

@@ -42,6 +42,8 @@ public sealed class StoredDataTests : IDisposable
     public Task Data_OfTheFirstRelease_GetEncrypted_AndStayWhole() =>
         EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"));
 
+    internal static async Task AssertReleasedRecordsAsync(StoreClient client) => Assert.Equal(ReleasedDigest, Digest(await ReadAllAsync(client)));
+
     private async Task EncryptAndCompareAsync(string archive, Func<StoreClient, Task>? assertMore = null)
     {
         ReleasedData.Unpack(archive, _folder.Child("data"));
@@ -77,7 +79,7 @@ public sealed class StoredDataTests : IDisposable
         Assert.Equal(0, Encryption.CountFound(_folder.Child("data"), samples));
         await using var encrypted = Start("--encryption-key-file master.key");
         using var reader = new StoreClient((await encrypted.ReadyAsync(Cluster.Size))[1]);
-        Assert.Equal(ReleasedDigest, Digest(await ReadAllAsync(reader)));
+        await AssertReleasedRecordsAsync(reader);
         await (assertMore?.Invoke(reader) ?? Task.CompletedTask);
 
         SiloRun Start(string flags)

@@ -13,6 +13,7 @@ public sealed class UpgradeTests(ITestOutputHelper output)
     {
         var older = OlderReleaseFactAttribute.Program;
         await using var cluster = await Cluster.StartAsync(program: older);
+        var before = await cluster.Clients[0].SendAsync("GET", "/v1/version");
         var load = Load.Start(cluster.Clients, "upgraded-");
         await load.MoreAsync(300);
         (int Datacenter, string Program)[] steps = [(0, SiloBinary.Path), (1, SiloBinary.Path), (0, older), (2, SiloBinary.Path), (0, SiloBinary.Path)];
@@ -23,6 +24,23 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         }
 
         var pending = await cluster.Clients[0].SendAsync("GET", "/v1/version");
+        if (before.Status == HttpStatusCode.OK && before["newestLevel"] == pending["newestLevel"])
+        {
+            // Both releases write the same format, so the way back stays open.
+            await RestartAsync(cluster, 2, older);
+        }
+        else
+        {
+            await FinalizeAsync(cluster, load, pending, older);
+        }
+
+        await load.MoreAsync(300);
+        await load.StopAsync();
+        await load.VerifyAsync(cluster.Clients);
+    }
+
+    private async Task FinalizeAsync(Cluster cluster, Load load, Answer pending, string older)
+    {
         Assert.Equal("True", pending["canGoBack"]);
         Assert.NotEqual(pending["newestLevel"], pending["formatLevel"]);
         var finished = await cluster.Clients[1].SendAsync("POST", "/v1/version/finalize");
@@ -39,9 +57,6 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         cluster.Program = SiloBinary.Path;
         cluster.Start(2);
         await Until.TrueAsync("dc3 is ready", cluster.Clients[2].IsReadyAsync, seconds: 120);
-        await load.MoreAsync(300);
-        await load.StopAsync();
-        await load.VerifyAsync(cluster.Clients);
     }
 
     private static async Task RestartAsync(Cluster cluster, int datacenter, string program)

@@ -17,10 +17,14 @@ internal sealed class StoreClient(Uri address) : IDisposable
 
     public Uri Address => address;
 
+    /// <summary>The token of every request; null for none.</summary>
+    public string? Token { get; init; }
+
     public async Task<Answer> SendAsync(string method, string path, string? body = null, params (string Name, string Value)[] headers)
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path);
         request.Content = body is null ? null : new ByteArrayContent(Encoding.UTF8.GetBytes(body));
+        request.Headers.Authorization = Token is null ? null : new("Bearer", Token);
         foreach (var (name, value) in headers)
         {
             if (!request.Headers.TryAddWithoutValidation(name, value))
