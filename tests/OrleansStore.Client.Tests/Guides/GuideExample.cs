@@ -9,17 +9,18 @@ namespace OrleansStore.Client.Tests.Guides;
 /// <param name="Output">The <c>text</c> block that follows it, or null.</param>
 internal sealed partial record GuideExample(int Line, string Language, string Code, string? Output)
 {
+    /// <summary>Leaves out <c>console</c> blocks, and blocks with the word <c>fragment</c> after their language. Those cannot run as written.</summary>
     public static List<GuideExample> Parse(string markdown)
     {
         List<GuideExample> examples = [];
-        foreach (Match block in CodeBlock().Matches(markdown))
+        foreach (var block in CodeBlock().Matches(markdown).Where(static block => !block.Groups["fragment"].Success))
         {
             var (line, language, text) = (markdown.AsSpan(0, block.Index).Count('\n') + 1, block.Groups[1].Value, block.Groups[2].Value);
             if (language is "sh" or "csharp")
             {
                 examples.Add(new GuideExample(line, language, text, Output: null));
             }
-            else
+            else if (language != "console")
             {
                 Assert.True(language == "text" && examples is [.., { Output: null }], $"The block in line {line} is not sh, csharp, or the text of an output.");
                 examples[^1] = examples[^1] with { Output = text };
@@ -43,6 +44,6 @@ internal sealed partial record GuideExample(int Line, string Language, string Co
         return Regex.IsMatch(printed.Trim(), $@"\A{string.Join(@"\s*", lines)}\z");
     }
 
-    [GeneratedRegex("^```([a-z]*)\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
+    [GeneratedRegex("^```([a-z]*)(?<fragment> fragment)?\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex CodeBlock();
 }

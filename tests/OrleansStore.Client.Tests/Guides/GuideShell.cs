@@ -16,6 +16,13 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 
         """;
 
+    // Older releases of the AWS CLI ignore the variable, and would call Amazon.
+    private const string PinAwsEndpoint = "aws() { command aws --endpoint-url \"${AWS_ENDPOINT_URL:?}\" \"$@\"; }\n";
+
+    // The ports of etcd, Consul, DNS and S3 in the three datacenters.
+    private static readonly string[] FrontPorts = ["2379", "2380", "2381", "8500", "8501", "8502", "8600", "8601", "8602", "9000", "9001", "9002"];
+
+    private readonly int _firstFrontPort = FreePorts.Take(FrontPorts.Length);
     private readonly TestFolder _folder = new();
 
     // The pages use the ports 510x, 520x and 530x. Each of the three groups is moved to a free group of ten.
@@ -24,7 +31,7 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
     /// <summary>Returns what each example has printed. A command that fails stops the run and fails the test.</summary>
     public async Task<string[]> RunAsync(IReadOnlyList<GuideExample> examples)
     {
-        var script = new StringBuilder("set -e -o pipefail\ntrap 'set +e; kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n");
+        var script = new StringBuilder("set -e -o pipefail\ntrap 'set +e; kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n").Append(PinAwsEndpoint);
         if (!examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
         {
             script.Append(MovePorts(StartServer));
@@ -72,7 +79,9 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
         var start = new ProcessStartInfo("bash", ["guide.sh"]) { WorkingDirectory = _folder.Path };
         start.Environment["PATH"] = PathOf("tools") + Path.PathSeparator + start.Environment["PATH"];
         start.Environment["OSTORE_ENDPOINTS"] = MovePorts("http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103");
-        start.Environment["no_proxy"] = "127.0.0.1";
+        start.Environment["no_proxy"] = "127.0.0.1,localhost";
+        start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
+        start.Environment["AWS_CONFIG_FILE"] = start.Environment["AWS_SHARED_CREDENTIALS_FILE"] = PathOf("no-aws-settings");
         using var process = Process.Start(start)!;
         try
         {
@@ -88,7 +97,9 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 
     private string ReadLogs() => string.Join('\n', Directory.GetFiles(_folder.Path, "*.log").SelectMany(log => File.ReadLines(log).TakeLast(5)));
 
-    private string MovePorts(string text) => PortGroup().Replace(text, match => $"{_firstGroup + match.Value[1] - '1'}");
+    private string MovePorts(string text) => LocalPort().Replace(
+        PortGroup().Replace(text, match => $"{_firstGroup + match.Value[1] - '1'}"),
+        match => Array.IndexOf(FrontPorts, match.Value) is >= 0 and var index ? $"{_firstFrontPort + index}" : match.Value);
 
     private string OutputOf(GuideExample example) => PathOf($"output-{example.Line}");
 
@@ -96,4 +107,7 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 
     [GeneratedRegex(@"(?<=[: ])5[123]0(?=[1-9]\b|\$)")]
     private static partial Regex PortGroup();
+
+    [GeneratedRegex(@"(?<=127\.0\.0\.1(:| -p ))\d+")]
+    private static partial Regex LocalPort();
 }

@@ -14,9 +14,25 @@ public sealed class GuideTests
     [InlineData("infra/docs/keyspaces.md")]
     [InlineData("infra/docs/security.md")]
     [InlineData("infra/docs/tracing.md")]
+    [InlineData("infra/docs/files.md")]
+    [InlineData("infra/docs/disks.md")]
+    [InlineData("infra/docs/backup.md")]
+    [InlineData("infra/docs/services.md")]
     [InlineData("infra/docs/client.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
     public Task Examples_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+
+    [ShellTheory("aws", "openssl"), Trait("Category", "Slow")]
+    [InlineData("infra/docs/s3.md")]
+    public Task ExamplesOfS3_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+
+    [ShellTheory("etcdctl"), Trait("Category", "Slow")]
+    [InlineData("infra/docs/etcd.md")]
+    public Task ExamplesOfEtcd_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+
+    [ShellTheory("dig"), Trait("Category", "Slow")]
+    [InlineData("infra/docs/consul.md")]
+    public Task ExamplesOfConsul_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
     [ShellTheory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData("infra/docs/drill.md")]
