@@ -29,6 +29,7 @@ internal static class Mechanisms
         new("async", CopyAsynchronouslyAsync, "KeyspacePolicy.Asynchronous"),
         new("refill", RefillAsync, "DatacenterOptions.Blocks", "ContentKind.Disk"),
         new("disk", FillDiskAsync, "DatacenterOptions.Storage"),
+        new("inodes", UseUpInodesAsync),
         new("memory", FillMemoryAsync, "DatacenterOptions.Buckets"),
     ];
 
@@ -235,6 +236,9 @@ internal static class Mechanisms
 
     private static Task FillDiskAsync(Column column) => RunShortAsync(
         column, "disk", static (store, isShort) => store.DiskOf(1).CapacityBytes = store.DiskOf(1).UsedBytes + (isShort ? 48L << 20 : 1L << 40));
+
+    private static Task UseUpInodesAsync(Column column) => RunShortAsync(
+        column, "disk", static (store, isShort) => store.DiskOf(1).CapacityInodes = isShort ? store.DiskOf(1).Files().Count : 0);
 
     private static Task FillMemoryAsync(Column column) => RunShortAsync(
         column,
