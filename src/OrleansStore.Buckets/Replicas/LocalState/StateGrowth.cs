@@ -50,7 +50,7 @@ internal static class StateGrowth
     {
         foreach (var operation in transaction.AllOperations)
         {
-            if (Stores(state, operation))
+            if (Stores(state, operation) && !IsBookkeeping(state, operation))
             {
                 return false;
             }
@@ -58,6 +58,11 @@ internal static class StateGrowth
 
         return true;
     }
+
+    // Revoking a token or a right, and deregistering a service, also rewrite records of the store without lengthening them.
+    private static bool IsBookkeeping(BucketState state, Operation operation) =>
+        operation.Kind == OperationKind.Put && (operation.Key.Namespace == NamespaceId.System || operation.Key.Namespace == NamespaceId.Fronts)
+        && !Grows(state, operation);
 
     // The upkeep of files counts as deleting, because it frees the space of their blocks.
     private static bool Stores(BucketState state, Operation operation) =>

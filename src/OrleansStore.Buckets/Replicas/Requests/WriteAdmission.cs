@@ -23,7 +23,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
     /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
     public bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
-        (request.IsOverQuota && transaction.AllOperations.Any(each => each.Key.Namespace != NamespaceId.System && StateGrowth.Grows(State, each)))
+        (request.IsOverQuota && transaction.AllOperations.Any(each => CountsForQuota(each) && StateGrowth.Grows(State, each)))
         || (request.IsOverFileQuota && transaction.AllOperations.Any(each => FileGrowth.LengthensFile(State.Records, each)));
 
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
@@ -46,6 +46,10 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
     private static bool IsExempt(Transaction transaction) =>
         OutboxKeys.IsDelivery(transaction) || BucketSurvey.IsSeal(transaction) || RestoreStep.Ends(transaction);
+
+    // A leased record of a front is part of its lease, such as the description of a Consul session.
+    private static bool CountsForQuota(Operation operation) =>
+        operation.Key.Namespace != NamespaceId.System && !(operation.Key.Namespace == NamespaceId.Fronts && operation.Owner is not null);
 
     private static ushort LevelOf(Transaction transaction) => TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
 
