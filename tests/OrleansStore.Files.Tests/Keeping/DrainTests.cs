@@ -134,6 +134,19 @@ public sealed class DrainTests
             Record.Exception(() => cluster.Execute(1, new ChangeDatacenterRequest(new DatacenterChange(DatacenterChangeKind.Remove, "dc4"))))?.Message;
     }
 
+    [Fact]
+    public void WipedDatacenter_GetsItsBlocksBack_WhenNoDiskHadARecordYet()
+    {
+        using var cluster = Start(times: Times with { AbsenceTime = TimeSpan.FromHours(1), RefreshInterval = TimeSpan.FromSeconds(20) });
+        cluster.Put(1, "first", Bytes(Block));
+        cluster.Await("1 2 3", () => cluster.Places());
+        Assert.Empty(cluster.RecordsOf(ContentKind.Disk));
+
+        cluster.Wipe(3);
+
+        Assert.Single(cluster.CopyFilesOf(3));
+    }
+
     [Fact, Trait("Category", "Slow")]
     public void ThreeDatacenters_AreWipedInTurn_UnderSteadyUploads_AndNoFileIsLost()
     {

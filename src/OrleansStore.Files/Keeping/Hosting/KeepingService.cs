@@ -111,6 +111,12 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
     /// <summary>As <see cref="FileHealth.TryRestoreAsync"/>. It pauses before it returns false, because every call counts all blocks.</summary>
     public async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
     {
+        // If the former disk was lost before any disk had a record, only the copied buckets show that the store has blocks.
+        if (_environment.Feed.HasContents)
+        {
+            Registry.NoteBlocks();
+        }
+
         var isRestored = await Health.TryRestoreAsync(cancellationToken);
         await Task.Delay(isRestored ? TimeSpan.Zero : Options.TickInterval, Context.Time, cancellationToken);
         return isRestored;
