@@ -40,6 +40,9 @@ public sealed class MemoryDisk : IFileSystem
     /// <summary>The size of the volume, in bytes. Writes beyond it fail.</summary>
     public long CapacityBytes { get; set; } = 1L << 40;
 
+    /// <summary>The bytes that the volume reports as used by other programs. They make no write fail.</summary>
+    public long ForeignBytes { get; set; }
+
     /// <summary>The inodes that the volume reports; 0 for no limit. Each file and folder counts as one.</summary>
     public long CapacityInodes { get; set; }
 
@@ -202,7 +205,7 @@ public sealed class MemoryDisk : IFileSystem
 
     /// <inheritdoc/>
     public ValueTask<DiskSpace> GetSpaceAsync(string directory) =>
-        ReadAsync(directory, 0, () => new DiskSpace(CapacityBytes - SizeOf(_root), CapacityBytes)
+        ReadAsync(directory, 0, () => new DiskSpace(CapacityBytes - ForeignBytes - SizeOf(_root), CapacityBytes)
     {
         Inodes = CapacityInodes > 0 ? new InodeSpace(CapacityInodes - InodesOf(_root), CapacityInodes) : default,
     });

@@ -45,6 +45,9 @@ internal sealed class Caller(HttpClient http, DatacenterHost host, Account accou
         }
     }
 
+    public async Task<bool> MayStopAsync() =>
+        await RefusedException.OfAsync(SendAsync("GET", $"{host.Address}/health/ok-to-stop", $"Bearer {account.Token}", body: null)) is null;
+
     /// <summary>Runs a backup or a restore to its successful end.</summary>
     public async Task<Reply> OperateAsync(string path, object? body = null)
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Amazon.S3.Model;
+using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Silo.Tests.Matrix;
 
@@ -48,7 +49,11 @@ internal static class DataKinds
         {
             Write = async (caller, item) => await caller.AppAsync("PUT", $"kv/{item.Name}?lease={await GrantAsync(caller, item)}", item.Content),
             Read = ReadRecordAsync,
-            Delete = (caller, item) => caller.AppAsync("DELETE", $"leases/{item.Id}"),
+            Delete = async (caller, item) =>
+            {
+                await caller.AppAsync("DELETE", $"leases/{item.Id}");
+                await Until.TrueAsync("the end of the lease has reached the bucket of its record", async () => await item.ReadAsync(caller) is null);
+            },
         },
     ];
 
@@ -187,7 +192,13 @@ internal static class DataKinds
         Read = async (caller, item) => Pick((await caller.ForAccess.RestAsync("GET", $"access/users/{item.Name}")).Json, "roles")
             + (await caller.ForAccess.RestAsync("GET", $"access/credentials?user={item.Name}")).Text
             + Pick((await caller.With(item.Id).RestAsync("GET", "access/whoami")).Json, "user", "rights"),
-        Delete = (caller, item) => caller.ForAccess.RestAsync("DELETE", $"access/users/{item.Name}"),
+        Delete = async (caller, item) =>
+        {
+            var credential = (await caller.ForAccess.RestAsync("GET", $"access/credentials?user={item.Name}")).Json["credentials"]![0]!["id"];
+            await caller.ForAccess.RestAsync("DELETE", $"access/credentials/{credential}");
+            await caller.ForAccess.RestAsync("POST", $"access/users/{item.Name}/revoke", new { roles = new[] { item.Name } });
+            await caller.ForAccess.RestAsync("DELETE", $"access/users/{item.Name}");
+        },
         Keyspace = "default",
         Trace = item => item.Name,
     };

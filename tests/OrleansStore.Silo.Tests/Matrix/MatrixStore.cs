@@ -92,6 +92,13 @@ internal sealed class MatrixStore : IAsyncDisposable
 
         _owner = await CreateAccountAsync("owner", "*", Prefix) with { AccessToken = _rootToken };
         await Owner().S3Async(s3 => s3.PutBucketAsync(Bucket));
+
+        // A datacenter encrypts new blocks until all others have reported that they have no key, and a search would then miss them.
+        foreach (var number in Numbers)
+        {
+            await Until.TrueAsync($"dc{number} knows all disks", async () => _disks.Length
+                == (await Administrator(number).RestAsync("GET", "disks")).Json["disks"]!.AsArray().Count(static disk => (bool)disk!["reachable"]!));
+        }
     }
 
     /// <summary>Starts a datacenter, and waits until it serves.</summary>

@@ -108,7 +108,10 @@ internal static class Mechanisms
         await store.SetPolicyAsync($$"""{"{{quota}}":1}""");
         await AwaitWritesAsync(store, route, "quota-exceeded");
         await column.EachAsync(cell => AssertNoGrowthAsync(store, cell, "quota"));
-        await column.EachAsync(cell => cell.Kind.IsReplaceable ? cell.Old.ShrinkAsync(store.Owner()) : Task.CompletedTask);
+
+        // A smaller file in blocks still adds records, because the trash keeps those of the replaced one.
+        var largest = quota == "quotaBytes" ? KeyspacePolicy.DefaultInlineBytes : int.MaxValue;
+        await column.EachAsync(cell => cell.Kind.IsReplaceable && cell.Kind.ContentBytes <= largest ? cell.Old.ShrinkAsync(store.Owner()) : Task.CompletedTask);
         await column.EachAsync(cell => cell.Old.DeleteAsync(store.Owner()));
 
         await store.SetPolicyAsync($$"""{"{{quota}}":null}""");
@@ -235,7 +238,7 @@ internal static class Mechanisms
     }
 
     private static Task FillDiskAsync(Column column) => RunShortAsync(
-        column, "disk", static (store, isShort) => store.DiskOf(1).CapacityBytes = store.DiskOf(1).UsedBytes + (isShort ? 48L << 20 : 1L << 40));
+        column, "disk", static (store, isShort) => store.DiskOf(1).ForeignBytes = isShort ? store.DiskOf(1).CapacityBytes - (48 << 20) : 0);
 
     private static Task UseUpInodesAsync(Column column) => RunShortAsync(
         column, "disk", static (store, isShort) => store.DiskOf(1).CapacityInodes = isShort ? store.DiskOf(1).Files().Count : 0);
@@ -300,8 +303,7 @@ internal static class Mechanisms
 
     private static async Task StopSafelyAsync(MatrixStore store, int number)
     {
-        await Until.TrueAsync(
-            $"dc{number} may stop", async () => await RefusedException.OfAsync(store.Administrator(number).RestAsync("GET", "../health/ok-to-stop")) is null);
+        await Until.TrueAsync($"dc{number} may stop", store.Administrator(number).MayStopAsync);
         await store.StopAsync(number);
     }
 
