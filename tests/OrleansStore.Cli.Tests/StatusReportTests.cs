@@ -30,7 +30,7 @@ public sealed class StatusReportTests
             "keyspaces":[{"name":"k","buckets":4,"primary":"ring","state":"active","policy":"","led":0,"withoutMajority":0,"unreachable":["dc2"],
             "followsCallers":false,"trouble":"continues without dc2"}],
             "buckets":[{"id":7,"primary":"dc1","leader":null,"term":1,"commit":2,"applied":0,"state":"hibernated"}]},
-            {"endpoint":"http://b","problem":"is down"}]}
+            {"endpoint":"http://b","problem":"is down"}],"silos":[]}
             """;
         Assert.Equal(expected.ReplaceLineEndings(""), Encoding.UTF8.GetString(output.ToArray()));
     }

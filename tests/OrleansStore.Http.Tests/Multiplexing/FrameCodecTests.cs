@@ -81,7 +81,7 @@ public sealed class FrameCodecTests
             List<(string, string)> headers =
             [
                 .. Enumerable.Range(0, random.Next(6))
-                    .Select(_ => (random.Next(2) == 0 ? MessageHead.Names[random.Next(MessageHead.Names.Length)] : Text(random), Text(random))),
+                    .Select(_ => (random.Next(2) == 0 ? MessageHead.Names[random.Next(MessageHead.Names.Length)] : $"x{Text(random)}", Text(random))),
             ];
             var length = WriteHead(buffer, method, target, headers);
             var body = Bytes(random, random.Next(20));
