@@ -37,7 +37,7 @@ public sealed class SlowPeerTests
             links[2].Process.Resume();
         }
 
-        links.World.RunFor(TimeSpan.FromSeconds(15));
+        links.World.RunFor(TimeSpan.FromSeconds(3.5));
         Assert.All(links.Nodes, node => Assert.Single(node.Handler.Changes));
 
         links[2].Process.Pause();
