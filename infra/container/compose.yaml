@@ -1,5 +1,5 @@
 # Three datacenters with Prometheus and Grafana on one machine, for trying the store out. There is no TLS and no access
-# control, so all ports are published on loopback only. See infra/docs/deployment.md.
+# control, so all ports are published on loopback only. See infra/docs/operate/deployment.md.
 name: orleansstore
 
 x-datacenter: &datacenter

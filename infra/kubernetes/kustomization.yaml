@@ -1,4 +1,4 @@
-# Three datacenters in one cluster, with TLS and access control. See infra/docs/deployment.md for the secrets.
+# Three datacenters in one cluster, with TLS and access control. See infra/docs/operate/deployment.md for the secrets.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: orleansstore

@@ -9,7 +9,7 @@ internal static partial class DocumentRules
     private const int MaxReadmeLines = 100;
     private const int MaxReadmeLineLength = 119;
     private const int MaxProjectReadmeLines = 60;
-    private const string DesignPage = "infra/docs/design.md";
+    private const string DesignPage = "infra/docs/design/README.md";
 
     /// <summary>Links between pages lead to files and headings that are there.</summary>
     public static IEnumerable<string> CheckLinks(IReadOnlyList<RepositoryFile> files)

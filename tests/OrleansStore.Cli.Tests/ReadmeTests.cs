@@ -13,7 +13,7 @@ public sealed partial class ReadmeTests(RealStore real)
     [LinuxFact]
     public async Task Tour_GoesAsItSays()
     {
-        var lines = LinesOf("infra", "docs", "cli.md");
+        var lines = LinesOf("infra", "docs", "reference", "cli.md");
         Assert.True(lines.Count > 40, $"only {lines.Count} lines were found");
         using var folder = new TestFolder();
         var output = await RunAsync(folder, lines);
@@ -70,7 +70,7 @@ public sealed partial class ReadmeTests(RealStore real)
         using var folder = new TestFolder();
         var page = Path.Combine(folder.Path, "verify.html");
         var local = string.Join(',', Enumerable.Range(5101, 3).Select(port => $"http://127.0.0.1:{port}"));
-        var text = await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, "infra", "docs", "testing.md"));
+        var text = await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, "infra", "docs", "design", "testing.md"));
         var lines = text.Replace("\\\n  ", "", StringComparison.Ordinal).Split('\n')
             .Where(line => line.StartsWith(tool + "verify ", StringComparison.Ordinal))
             .Select(line => line[tool.Length..].Replace("verify.html", page, StringComparison.Ordinal)

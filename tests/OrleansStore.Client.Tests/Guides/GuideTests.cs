@@ -7,35 +7,35 @@ namespace OrleansStore.Client.Tests.Guides;
 public sealed class GuideTests
 {
     [ShellTheory, Trait("Category", "Slow")]
-    [InlineData("infra/docs/getting-started.md")]
-    [InlineData("infra/docs/locks.md")]
-    [InlineData("infra/docs/leases.md")]
-    [InlineData("infra/docs/transactions.md")]
-    [InlineData("infra/docs/keyspaces.md")]
-    [InlineData("infra/docs/security.md")]
-    [InlineData("infra/docs/tracing.md")]
-    [InlineData("infra/docs/files.md")]
-    [InlineData("infra/docs/disks.md")]
-    [InlineData("infra/docs/backup.md")]
-    [InlineData("infra/docs/services.md")]
-    [InlineData("infra/docs/client.md")]
+    [InlineData("infra/docs/start/getting-started.md")]
+    [InlineData("infra/docs/guides/locks.md")]
+    [InlineData("infra/docs/guides/leases.md")]
+    [InlineData("infra/docs/guides/transactions.md")]
+    [InlineData("infra/docs/guides/keyspaces.md")]
+    [InlineData("infra/docs/operate/security.md")]
+    [InlineData("infra/docs/operate/tracing.md")]
+    [InlineData("infra/docs/guides/files.md")]
+    [InlineData("infra/docs/operate/disks.md")]
+    [InlineData("infra/docs/operate/backup.md")]
+    [InlineData("infra/docs/guides/services.md")]
+    [InlineData("infra/docs/reference/client.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
     public Task Examples_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
     [ShellTheory("aws", "openssl"), Trait("Category", "Slow")]
-    [InlineData("infra/docs/s3.md")]
+    [InlineData("infra/docs/guides/s3.md")]
     public Task ExamplesOfS3_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
     [ShellTheory("etcdctl"), Trait("Category", "Slow")]
-    [InlineData("infra/docs/etcd.md")]
+    [InlineData("infra/docs/guides/etcd.md")]
     public Task ExamplesOfEtcd_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
     [ShellTheory("dig"), Trait("Category", "Slow")]
-    [InlineData("infra/docs/consul.md")]
+    [InlineData("infra/docs/guides/consul.md")]
     public Task ExamplesOfConsul_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
     [ShellTheory, Trait("Category", "Slow"), Trait("Category", "Long")]
-    [InlineData("infra/docs/drill.md")]
+    [InlineData("infra/docs/operate/drill.md")]
     public Task Drill_LosesNoAcknowledgedWrite(string page) => RunAsync(page, TimeSpan.FromMinutes(20));
 
     [Theory, Trait("Category", "Unit")]

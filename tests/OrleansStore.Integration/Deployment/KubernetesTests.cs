@@ -98,7 +98,7 @@ public sealed class KubernetesTests
     /// <summary>Runs the commands that the deployment guide runs in the pod, and puts the last token where the secret would be.</summary>
     private static async Task MountMonitorTokenAsync(LoopbackDeployment pods, JsonNode set)
     {
-        var guide = await File.ReadAllTextAsync(Repository.PathOf("infra/docs/deployment.md"));
+        var guide = await File.ReadAllTextAsync(Repository.PathOf("infra/docs/operate/deployment.md"));
         var commands = Regex.Match(guide, @"(?s)# Users\n(.*?)kubectl -n orleansstore create secret").Groups[1].Value
             .Replace("kubectl -n orleansstore exec orleansstore-dc1-0 -- ", "", StringComparison.Ordinal);
         var (exitCode, output) = await pods.RunAsync(0, "bash", "-ec", commands);

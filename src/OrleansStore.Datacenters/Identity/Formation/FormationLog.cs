@@ -14,7 +14,7 @@ internal static partial class FormationLog
     [LoggerMessage(6104, LogLevel.Error,
         "{Own} was restored from an older copy or is damaged: {Reason}. It does not serve the store now, and will rejoin as soon as the other datacenters " +
         "can accept it. They cannot if most of them were restored too. In that case import an export, or stop all datacenters and either run " +
-        "`ostore database accept` on every database or remove history.bin from every data folder (see infra/docs/postgres.md)")]
+        "`ostore database accept` on every database or remove history.bin from every data folder (see infra/docs/operate/postgres.md)")]
     public static partial void LogOutdated(this ILogger logger, string own, string reason);
 
     [LoggerMessage(6105, LogLevel.Warning, "{Own} rejoins the store. The data of incarnation {Incarnation} is older than that of the other datacenters: {End}")]
@@ -22,7 +22,7 @@ internal static partial class FormationLog
 
     [LoggerMessage(6106, LogLevel.Warning,
         "{Own}: {Home} may have lost writes that it had confirmed: {Doubt}. The datacenter is waiting for all other datacenters. " +
-        "If one of them is permanently lost, see `ostore database accept` in infra/docs/postgres.md")]
+        "If one of them is permanently lost, see `ostore database accept` in infra/docs/operate/postgres.md")]
     public static partial void LogSuspectDatabase(this ILogger logger, string own, string home, string doubt);
 
     [LoggerMessage(6107, LogLevel.Information, "{Own} has its latest data: no other datacenter has seen a later state")]
