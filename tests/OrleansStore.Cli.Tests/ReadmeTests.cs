@@ -13,7 +13,7 @@ public sealed partial class ReadmeTests(RealStore real)
     [LinuxFact]
     public async Task Tour_GoesAsItSays()
     {
-        var lines = LinesOf("infra", "docs", "reference", "cli.md");
+        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md");
         Assert.True(lines.Count > 40, $"only {lines.Count} lines were found");
         using var folder = new TestFolder();
         var output = await RunAsync(folder, lines);
