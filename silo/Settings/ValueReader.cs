@@ -20,18 +20,19 @@ internal sealed class ValueReader(RawSettings raw)
         Read(definition, "must be a whole number", text => TryNumber(text, out var number) ? number : (int?)null);
 
     /// <summary>The free space to reserve on a volume, as a size or a percentage. The reserve never exceeds half of the volume.</summary>
+    /// <remarks>A number without a unit is refused, because it could mean either.</remarks>
     public StorageOptions? Reserve(SettingDefinition definition) => Read(
         definition,
         "must be a size such as 500MB or 2GiB, or a percentage of the volume from 0% to 50%",
         text => text.EndsWith('%') && TryNumber(text[..^1], out var percent) && percent <= MaxReservePercent
             ? new StorageOptions { ReservePercent = percent, MinReserveBytes = 0, MaxReserveBytes = long.MaxValue, MaxReservePercent = MaxReservePercent }
-            : TryBytes(text, out var bytes)
+            : text.Any(char.IsAsciiLetter) && ByteSize.TryParse(text, out var bytes)
             ? new StorageOptions { ReservePercent = 0, MinReserveBytes = bytes, MaxReserveBytes = bytes, MaxReservePercent = MaxReservePercent }
             : null);
 
     /// <summary>A number of bytes with its unit.</summary>
     public long? Size(SettingDefinition definition) => Read(definition, "must be a size such as 512M or 8GB", text =>
-        TryBytes(text, out var bytes) || long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out bytes) ? bytes : (long?)null);
+        ByteSize.TryParse(text, out var bytes) ? bytes : (long?)null);
 
     /// <summary>A whole number with a unit of time, or 0.</summary>
     public TimeSpan? Duration(SettingDefinition definition, TimeSpan max) => Read(
@@ -165,32 +166,6 @@ internal sealed class ValueReader(RawSettings raw)
         .FirstOrDefault(static length => length is not null);
 
     private static PeerEndpoint? ParseEndpoint(string text) => PeerEndpoint.TryParse(text, out var endpoint) && endpoint.Port > 0 ? endpoint : null;
-
-    /// <summary>Reads a number of bytes with a unit: of 1,000 (kB, MB, GB, TB) or of 1,024 (K, M, G, T, KiB, MiB, GiB, TiB).</summary>
-    private static bool TryBytes(string text, out long bytes)
-    {
-        bytes = 0;
-        var digits = text.AsSpan().IndexOfAnyExceptInRange('0', '9');
-        if (digits <= 0 || !long.TryParse(text.AsSpan(0, digits), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-        {
-            return false;
-        }
-
-        var factor = text[digits..].Trim().ToUpperInvariant() switch
-        {
-            "KB" => 1_000L,
-            "MB" => 1_000_000L,
-            "GB" => 1_000_000_000L,
-            "TB" => 1_000_000_000_000L,
-            "K" or "KIB" => 1L << 10,
-            "M" or "MIB" => 1L << 20,
-            "G" or "GIB" => 1L << 30,
-            "T" or "TIB" => 1L << 40,
-            _ => 0L,
-        };
-        bytes = factor > 0 && number <= long.MaxValue / factor ? number * factor : -1;
-        return bytes >= 0;
-    }
 
     private static bool TryNumber(string text, out int number) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 

@@ -9,12 +9,6 @@ internal sealed class PolicyOptions
 {
     private const string None = "none";
 
-    private static readonly (string Suffix, long Bytes)[] Sizes =
-    [
-        ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40),
-        ("KB", 1_000), ("MB", 1_000_000), ("GB", 1_000_000_000), ("TB", 1_000_000_000_000), ("", 1),
-    ];
-
     private readonly Option<string?> _synchronous = NewOption.Text(
         "--synchronous", "A,B", "The datacenters or regions that vote and hold all records. With none, the store chooses them.");
 
@@ -123,10 +117,8 @@ internal sealed class PolicyOptions
             return text is null ? null : 0;
         }
 
-        var (suffix, unit) = Sizes.First(size => text.EndsWith(size.Suffix, StringComparison.OrdinalIgnoreCase));
-        return double.TryParse(text.AsSpan(..^suffix.Length).Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
-            && number * unit is >= 1 and < long.MaxValue
-            ? (long)Math.Round(number * unit)
+        return ByteSize.TryParse(text, out var bytes) && bytes > 0
+            ? bytes
             : throw Wrong(arguments, option, "a size such as 65536, 500MB or 2GiB, or none");
     }
 
