@@ -78,6 +78,11 @@ PROJECT
 }
 
 if [ $# -gt 0 ]; then feed=$(cd "$1" && pwd); else feed=$work/feed; quietly dotnet pack "$root" -o "$feed"; fi
+for package in "$feed"/*.nupkg; do
+  if unzip -p "$package" '*.nuspec' | grep '<dependency id="OrleansStore' | grep -v 'version="\[[^,"]*\]"'; then
+    fail "$package accepts other versions of our packages"
+  fi
+done
 ! curl -s -o /dev/null http://127.0.0.1:5101/ || fail 'port 5101 is in use; stop the store that runs there'
 mkdir "$work/user"
 cd "$work/user"
