@@ -15,6 +15,7 @@ using OrleansStore.Http.Listening;
 using OrleansStore.Service;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Work;
 using OrleansStore.Silo.Engines;
 using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
@@ -29,8 +30,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     private readonly WebApplication _application;
     private readonly List<(Front Front, WebApplication Application)> _fronts;
     private readonly ServerTls? _tls;
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Task _announcing;
+    private readonly WorkGroup _announcing;
 
     private DatacenterHost(
         IDatacenterEngine engine,
@@ -47,8 +47,9 @@ internal sealed class DatacenterHost : IAsyncDisposable
         _fronts = fronts;
         _tls = tls;
         var address = AddressAnnouncement.Choose(settings.PublicHttp, settings.Http.Address, Address);
-        _announcing = Task.WhenAll(
-            [AddressAnnouncement.RunAsync(Store, address, time, _stopping.Token), .. fronts.Select(each => AnnounceAsync(each, settings.PublicHttp, time))]);
+        _announcing = AddressAnnouncement.CreateGroup(Store, time);
+        AddressAnnouncement.Start(_announcing, Store, "http", address, Store.AnnounceAsync);
+        fronts.ForEach(each => Announce(each, settings.PublicHttp));
     }
 
     /// <summary>The name of the datacenter.</summary>
@@ -141,7 +142,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// </summary>
     public async Task StopRequestsAsync()
     {
-        await _stopping.CancelAsync();
+        _announcing.Cancel();
         _engine.Store.PrepareToStop();
         await Task.WhenAll([_application.StopAsync(), _registry.StopAsync(), .. _fronts.Select(static each => each.Application.StopAsync())]);
     }
@@ -153,14 +154,12 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>Immediately stops everything that is still running.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync();
-        await _announcing;
+        await _announcing.StopAsync();
         await DisposeAsync(_fronts);
         await _application.DisposeAsync();
         await _registry.DisposeAsync();
         await _engine.DisposeAsync();
         _tls?.Dispose();
-        _stopping.Dispose();
     }
 
     private static async Task DisposeAsync(List<(Front Front, WebApplication Application)> fronts)
@@ -172,17 +171,17 @@ internal sealed class DatacenterHost : IAsyncDisposable
     }
 
     /// <summary>Announces the address of a front. It has the host of the public HTTP address, if there is one, because certificates name that.</summary>
-    private Task AnnounceAsync((Front Front, WebApplication Application) served, Uri? publicHttp, TimeProvider time)
+    private void Announce((Front Front, WebApplication Application) served, Uri? publicHttp)
     {
         var (front, bound) = (served.Front, served.Application.Urls.First());
         if (front.Keyspace is null)
         {
-            return Task.CompletedTask;
+            return;
         }
 
         var named = publicHttp is null || IPAddress.IsLoopback(front.Address.Address) ? null : new UriBuilder(bound) { Host = publicHttp.Host }.Uri;
         var address = AddressAnnouncement.Choose(named, front.Address.Address, bound);
-        return AddressAnnouncement.RunAsync(Store, address, new FrontAddresses(Store, front.Protocol, front.Keyspace).AnnounceAsync, time, _stopping.Token);
+        AddressAnnouncement.Start(_announcing, Store, front.Protocol, address, new FrontAddresses(Store, front.Protocol, front.Keyspace).AnnounceAsync);
     }
 
     private static WebApplication Build(

@@ -17,9 +17,21 @@ internal sealed record SilosAnswer(string Datacenter, IReadOnlyList<double> Boun
 /// <param name="Writes">How many writes of records and files it has served, by duration.</param>
 /// <param name="Failed">How many of those requests failed because of the store. A missing key or a failed condition does not count.</param>
 /// <param name="Protection">Its protection, release and memory. Release 0.3 does not report them.</param>
+/// <param name="Workers">Its background work. Release 0.3 does not report it.</param>
 internal sealed record SiloEntry(
     string Datacenter, string Silo, long UptimeMs, bool Ready, IReadOnlyList<ReasonEntry> Reasons, IReadOnlyList<SiloLinkEntry> Links,
-    IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null);
+    IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null, IReadOnlyList<WorkerEntry>? Workers = null);
+
+/// <summary>The results of one kind of background work since the start of a process.</summary>
+/// <param name="Name">Its name, which may change between releases.</param>
+/// <param name="Running">How many runs are active now.</param>
+/// <param name="Failures">How many runs have failed.</param>
+/// <param name="ConsecutiveFailures">How many runs have failed since the last success. Always 0 for tasks that run once, such as a transfer.</param>
+/// <param name="LastSuccess">The end of the last run without an error.</param>
+/// <param name="LastFailure">The end of the last failed run.</param>
+/// <param name="LastError">The error of that run, cut to 500 characters.</param>
+internal sealed record WorkerEntry(
+    string Name, int Running, long Failures, int ConsecutiveFailures, WallTime? LastSuccess = null, WallTime? LastFailure = null, string? LastError = null);
 
 /// <summary>The protection, release and memory of one process.</summary>
 /// <param name="Encryption">The state of its encryption at rest, as in <c>/v1/encryption</c>.</param>

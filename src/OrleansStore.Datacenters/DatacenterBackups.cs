@@ -5,6 +5,7 @@ using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Datacenters;
@@ -13,12 +14,15 @@ namespace OrleansStore.Datacenters;
 internal sealed class DatacenterBackups : IAsyncDisposable
 {
     private readonly TaskScheduler? _scheduler;
-    private readonly TaskCompletionSource _serving = new();
-    private Task _timing = Task.CompletedTask;
+    private readonly WorkGroup _work;
+    private readonly Signal _started;
+    private volatile bool _isServing;
 
     public DatacenterBackups(DatacenterOptions datacenter, DatacenterEnvironment environment, KeyspaceRouter router, BucketSilo silo)
     {
         _scheduler = environment.Scheduler;
+        _work = new WorkGroup(silo.Supervisor, environment.Time, environment.TurnScheduler);
+        _started = new Signal(environment.Time);
         var options = new BackupOptions
         {
             Keys = datacenter.Backup.Keys,
@@ -27,7 +31,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
         };
         var runner = new BackupRunner(router, silo, environment.Random, datacenter.Backup.FixedHold);
         router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
-            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger));
+            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work));
     }
 
     public BackupService Service { get; }
@@ -35,7 +39,8 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     public void OnServing(StoreId store)
     {
         Service.Start(store);
-        _serving.TrySetResult();
+        _isServing = true;
+        _started.Set();
     }
 
     /// <summary>Runs the schedules in this process, driven by a timer.</summary>
@@ -47,20 +52,20 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     public void RunSchedules(IScheduleDriver driver, TimeSpan maxAge)
     {
         Service.Schedules = driver;
-        _timing = RunAsync();
-
-        async Task RunAsync()
+        foreach (var target in Service.TargetNames)
         {
-            await _serving.Task;
-            await ScheduleTimer.RunAsync(Service, maxAge);
+            _work.Repeat($"backup-schedule/{target}", TargetScheduler.CheckInterval, async stopping =>
+            {
+                await _started.WaitUntilAsync(() => _isServing, stopping);
+                await driver.CheckAsync(target, maxAge).WaitAsync(stopping);
+            }).Wake();
         }
     }
 
     public async ValueTask DisposeAsync()
     {
         await Service.DisposeAsync();
-        _serving.TrySetResult();
-        await _timing;
+        await _work.StopAsync();
         (Service.Schedules as IDisposable)?.Dispose();
     }
 

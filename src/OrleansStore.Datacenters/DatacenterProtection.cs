@@ -11,7 +11,7 @@ namespace OrleansStore.Datacenters;
 internal sealed class DatacenterProtection(
     DatacenterOptions options, DatacenterEnvironment environment, DatacenterEncryption encryption, BucketSilo silo, DatacenterFiles files)
 {
-    private readonly SiloSurvey _survey = new(files.Node.Control, environment.Time, environment.Logger);
+    private readonly SiloSurvey _survey = new(files.Node.Control, environment.Logger);
     private volatile bool _wasAsked;
 
     /// <summary>Begins to answer requests for the report of this process, and to compare it. The work ends with that of the files.</summary>
@@ -24,7 +24,7 @@ internal sealed class DatacenterProtection(
             var report = SiloReport.Of(files.Router, context.Environment.Silo, environment.Time.GetElapsedTime(startedAt));
             return (report with { Protection = Describe() }).Encode();
         };
-        context.Tasks.Run(() => _survey.RunAsync(IsComparisonNeeded, context.Tasks.Stopping));
+        context.Tasks.Repeat("silo-comparison", SiloSurvey.Interval, stopping => IsComparisonNeeded() ? _survey.CompareAsync(stopping) : Task.CompletedTask);
     }
 
     public Readiness AddTo(Readiness readiness)

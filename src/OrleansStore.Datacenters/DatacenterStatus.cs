@@ -4,8 +4,8 @@ using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Damage;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
-using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
@@ -13,13 +13,14 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters;
 
 /// <summary>The status of a datacenter, which is available even before its store is formed.</summary>
 internal sealed class DatacenterStatus(
     BucketSilo silo, IDatacenterUplink uplink, DatacenterAccess access, DatacenterEncryption encryption, DamageResponse damage, DatacenterOptions options,
-    TimeProvider time)
+    FollowedTopology followed, TimeProvider time)
     : IStoreStatusSource
 {
     // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
@@ -27,7 +28,7 @@ internal sealed class DatacenterStatus(
     private static readonly TimeSpan UpgradePollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly DatacenterChanges _changes = new(silo, uplink, new DatacenterAddresses(options, uplink.Topology), time);
-    private readonly KeyspaceChanges _keyspaces = new(silo, uplink, time);
+    private readonly KeyspaceChanges _keyspaces = new(silo, uplink, followed, time);
 
     /// <summary>The health of the blocks of files. It is built on the router, so it is set after the router has been created.</summary>
     public FileHealth? Files { get; set; }
@@ -83,6 +84,11 @@ internal sealed class DatacenterStatus(
                 readiness = Warn(ReadinessCodes.RecordsDamaged, damaged);
             }
 
+            if (string.Join(", ", silo.Supervisor.ListDefective()) is { Length: > 0 } workers)
+            {
+                readiness = Warn(ReadinessCodes.WorkerFailing, $"Background work has failed unexpectedly: {workers}. Run `ostore status --workers`.");
+            }
+
             readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);
             readiness = Protection?.AddTo(readiness) ?? readiness;
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
@@ -94,6 +100,8 @@ internal sealed class DatacenterStatus(
     public string? Shortage => silo.Shortage;
 
     bool IStoreStatusSource.IsMemoryShort => silo.Memory.State >= MemoryState.Scarce;
+
+    Supervisor IStoreStatusSource.Supervisor => silo.Supervisor;
 
     IEncryptionControl IStoreStatusSource.Encryption => encryption;
 
@@ -127,7 +135,7 @@ internal sealed class DatacenterStatus(
         return await _changes.ChangeAsync(change, cancellationToken);
     }
 
-    IRestoreControl IStoreStatusSource.Restores => new RestoreChanges(silo, uplink, time);
+    IRestoreControl IStoreStatusSource.Restores => new RestoreChanges(silo, uplink, followed, time);
 
     public ValueTask<Epoch> FindLatestEpochAsync()
     {

@@ -16,6 +16,7 @@ using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Encryption;
 
@@ -30,13 +31,7 @@ namespace OrleansStore.Datacenters;
 /// </remarks>
 public sealed partial class StoreDatacenter : IAsyncDisposable
 {
-    private static readonly TimeSpan MinJoinCheckInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan JoinReportInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
-
-    // How often a restore marker is written while there are writes. Markers reveal that a backup taken from a running process is outdated. Only the leaders can
-    // detect the loss of writes after the last marker.
-    private const int ChecksPerMarker = 5;
+    private static readonly Pacing TopologyPacing = new(Worker.UntilWoken, TimeSpan.FromSeconds(1)) { IsBlocking = true };
 
     private readonly DatacenterOptions _options;
     private readonly TimeProvider _time;
@@ -50,17 +45,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly TaskScheduler _background;
     private readonly DatacenterEncryption _encryption;
     private readonly DamageResponse _damage;
-    private readonly CancellationTokenSource _stop = new();
-    private Task _refilling = Task.CompletedTask;
-    private Task _scrubbing = Task.CompletedTask;
+    private readonly WorkGroup _work;
     private Task _serving = Task.CompletedTask;
-    private Task _encrypting = Task.CompletedTask;
-
-    // The state of the periodic storage check. Only its timer accesses it.
-    private ITimer? _watch;
-    private Task? _retiring;
-    private int _watches;
-    private long _appendsAtLastMarker;
 
     private StoreDatacenter(
         DatacenterOptions options, DatacenterEnvironment environment, IDataDirectory home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag,
@@ -93,16 +79,17 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
                 Logger = environment.Logger,
             },
             options.Buckets);
-        _topology = new FollowedTopology(topology);
-        _access = new DatacenterAccess(options, environment, uplink, _silo);
+        _work = new WorkGroup(_silo.Supervisor, _time, environment.TurnScheduler, _background);
+        _topology = new FollowedTopology(topology, _time);
+        _access = new DatacenterAccess(options, environment, uplink, _silo, _topology);
         _encryption = new DatacenterEncryption(options.Datacenter, options.Encryption, keys);
-        _damage = new DamageResponse(_silo, uplink, home, _background, environment);
-        var status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, environment.Time);
-        var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, environment.Logger) };
+        _damage = new DamageResponse(_silo, uplink, home, _work, environment);
+        var status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, _topology, environment.Time);
+        var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, _silo.Supervisor) };
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
         _access.Attach(((IRequestExecutor)_router).Access!);
-        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo.Contents, isEncrypted: keys is not null)
+        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo, isEncrypted: keys is not null)
         {
             StartedEmpty = home.Formation.Identity is null,
         };
@@ -222,7 +209,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <exception cref="StoreException">It was refused.</exception>
     public async Task<byte[]> ChangeTopologyAsync(DatacenterChange change)
     {
-        await _router.ChangeDatacenterAsync(change, _stop.Token);
+        await _router.ChangeDatacenterAsync(change, _work.Stopping);
         return _uplink.Topology.Encode();
     }
 
@@ -242,7 +229,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <param name="patience">How long to wait for requests in flight.</param>
     public async Task StopAsync(TimeSpan patience)
     {
-        if (_stop.IsCancellationRequested)
+        if (_work.IsStopping)
         {
             return;
         }
@@ -260,35 +247,25 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <summary>Stops immediately. Requests in flight get an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_stop.IsCancellationRequested)
+        if (_work.IsStopping)
         {
             return;
         }
 
-        await _stop.CancelAsync();
-        _damage.Stop();
+        _work.Cancel();
         await _uplink.DisposeAsync();
 
         // Wait for this first, because a recovery that is still running would start the silo afterwards.
         await ObserveAsync(_serving);
+        await _work.StopAsync();
         await Backups.DisposeAsync();
         await Files.DisposeAsync();
-        if (_watch is { } watch)
-        {
-            await watch.DisposeAsync();
-        }
-
-        await ObserveAsync(_access.Raiser.Raising);
-        await ObserveAsync(_freeingSpace);
-        await ObserveAsync(_encrypting);
-        await ObserveAsync(_refilling);
-        await ObserveAsync(_scrubbing);
-        await ObserveAsync(_retiring ?? Task.CompletedTask);
         await _silo.DisposeAsync();
         (_background as IDisposable)?.Dispose();
         _router.Dispose();
         _access.Dispose();
         _damage.Dispose();
+        _encryption.Dispose();
         await _home.DisposeAsync();
     }
 
@@ -356,26 +333,23 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     }
 
     /// <summary>Switches the buckets and the router to the topology that the links already have.</summary>
-    private void FollowTopology() => _ = Task.Factory.StartNew(
-        () =>
-        {
-            // Computing the placement can take a second with many buckets, so it must not delay heartbeats on the links' scheduler.
-            var topology = _uplink.Topology;
-            _silo.ChangeTopology(PlacementMap.Create(topology));
-            _topology.Change(topology);
-        },
-        CancellationToken.None,
-        TaskCreationOptions.DenyChildAttach,
-        _background);
+    /// <remarks>Computing the placement can take a second with many buckets, so it must not delay heartbeats on the links' scheduler.</remarks>
+    private Task<TimeSpan> AdoptTopologyAsync(CancellationToken stopping)
+    {
+        var topology = _uplink.Topology;
+        _silo.ChangeTopology(PlacementMap.Create(topology));
+        _topology.Change(topology);
+        return Task.FromResult(Worker.UntilWoken);
+    }
 
     private void Start()
     {
-        _uplink.TopologyChanged += (_, _) => FollowTopology();
+        var adoption = _work.Start("topology", TopologyPacing, AdoptTopologyAsync);
+        _uplink.TopologyChanged += (_, _) => adoption.Wake();
         _uplink.MembersChanged += (_, _) => _silo.OnMembersChanged();
         _silo.MemberForgot += OnMemberForgot;
-        _home.OnStarted(_stop.Token);
+        _home.OnStarted(_work.Stopping);
         _uplink.Start(_silo);
-        _refilling = _damage.RunAsync();
         _serving = ServeAsync();
         Completion = CompleteAsync();
     }
@@ -401,7 +375,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             await await Task.WhenAny(links, _serving, failing);
             await await Task.WhenAny(Task.WhenAll(links, _serving), failing);
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (_work.IsStopping)
         {
             // Being stopped before the store was formed is not a failure.
         }
@@ -409,8 +383,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     private async Task ServeAsync()
     {
-        var own = await FormedAsync().WaitAsync(_stop.Token);
-        await _access.Raiser.StartAsync(_stop.Token);
+        var own = await FormedAsync().WaitAsync(_work.Stopping);
+        await _access.Raiser.StartAsync(_work);
         IReplicaStorage storage;
         try
         {
@@ -419,13 +393,13 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         catch (CorruptionException damage) when (_damage.TryRefill(damage))
         {
             // No replica is loaded, so this datacenter casts no vote until it has rejoined.
-            await _refilling;
+            await _damage.Responded;
             return;
         }
 
         if (_home.Encryption is { } encrypted)
         {
-            _encrypting = _encryption.RunAsync(new EncryptionContext(Name, encrypted, new BackgroundWork(_background, _stop.Token), _time, _logger));
+            _encryption.Start(new EncryptionContext(Name, encrypted, _work, _time, _logger));
         }
 
         await Files.StartAsync(own.StoreId);
@@ -439,64 +413,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _access.OnServing();
         Backups.OnServing(own.StoreId);
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
-        _scrubbing = _damage.ScrubAsync();
-        _watch = _time.CreateTimer(_ => Watch(storage), null, WatchInterval, WatchInterval);
-        await JoinAsync();
-    }
-
-    /// <summary>Stops the buckets of a removed datacenter, which also ends its watches. The process stays, so that it can report the removal.</summary>
-    private void RetireIfRemoved()
-    {
-        if (_uplink.IsRemoved && _retiring is null)
-        {
-            LogRemoved(RemovalNotice.For(Name));
-            _retiring = _silo.StopAsync(TimeSpan.Zero);
-        }
-    }
-
-    private async Task JoinAsync()
-    {
-        // Each check visits all buckets, so the interval grows from 100 ms for 64 buckets to two seconds for 65,536.
-        var interval = TimeSpan.FromMilliseconds(Math.Max(MinJoinCheckInterval.TotalMilliseconds, BucketCount / 32));
-        var reported = _time.GetTimestamp();
-        while (_uplink.IsJoining && !_uplink.IsRemoved)
-        {
-            await Task.Delay(interval, _time, _stop.Token);
-            if (await _uplink.TryCompleteJoinAsync(_silo, () => Files.Keeping.TryRestoreAsync(_stop.Token)))
-            {
-                LogJoined(Name);
-            }
-            else if (_time.GetElapsedTime(reported) >= JoinReportInterval)
-            {
-                reported = _time.GetTimestamp();
-                LogJoins(Name, _uplink.Progress.Settled, _uplink.Progress.Total);
-            }
-        }
-    }
-
-    /// <summary>
-    /// Periodic upkeep: frees disk space if it is low, writes a restore marker if there were writes, and otherwise checks for a pending upgrade.
-    /// </summary>
-    private void Watch(IReplicaStorage storage)
-    {
-        RetireIfRemoved();
-        FreeSpaceIfLow(storage);
-        Files.Watch.Refresh(storage.Statistics.Space.Inodes);
-        var appends = storage.Statistics.Appends;
-        if (++_watches % ChecksPerMarker != 0)
-        {
-            return;
-        }
-
-        if (appends != _appendsAtLastMarker)
-        {
-            _appendsAtLastMarker = appends;
-            _uplink.RequestRestoreMarker();
-        }
-        else
-        {
-            _uplink.CheckUpgrade();
-        }
+        _damage.StartScrub();
+        new StorageUpkeep(storage, _home, _uplink, Files.Watch).Start(_work);
+        new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }
 
     // These wrappers create tasks on the current scheduler. Without them, a combined or cancelable wait on a source with asynchronous continuations would
@@ -519,7 +438,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
         else if (_damage.TryRefill(reason))
         {
-            await _refilling;
+            await _damage.Responded;
             await LinkedAsync();
         }
 
@@ -532,7 +451,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         {
             await task;
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (_work.IsStopping)
         {
             // Cancellation is the normal way for the task to end during a stop.
         }
@@ -546,17 +465,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     [LoggerMessage(1, LogLevel.Information, "{Datacenter} serves store {StoreId} as incarnation {Incarnation}")]
     private partial void LogServing(string datacenter, string storeId, ulong incarnation);
 
-    [LoggerMessage(3, LogLevel.Information, "{Datacenter} has joined: all its replicas have caught up and are voters")]
-    private partial void LogJoined(string datacenter);
-
-    [LoggerMessage(6, LogLevel.Information, "{Datacenter} is joining: {Settled} of {Total} buckets have been copied")]
-    private partial void LogJoins(string datacenter, int settled, int total);
-
     [LoggerMessage(4, LogLevel.Warning, "{Datacenter} is stopping with requests still in flight after {Patience}; their callers will not learn the outcome")]
     private partial void LogCutOff(string datacenter, TimeSpan patience);
-
-    [LoggerMessage(20, LogLevel.Warning, "{Notice}")]
-    private partial void LogRemoved(string notice);
 
     [LoggerMessage(5, LogLevel.Error, "{Datacenter} cannot continue")]
     private partial void LogFailed(string datacenter, Exception reason);

@@ -12,6 +12,7 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Discovery;
 
@@ -32,8 +33,8 @@ internal sealed class ServiceRegistry : IAsyncDisposable
     private readonly AllowedNetworks _networks;
     private readonly Prober _prober;
     private readonly RegistryMetrics _metrics;
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Task _running;
+    private readonly WorkGroup _work;
+    private readonly RunnerElection _election;
 
     /// <param name="store">The service of the default keyspace, for which <see cref="Supports"/> is true; not owned.</param>
     /// <param name="options">The settings.</param>
@@ -44,14 +45,16 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         var log = loggers.CreateLogger("OrleansStore.Discovery");
         _time = time;
         _store = new RegistryStore((StoreRouter)store, time);
-        var view = new RegistryView(_store, time, log);
+        var view = new RegistryView(_store);
         _reader = new RegistryReader(view, time);
         _writer = new RegistryWriter(_store, view);
         _networks = new AllowedNetworks(options.CheckNetworks);
         _prober = new Prober(_networks, time);
         _metrics = new RegistryMetrics(store.Datacenter, view, _reader);
-        var election = new RunnerElection(new CheckEnvironment(_store, view, _writer, _prober, _metrics, time, log));
-        _running = Task.WhenAll(view.RunAsync(_stopping.Token), election.RunAsync(_stopping.Token));
+        _election = new RunnerElection(new CheckEnvironment(_store, view, _writer, _prober, _metrics, time, log));
+        _work = new WorkGroup(_store.Router.Status.Supervisor ?? new Supervisor(time, log), time, TaskScheduler.Default);
+        view.Start(_work);
+        _election.Start(_work);
     }
 
     /// <summary>The names of the store's datacenters: this one first, then the reachable ones by round-trip time, then the others.</summary>
@@ -175,15 +178,8 @@ internal sealed class ServiceRegistry : IAsyncDisposable
     /// <summary>Stops the checks and releases their locks, so that another process takes over at once. Call it while the engine still runs.</summary>
     public async Task StopAsync()
     {
-        await _stopping.CancelAsync();
-        try
-        {
-            await _running;
-        }
-        catch (OperationCanceledException)
-        {
-            // This is how the loops end.
-        }
+        await _work.StopAsync();
+        await _election.DisposeAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -192,7 +188,6 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         _metrics.Dispose();
         _prober.Dispose();
         _writer.Dispose();
-        _stopping.Dispose();
     }
 
     private void Validate(Registration registration)

@@ -35,6 +35,15 @@ public sealed class StatusTests(RealStore real)
     }
 
     [Fact]
+    public async Task Workers_AreListedWithTheirLastSuccess()
+    {
+        await Until.TrueAsync("dc3 has a row", async () =>
+            Regex.IsMatch((await _ostore.RunAsync("status", "--workers")).Output, @"(?m)^dc3 +bucket-ticks +idle +\d{4}-\S+ \S+Z +0 +-"));
+
+        Assert.DoesNotContain("bucket-ticks", (await _ostore.RunAsync("status")).Output);
+    }
+
+    [Fact]
     public async Task Status_IsWholeInJson()
     {
         var datacenters = (await _ostore.RunAsync("status", "--buckets", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("datacenters").EnumerateArray()

@@ -14,6 +14,9 @@ internal sealed class StatusCommand : CliCommand
     private readonly Option<bool> _buckets = NewOption.Flag(
         "--buckets", "Also list every bucket with its leader, term, commit index, and the applied index in each datacenter.");
 
+    private readonly Option<bool> _workers = NewOption.Flag(
+        "--workers", "List all background workers with their last success and error, and not only the failing ones.");
+
     private readonly Option<bool> _watch = NewOption.Flag("--watch", "Refresh until Ctrl-C. Without a terminal, print one line for each refresh.");
     private readonly DefaultedOption<TimeSpan> _interval = DurationOption.Create(
         "--interval", "With --watch: the time between refreshes.", TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(50), TimeSpan.FromHours(1));
@@ -29,7 +32,7 @@ internal sealed class StatusCommand : CliCommand
                 + "It does not wake idle buckets. Exits with 6 if no datacenter responds; with --count, only the last refresh decides that.",
             "ostore status",
             "ostore status --buckets --output json",
-            "ostore status --watch --interval 500ms") => this.AddAll(_buckets, _watch, _interval, _count);
+            "ostore status --watch --interval 500ms") => this.AddAll(_buckets, _workers, _watch, _interval, _count);
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
 
@@ -39,6 +42,7 @@ internal sealed class StatusCommand : CliCommand
         var withBuckets = arguments.GetValue(_buckets);
         if (arguments.GetValue(_watch))
         {
+            arguments.Refuse("with --watch", _workers);
             await WatchAsync(session, client, new Watch(_interval.Read(arguments), arguments.GetValue(_count), withBuckets), cancellationToken);
             return ExitCode.Ok;
         }
@@ -46,7 +50,7 @@ internal sealed class StatusCommand : CliCommand
         arguments.Refuse("without --watch", _interval, _count);
         var found = await client.AskWithSilosAsync(cancellationToken);
         CheckAnswers(client, found);
-        Write(session, found, withBuckets);
+        Write(session, found, withBuckets, arguments.GetValue(_workers));
         if (found.Select(endpoint => endpoint.Status?.StoreId).OfType<string>().Distinct().Count() > 1)
         {
             session.Notify("ostore: These endpoints belong to different stores.");
@@ -101,7 +105,7 @@ internal sealed class StatusCommand : CliCommand
         }
     }
 
-    private static void Write(CliSession session, IReadOnlyList<EndpointStatus> found, bool withBuckets)
+    private static void Write(CliSession session, IReadOnlyList<EndpointStatus> found, bool withBuckets, bool withWorkers)
     {
         if (session.IsJson)
         {
@@ -109,7 +113,7 @@ internal sealed class StatusCommand : CliCommand
             return;
         }
 
-        session.WriteLines(StatusText.Lines(found, withBuckets));
+        session.WriteLines(StatusText.Lines(found, withBuckets, withWorkers));
     }
 
     private static void WriteLine(CliSession session, IReadOnlyList<EndpointStatus> found, bool withBuckets)
@@ -128,7 +132,7 @@ internal sealed class StatusCommand : CliCommand
         session.Output.WriteLine($"{now} {StatusText.Line(found)}");
         if (withBuckets)
         {
-            Write(session, found, withBuckets);
+            Write(session, found, withBuckets, withWorkers: false);
         }
 
         session.Output.Flush();

@@ -12,6 +12,10 @@ namespace OrleansStore.Cli.Status;
 /// <param name="Protection">Null if it has sent no report, or runs release 0.3.</param>
 internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<ReasonEntry> Reasons, ProtectionEntry? Protection)
 {
+    public IReadOnlyList<WorkerEntry> Workers { get; init; } = [];
+
+    public string Name => Silo is null || Silo == Datacenter ? Datacenter : $"{Datacenter} ({Silo})";
+
     /// <summary>Merges the reports of all endpoints. Every datacenter of the topology gets at least one entry.</summary>
     public static List<SiloView> Collect(IReadOnlyList<EndpointStatus> endpoints) =>
     [
@@ -19,7 +23,7 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
         {
             var reported = store.SelectMany(static each => each.Silos).OrderBy(static silo => silo.Protection is null)
                 .DistinctBy(static silo => (silo.Datacenter, silo.Silo))
-                .Select(static silo => new SiloView(silo.Datacenter, silo.Silo, silo.Reasons, silo.Protection)).ToList();
+                .Select(static silo => new SiloView(silo.Datacenter, silo.Silo, silo.Reasons, silo.Protection) { Workers = silo.Workers ?? [] }).ToList();
             var silent = store.MaxBy(static each => each.Status!.Epoch)!.Status!.Datacenters.Select(static each => each.Name)
                 .Except(reported.Select(static silo => silo.Datacenter));
             return reported.Concat(silent.Select(static name => new SiloView(name, null, [], null)))
@@ -30,9 +34,9 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
     public static TextTable Table(IEnumerable<SiloView> silos)
     {
         var table = new TextTable("datacenter", "encryption", "backups", "access", "clients", "certificates until", "release", "memory");
-        foreach (var (datacenter, silo, _, own) in silos)
+        foreach (var view in silos)
         {
-            var name = silo is null || silo == datacenter ? datacenter : $"{datacenter} ({silo})";
+            var (name, silo, own) = (view.Name, view.Silo, view.Protection);
             if (own is null)
             {
                 table.Add(name, "?", "?", "?", "?", "?", "?", silo is null ? "no report" : "not reported by release 0.3");

@@ -28,6 +28,8 @@ internal static class StatusReport
         ContractJson.Write(json, silo.Reasons);
         json.WritePropertyName("protection"u8);
         ContractJson.Write(json, silo.Protection);
+        json.WritePropertyName("workers"u8);
+        ContractJson.Write(json, silo.Workers);
         json.WriteEndObject();
     }
 

@@ -7,7 +7,7 @@ namespace OrleansStore.Cli.Status;
 internal static class StatusText
 {
     /// <summary>Returns the full status as lines.</summary>
-    public static IEnumerable<string> Lines(IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)
+    public static IEnumerable<string> Lines(IReadOnlyList<EndpointStatus> endpoints, bool withBuckets, bool withWorkers = false)
     {
         var known = endpoints.Select(endpoint => endpoint.Status).OfType<StatusAnswer>().ToList();
         foreach (var store in known.Select(status => status.StoreId).Distinct())
@@ -37,6 +37,11 @@ internal static class StatusText
         }
 
         foreach (var line in keyspaces.Count > 0 ? Keyspaces(keyspaces).Lines().Prepend("") : [])
+        {
+            yield return line;
+        }
+
+        foreach (var line in WorkerText.Lines(silos, withWorkers))
         {
             yield return line;
         }

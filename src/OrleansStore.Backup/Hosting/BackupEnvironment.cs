@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Service;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Backup.Hosting;
 
@@ -11,6 +12,7 @@ namespace OrleansStore.Backup.Hosting;
 /// <param name="Random">The source of ids. It is safe for concurrent use.</param>
 /// <param name="Scheduler">Runs the operations.</param>
 /// <param name="Logger">The logger.</param>
+/// <param name="Work">Runs the checks of the schedules.</param>
 internal sealed record BackupEnvironment(
     IStoreService Store, Func<BackupWriter, CancellationToken, Task> CopyAsync, TimeProvider Time, IRandomSource Random, TaskScheduler Scheduler,
-    ILogger Logger);
+    ILogger Logger, WorkGroup Work);

@@ -119,5 +119,15 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
         }
     }
 
+    /// <summary>Checks the schedule of a target in the background. If that fails, the periodic check repeats it.</summary>
+    public void CheckScheduleSoon(string target)
+    {
+        // The check is queued before this method returns, so that it precedes the caller's next request.
+        if (!Environment.Work.IsStopping && Schedules?.CheckAsync(target, TimeSpan.Zero) is { } check)
+        {
+            Environment.Work.Run("backup-schedule-update", () => check.WaitAsync(Environment.Work.Stopping));
+        }
+    }
+
     public ValueTask DisposeAsync() => Operations.DisposeAsync();
 }

@@ -20,14 +20,14 @@ internal abstract class JobRequest : BackupRequest<OperationStatus>
             return work(new BackupJobs(service, folder, operation), cancellationToken);
         });
 
-        // The check updates the metrics. It handles its own errors.
+        // The check updates the metrics.
         _ = CheckWhenEndedAsync();
         return started;
 
         async Task CheckWhenEndedAsync()
         {
             await service.Operations.WaitAsync(started.Id, Timeout.InfiniteTimeSpan, CancellationToken.None);
-            await ScheduleTimer.CheckAsync(service, target, TimeSpan.Zero);
+            service.CheckScheduleSoon(target);
         }
     }
 }

@@ -17,9 +17,7 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
         BackupSpec.CheckExcluded(schedule?.Excluded ?? [], Router.Map.Topology);
         await service.Guard.CheckAsync(service.Folder(target), cancellationToken);
         await BackupSchedule.WriteAsync(service.Folder(target), schedule, cancellationToken);
-
-        // The check handles its own errors.
-        _ = ScheduleTimer.CheckAsync(service, target, TimeSpan.Zero);
+        service.CheckScheduleSoon(target);
         return schedule;
     }
 }

@@ -2,11 +2,12 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Service.Access.Audit;
 using OrleansStore.Service.Access.Modes;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Access;
 
 /// <summary>Raises the stored mode to the setting of this process. It does so once per start, so that it never undoes a request that lowers the mode.</summary>
-internal sealed partial class AccessModeRaiser(
+internal sealed class AccessModeRaiser(
     AccessMode setting, StoredAccessMode stored, IDatacenterUplink uplink, IAuditLog audit, DatacenterEnvironment environment)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -27,13 +28,10 @@ internal sealed partial class AccessModeRaiser(
     /// <summary>Whether the stored mode has been as strict as the setting at some time since the start.</summary>
     public bool IsDone => _isDone;
 
-    /// <summary>The background work. It ends when it is done or the datacenter stops.</summary>
-    public Task Raising { get; private set; } = Task.CompletedTask;
-
     /// <summary>Starts to raise the mode of a formed store, and waits until the datacenter may open its storage.</summary>
-    public async Task StartAsync(CancellationToken stopping)
+    public async Task StartAsync(WorkGroup work)
     {
-        var time = environment.Time;
+        var (time, stopping) = (environment.Time, work.Stopping);
         if (stored.Current >= setting)
         {
             _isDone = true;
@@ -46,8 +44,8 @@ internal sealed partial class AccessModeRaiser(
         }
 
         _waitsForUpgrade = false;
-        Raising = RaiseAsync(stopping);
-        for (var since = time.GetTimestamp(); stored.Current < setting && !Raising.IsCompleted && !uplink.IsJoining;)
+        work.Start("access-mode", new Pacing(Stagger * uplink.Topology.Datacenters.Count(each => each.Id < uplink.Local.Id), RetryInterval), RaiseAsync);
+        for (var since = time.GetTimestamp(); stored.Current < setting && !_isDone && !uplink.IsRemoved && !uplink.IsJoining;)
         {
             if (time.GetElapsedTime(since) >= StartTimeout)
             {
@@ -67,38 +65,24 @@ internal sealed partial class AccessModeRaiser(
         }
     }
 
-    private async Task RaiseAsync(CancellationToken stopping)
+    private async Task<TimeSpan> RaiseAsync(CancellationToken stopping)
     {
-        var delay = Stagger * uplink.Topology.Datacenters.Count(each => each.Id < uplink.Local.Id);
-        for (var isLogged = false; ; delay = RetryInterval)
+        if (_isDone || uplink.IsRemoved)
         {
-            await Task.Delay(delay, environment.Time, stopping);
-            if (_isDone || uplink.IsRemoved)
-            {
-                return;
-            }
-
-            try
-            {
-                // A joining datacenter cannot propose a topology.
-                if (!uplink.IsJoining)
-                {
-                    await stored.RaiseAsync(setting, stopping);
-                    audit.Write(new AuditEvent(AuditEventKind.Change, uplink.Local.Name, "set-access-mode", User: null)
-                    {
-                        Detail = $"mode {AccessModeNames.Of(setting)}, by the setting --access",
-                    });
-                    return;
-                }
-            }
-            catch (Exception reason) when (reason is StoreException or IOException)
-            {
-                LogRetry(environment.Logger, isLogged ? LogLevel.Debug : LogLevel.Warning, uplink.Local.Name, reason.Message);
-                isLogged = true;
-            }
+            return Worker.UntilWoken;
         }
-    }
 
-    [LoggerMessage(EventId = 6520, Message = "{Datacenter} obeys its setting --access, but could not store that mode yet, and keeps trying: {Reason}")]
-    private static partial void LogRetry(ILogger logger, LogLevel level, string datacenter, string reason);
+        // A joining datacenter cannot propose a topology.
+        if (uplink.IsJoining)
+        {
+            return RetryInterval;
+        }
+
+        await stored.RaiseAsync(setting, stopping);
+        audit.Write(new AuditEvent(AuditEventKind.Change, uplink.Local.Name, "set-access-mode", User: null)
+        {
+            Detail = $"mode {AccessModeNames.Of(setting)}, by the setting --access",
+        });
+        return Worker.UntilWoken;
+    }
 }

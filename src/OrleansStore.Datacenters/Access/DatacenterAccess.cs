@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Access.Audit;
+using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Audit;
@@ -35,10 +36,10 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
     // The time from which the table can be expected to be current: the last change of the mode, or the opening of the storage.
     private long _pollingSince = long.MaxValue;
 
-    public DatacenterAccess(DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, BucketSilo silo)
+    public DatacenterAccess(DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, BucketSilo silo, FollowedTopology topology)
     {
         (_options, _uplink, _time, _logger) = (options, uplink, environment.Time, environment.Logger);
-        _stored = new StoredAccessMode(silo, uplink, _time);
+        _stored = new StoredAccessMode(silo, uplink, topology, _time);
         Raiser = new AccessModeRaiser(options.Access.Mode, _stored, uplink, this, environment);
 
         // The data folder of a simulated run is not on this machine.

@@ -8,13 +8,13 @@ using OrleansStore.Service.Replicas;
 namespace OrleansStore.Datacenters.Access;
 
 /// <summary>Follows and changes the access mode in the topology, and tracks which datacenters have stored it. Safe for concurrent use.</summary>
-internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
+internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
     // A new store reaches the feature level of its release within moments.
     private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly TopologyAgreement _agreement = new(silo, uplink, time);
+    private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);
     private readonly Lock _lock = new();
 
     // The highest epoch that each datacenter has reported to this process.

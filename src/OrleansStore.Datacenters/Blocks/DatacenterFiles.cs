@@ -7,8 +7,10 @@ using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Blocks;
 
@@ -23,11 +25,11 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     /// <param name="uplink">The links, which have not started yet.</param>
     /// <param name="topology">The topology that the router follows.</param>
     /// <param name="router">The router of the default keyspace.</param>
-    /// <param name="contents">The buckets that need a keeper.</param>
+    /// <param name="silo">The buckets of this process.</param>
     /// <param name="isEncrypted">Whether the datacenter encrypts its data.</param>
     public DatacenterFiles(
         DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, KeyspaceRouter router,
-        ContentFeed contents, bool isEncrypted)
+        BucketSilo silo, bool isEncrypted)
     {
         var available = environment.Scheduler is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
         var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(Math.Min(options.Buckets.MemoryLimitBytes ?? available, available));
@@ -39,7 +41,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             Topology = topology,
             Network = Network,
             Pool = new BlockPool(poolBytes, environment.Time),
-            Scheduler = environment.TurnScheduler,
+            Work = new WorkGroup(silo.Supervisor, environment.Time, environment.TurnScheduler),
             Time = environment.Time,
             Random = environment.Random,
             Logger = environment.Logger,
@@ -50,8 +52,10 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         Router = router;
         Keeping = new KeepingService(
             new KeepingEnvironment(
-                uplink.Local.Id, router, contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random, environment.Logger),
-            options.Blocks.Keeping);
+                uplink.Local.Id, router, silo.Contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random,
+                environment.Logger),
+            options.Blocks.Keeping,
+            silo.Supervisor);
         Runtime = new FileRuntime(Node.Blocks, Node.Control, options.Blocks.Requests, environment.Random, environment.Logger)
         {
             Stopping = Node.Context.Tasks.Stopping,
@@ -88,7 +92,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     public async Task StartAsync(StoreId store)
     {
         await _disks.OpenAsync(store, StartedEmpty || _uplink.IsJoining, hasOtherSilos: _uplink is SharedUplink);
-        Node.Context.Tasks.Run(() => Keeping.RunAsync(Runtime.Stopping));
+        Keeping.Start(Node.Context.Tasks);
     }
 
     /// <summary>Takes over an open connection from another silo of this datacenter, or returns false if this process is stopping.</summary>
@@ -97,6 +101,8 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     /// <summary>Ends all transfers and closes the disks. <see cref="StartAsync"/> must not be running.</summary>
     public async ValueTask DisposeAsync()
     {
+        await Node.Context.Tasks.StopAsync();
+        await Keeping.Keepers.StopAsync();
         await Node.DisposeAsync();
         Keeping.Dispose();
         Watch.Dispose();

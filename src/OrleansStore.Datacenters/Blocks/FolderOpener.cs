@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Disks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Blocks;
 
@@ -26,7 +27,7 @@ internal sealed partial class FolderOpener(
     /// <summary>Whether a folder is not open, so that its content is unknown.</summary>
     public bool HasPending => !_pending.IsEmpty;
 
-    /// <summary>Opens a folder if that is possible without the records, and otherwise leaves it to <see cref="RetryAsync"/>.</summary>
+    /// <summary>Opens a folder if that is possible without the records, and otherwise leaves it to <see cref="KeepTrying"/>.</summary>
     /// <param name="path">The folder.</param>
     /// <param name="isNew">Whether the folder is known not to be the mount point of an absent disk.</param>
     /// <param name="refusesMistakes">Whether to throw if the folder is in use, is a clone, or belongs to another store or release.</param>
@@ -39,21 +40,13 @@ internal sealed partial class FolderOpener(
         }
     }
 
-    /// <summary>Returns when all folders are open.</summary>
-    public async Task RetryAsync()
+    /// <summary>Starts a worker that keeps trying until all folders are open.</summary>
+    /// <param name="work">Its group.</param>
+    /// <param name="newPath">A further folder, which is known not to be the mount point of an absent disk.</param>
+    public void KeepTrying(WorkGroup work, string? newPath = null)
     {
-        for (var delay = MinRetryDelay; HasPending; delay = 2 * delay < MaxRetryDelay ? 2 * delay : MaxRetryDelay)
-        {
-            await Task.Delay(delay, environment.Time, stopping);
-            foreach (var folder in _pending)
-            {
-                if (await TryOpenAsync(folder, () => MayBecomeNewDiskAsync(folder), refusesMistakes: false))
-                {
-                    _pending = _pending.Remove(folder);
-                    LogOpened(environment.Logger, folder.Path);
-                }
-            }
-        }
+        _pending = newPath is null ? _pending : _pending.Add(new Pending(newPath, isNew: true));
+        work.Start("disk-folders", new Pacing(newPath is null ? MinRetryDelay : TimeSpan.Zero, MinRetryDelay, MaxRetryDelay), _ => RetryAsync());
     }
 
     [LoggerMessage(9212, LogLevel.Error, "{Problem}")]
@@ -66,6 +59,22 @@ internal sealed partial class FolderOpener(
         reason.Code is ErrorCode.IdentityMismatch or ErrorCode.DataFolderInUse or ErrorCode.UnsupportedFormat;
 
     private static string AdviceFor(DiskId disk) => $"Mount its volume. If it is gone for good, run `ostore disk lost {disk}` to make the folder a new disk.";
+
+    private async Task<TimeSpan> RetryAsync()
+    {
+        foreach (var folder in _pending)
+        {
+            if (await TryOpenAsync(folder, () => MayBecomeNewDiskAsync(folder), refusesMistakes: false))
+            {
+                _pending = _pending.Remove(folder);
+                LogOpened(environment.Logger, folder.Path);
+            }
+        }
+
+        return _pending is [var first, ..]
+            ? throw new IOException(first.Problem ?? $"The folder {first.Path} cannot be used until the disk records have been read.")
+            : Worker.UntilWoken;
+    }
 
     private async Task<bool> TryOpenAsync(Pending folder, Func<Task<bool>> mayCreateAsync, bool refusesMistakes)
     {

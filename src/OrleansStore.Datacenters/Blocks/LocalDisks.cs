@@ -5,6 +5,7 @@ using OrleansStore.Files.Copies;
 using OrleansStore.Files.Disks;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Postgres;
 
@@ -12,7 +13,7 @@ namespace OrleansStore.Datacenters.Blocks;
 
 /// <summary>Opens the disks of this process, hands them to its transfers, and starts their upkeep.</summary>
 /// <remarks>The disk in the data folder or database is created at the first use of files, so the data of a store without files stays as it was.</remarks>
-internal sealed partial class LocalDisks(
+internal sealed class LocalDisks(
     DatacenterOptions options, DatacenterEnvironment environment, TransferNode node, IBlockCatalog catalog, DatacenterDisks known) : IAsyncDisposable
 {
     private const string FolderName = "blocks";
@@ -37,7 +38,9 @@ internal sealed partial class LocalDisks(
     /// <summary>Whether the datacenter may have a disk that <see cref="DatacenterDisks.List"/> does not show yet.</summary>
     public bool MayHaveUnknownDisk => _folders is not { HasPending: false } || _isDatabasePending || _areRecordsPending;
 
-    private CancellationToken Stopping => node.Context.Tasks.Stopping;
+    private WorkGroup Work => node.Context.Tasks;
+
+    private CancellationToken Stopping => Work.Stopping;
 
     /// <summary>Opens the disks that the options name and the one in the data folder, if it exists. Those that cannot be used yet follow later.</summary>
     /// <param name="store">The store.</param>
@@ -88,72 +91,48 @@ internal sealed partial class LocalDisks(
         if (missingFolder is not null)
         {
             // A folder that is missing from the data folder is no mount point.
-            node.Context.Neighbors.WhenActivated(async () =>
-            {
-                await folders.OpenAsync(missingFolder, isNew: true, refusesMistakes: false);
-                await folders.RetryAsync();
-            });
+            node.Context.Neighbors.WhenActivated(() => folders.KeepTrying(Work, missingFolder));
         }
         else if (folders.HasPending)
         {
-            node.Context.Tasks.Run(folders.RetryAsync);
+            folders.KeepTrying(Work);
         }
 
         if (options.Postgres is { } postgres)
         {
-            node.Context.Tasks.Run(() => OpenDatabaseAsync(PostgresConnectionText.For(postgres, options.Datacenter), disks));
+            OpenDatabase(PostgresConnectionText.For(postgres, options.Datacenter), disks, isWanted: false);
         }
 
         if (_areRecordsPending)
         {
-            node.Context.Tasks.Run(ReadRecordsAsync);
+            Work.Start("absent-disks", new Pacing(TimeSpan.Zero, options.Blocks.Upkeep.RetryDelay), ReadRecordsAsync);
         }
     }
 
     // The records name the disks that were left out of the options, and those of silos that are down. They may hold plaintext.
-    private async Task ReadRecordsAsync()
+    private async Task<TimeSpan> ReadRecordsAsync(CancellationToken stopping)
     {
-        while (!await known.TryRefreshAsync(absent: null, Stopping))
-        {
-            await Task.Delay(options.Blocks.Upkeep.RetryDelay, environment.Time, Stopping);
-        }
-
-        _areRecordsPending = false;
+        _areRecordsPending = !await known.TryRefreshAsync(absent: null, stopping);
+        return _areRecordsPending ? options.Blocks.Upkeep.RetryDelay : Worker.UntilWoken;
     }
 
     // A database that holds copies is served by every silo, also by those with folders, until it is drained.
-    private async Task OpenDatabaseAsync(string connectionString, DiskEnvironment disks)
-    {
-        var limits = new DatabaseDiskOptions { CapacityBytes = options.Blocks.DatabaseBytes };
-        if (!await OpenWhenPossibleAsync(isWanted: false) && options.Blocks is { Directories.Count: 0, DatabaseBytes: > 0 })
+    private void OpenDatabase(string connectionString, DiskEnvironment disks, bool isWanted) =>
+        Work.Start("disk-database", new Pacing(TimeSpan.Zero, RetryDelay), async stopping =>
         {
-            node.Context.Neighbors.WhenActivated(() => OpenWhenPossibleAsync(isWanted: true));
-        }
-
-        async Task<bool> OpenWhenPossibleAsync(bool isWanted)
-        {
-            for (var isFirst = true; ; isFirst = false)
+            var limits = new DatabaseDiskOptions { CapacityBytes = options.Blocks.DatabaseBytes };
+            if (await DatabaseDisk.OpenAsync(connectionString, isWanted, limits, disks, stopping) is { } disk)
             {
-                try
-                {
-                    var disk = await DatabaseDisk.OpenAsync(connectionString, isWanted, limits, disks, Stopping);
-                    await (disk is null ? Task.CompletedTask : AddAsync(disk));
-                    _isDatabasePending = false;
-                    return disk is not null;
-                }
-                catch (StoreException reason)
-                {
-                    // An outage of the database is reported by the storage of the records.
-                    if (isFirst && !reason.IsTransient)
-                    {
-                        LogNotOpened(options.Datacenter, "its database", reason.Message);
-                    }
-                }
-
-                await Task.Delay(RetryDelay, environment.Time, Stopping);
+                await AddAsync(disk);
             }
-        }
-    }
+            else if (!isWanted && options.Blocks is { Directories.Count: 0, DatabaseBytes: > 0 })
+            {
+                node.Context.Neighbors.WhenActivated(() => OpenDatabase(connectionString, disks, isWanted: true));
+            }
+
+            _isDatabasePending = false;
+            return Worker.UntilWoken;
+        });
 
     [SuppressMessage("Performance", "CA1859", Justification = "Disks in folders are added through a delegate, which the analyzer does not follow.")]
     private async Task AddAsync(IDisk disk)
@@ -180,16 +159,9 @@ internal sealed partial class LocalDisks(
             }
         };
         directory.AddLocal(disk, report => upkeep.Describe(report.IsShared && HasFolders(report) ? report with { AcceptsCopies = false } : report));
-        node.Context.Tasks.Run(() => upkeep.RunAsync(Stopping));
-        if (Rewriting is { } rewriting)
-        {
-            node.Context.Tasks.Run(() => upkeep.RemovePlaintextAsync(rewriting, Stopping));
-        }
+        upkeep.Start(Work, Rewriting);
     }
 
     // The database gets new copies only if its datacenter has no other disk.
     private bool HasFolders(DiskReport database) => node.Context.Directory.Reports.Any(other => other.Datacenter == database.Datacenter && !other.IsShared);
-
-    [LoggerMessage(9210, LogLevel.Error, "{Datacenter} cannot use {Folder} for the blocks of files, and keeps trying: {Reason}")]
-    private partial void LogNotOpened(string datacenter, string folder, string reason);
 }

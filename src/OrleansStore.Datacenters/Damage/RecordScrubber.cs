@@ -1,20 +1,18 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters.Damage;
 
 /// <summary>Reads the log and the snapshots from time to time, so that damage is found while the other datacenters still have good copies.</summary>
 /// <param name="datacenter">The name of the datacenter.</param>
-/// <param name="scrubAsync">Performs one pass in the background.</param>
-/// <param name="time">The clock.</param>
-/// <param name="logger">The logger.</param>
-internal sealed partial class RecordScrubber(string datacenter, Func<ScrubPace, Task> scrubAsync, TimeProvider time, ILogger logger)
+/// <param name="scrubAsync">Performs one pass. It may block.</param>
+/// <param name="report">Receives the description of damage, which ends the scrub.</param>
+/// <param name="work">Runs the scrub.</param>
+internal sealed class RecordScrubber(string datacenter, Func<ScrubPace, Task> scrubAsync, Action<string> report, WorkGroup work)
 {
     public const long BytesPerSecond = 8 << 20;
-
-    // The scrub pauses after this many bytes.
-    private const long StepBytes = 1 << 20;
 
     // The errno of a read that the device could not perform.
     private const int DeviceError = 5;
@@ -23,10 +21,10 @@ internal sealed partial class RecordScrubber(string datacenter, Func<ScrubPace, 
     private static readonly TimeSpan MaxFirstDelay = TimeSpan.FromHours(1);
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(1);
 
-    private readonly ILogger _logger = logger;
+    private readonly RateLimiter _rate = RateLimiter.ForPacing(BytesPerSecond);
     private long _bytes;
-    private long _pausedAtBytes;
     private long _passes;
+    private bool _isSuspected;
 
     /// <summary>Publishes the progress.</summary>
     public void Observe(Meter meter)
@@ -38,52 +36,40 @@ internal sealed partial class RecordScrubber(string datacenter, Func<ScrubPace, 
             "orleansstore.scrub.passes", () => new Measurement<long>(Volatile.Read(ref _passes), label), "{pass}", "Complete scrubs that found no damage.");
     }
 
-    /// <summary>Scrubs until it finds damage.</summary>
+    /// <summary>Starts to scrub the open storage.</summary>
     /// <param name="interval">The pause between two passes.</param>
-    /// <param name="stopping">Ends the scrub.</param>
-    /// <returns>A description of the damage.</returns>
-    public async Task<string> FindDamageAsync(TimeSpan interval, CancellationToken stopping)
+    public void Start(TimeSpan interval)
     {
         var early = interval < MaxFirstDelay ? interval : MaxFirstDelay;
-        var (pause, isSuspected) = (early, false);
-        while (true)
-        {
-            await Task.Delay(pause, time, stopping);
-            try
-            {
-                await scrubAsync(bytes => PaceAsync(bytes, stopping));
-                Interlocked.Increment(ref _passes);
-                (pause, isSuspected) = (interval, false);
-            }
-            catch (Exception damage) when (damage is CorruptionException or IOException { HResult: DeviceError })
-            {
-                if (isSuspected)
-                {
-                    return damage.Message;
-                }
-
-                // A refill is costly, and a pass does not lock out writers. So only damage that the next pass finds again counts.
-                (pause, isSuspected) = (RecheckDelay, true);
-            }
-            catch (Exception failure) when (failure is StoreException or IOException or UnauthorizedAccessException)
-            {
-                LogInterrupted(datacenter, early, failure.Message);
-                pause = early;
-            }
-        }
+        work.Start("record-scrub", new Pacing(early, early) { IsBlocking = true }, _ => StepAsync(interval));
     }
 
-    private async ValueTask PaceAsync(long bytes, CancellationToken stopping)
+    private async Task<TimeSpan> StepAsync(TimeSpan interval)
     {
-        stopping.ThrowIfCancellationRequested();
-        var unpaid = Interlocked.Add(ref _bytes, bytes) - _pausedAtBytes;
-        if (unpaid >= StepBytes)
+        try
         {
-            _pausedAtBytes += unpaid;
-            await Task.Delay(TimeSpan.FromSeconds((double)unpaid / BytesPerSecond), time, stopping);
+            await scrubAsync(PaceAsync);
+            Interlocked.Increment(ref _passes);
+            _isSuspected = false;
+            return interval;
+        }
+        catch (Exception damage) when (damage is CorruptionException or IOException { HResult: DeviceError })
+        {
+            if (_isSuspected)
+            {
+                report(damage.Message);
+                return Worker.UntilWoken;
+            }
+
+            // A refill is costly, and a pass does not lock out writers. So only damage that the next pass finds again counts.
+            _isSuspected = true;
+            return RecheckDelay;
         }
     }
 
-    [LoggerMessage(6600, LogLevel.Warning, "{Datacenter} could not finish the scrub of its records, and tries again in {Delay}: {Reason}")]
-    private partial void LogInterrupted(string datacenter, TimeSpan delay, string reason);
+    private async ValueTask PaceAsync(long bytes)
+    {
+        Interlocked.Add(ref _bytes, bytes);
+        await _rate.PauseAsync(bytes, work.Time.GetTimestamp(), work.Time, work.Stopping);
+    }
 }

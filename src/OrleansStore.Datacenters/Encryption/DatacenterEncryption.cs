@@ -8,9 +8,10 @@ namespace OrleansStore.Datacenters.Encryption;
 /// <param name="datacenter">The name of the datacenter.</param>
 /// <param name="options">The options.</param>
 /// <param name="keys">The keys with which the storage was unlocked, or null if encryption is off.</param>
-internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions options, InitialKeys? keys) : IEncryptionControl
+internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions options, InitialKeys? keys) : IEncryptionControl, IDisposable
 {
     private volatile Running? _running;
+    private EncryptionMetrics? _metrics;
 
     /// <summary>The error that currently stops the background work, or null.</summary>
     public string? Problem => _running is { } running ? running.Watch.Problem ?? running.Job.Problem ?? Blocks().Problem : null;
@@ -21,22 +22,18 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
     /// <summary>The state at the latest count. It does not read the storage.</summary>
     public EncryptionState State => keys is null ? EncryptionState.Off : _running?.Job.Usage is { } usage ? StateOf(usage, Blocks()) : EncryptionState.Starting;
 
-    /// <summary>Runs the background work on the open storage until the datacenter stops.</summary>
-    public async Task RunAsync(EncryptionContext context)
+    /// <summary>Starts the workers on the open storage.</summary>
+    public void Start(EncryptionContext context)
     {
         var (source, applied) = keys ?? throw new InvalidOperationException("The storage is encrypted although there is no master key.");
         var running = new Running(new RewriteJob(options, context), new MasterKeyWatch(source, applied, context));
-        using var metrics = new EncryptionMetrics(datacenter, running.Job, Blocks, () => Problem is not null, context.Time);
+        _metrics = new EncryptionMetrics(datacenter, running.Job, Blocks, () => Problem is not null, context.Time);
         _running = running;
-        try
-        {
-            await Task.WhenAll(context.Work.Start(running.Job.RunAsync), context.Work.Start(running.Watch.RunAsync));
-        }
-        finally
-        {
-            await context.Work.DrainAsync();
-        }
+        running.Job.Start();
+        running.Watch.Start();
     }
+
+    public void Dispose() => _metrics?.Dispose();
 
     public async ValueTask<EncryptionStatus> GetStatusAsync(CancellationToken cancellationToken) => _running is { Job: var job }
         ? await DescribeAsync(job, job.CountAsync())

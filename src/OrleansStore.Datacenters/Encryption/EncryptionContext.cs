@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Datacenters.Encryption;
@@ -9,7 +10,7 @@ namespace OrleansStore.Datacenters.Encryption;
 /// <param name="Work">Runs the calls to <paramref name="Storage"/>, which may block.</param>
 /// <param name="Time">Clocks and timers.</param>
 /// <param name="Logger">The logger.</param>
-internal sealed record EncryptionContext(string Datacenter, StorageEncryption Storage, BackgroundWork Work, TimeProvider Time, ILogger Logger)
+internal sealed record EncryptionContext(string Datacenter, StorageEncryption Storage, WorkGroup Work, TimeProvider Time, ILogger Logger)
 {
     /// <summary>Cancelled when the datacenter stops.</summary>
     public CancellationToken Stopping => Work.Stopping;

@@ -51,12 +51,17 @@ internal sealed partial class MasterKeyWatch
 
     /// <summary>Polls a key file until the datacenter stops. A command is not polled, because it may call a service that audits or bills each use.</summary>
     /// <remarks>The content is compared, because the time stamp of a mounted secret need not change when its link is switched.</remarks>
-    public async Task RunAsync()
+    public void Start()
     {
-        while (_source.IsRegularFile)
+        if (_source.IsRegularFile)
         {
-            await Task.Delay(PollInterval, _context.Time, _context.Stopping);
-            await TryReloadAsync();
+            _context.Work.Repeat("master-key", PollInterval, async _ =>
+            {
+                if (!await TryReloadAsync())
+                {
+                    throw new IOException(Problem);
+                }
+            });
         }
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Datacenters.Encryption;
@@ -11,7 +12,7 @@ namespace OrleansStore.Datacenters.Encryption;
 internal sealed partial class RewriteJob
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
+    private static readonly Pacing Pace = new(TimeSpan.Zero, 2 * Tick, maxRetryDelay: TimeSpan.FromMinutes(1)) { IsBlocking = true };
 
     // Counting reads two whole tables on PostgreSQL. An idle job counts only to notice a rotation that another silo began and did not finish.
     private static readonly TimeSpan BusyCountInterval = TimeSpan.FromSeconds(15);
@@ -26,6 +27,7 @@ internal sealed partial class RewriteJob
     private volatile Count? _latest;
     private volatile string? _problem;
     private long _rewrittenBytes;
+    private int _stepsWithoutProgress;
 
     public RewriteJob(EncryptionOptions options, EncryptionContext context)
     {
@@ -55,7 +57,7 @@ internal sealed partial class RewriteJob
     /// <returns>A count that includes the new key.</returns>
     public async Task<KeyUsage> RotateAsync()
     {
-        await _context.Work.Start<bool>(async () => await _context.Storage.RotateAsync(TimeSpan.Zero, _context.Stopping));
+        await _context.Work.CallBlockingAsync<bool>(async () => await _context.Storage.RotateAsync(TimeSpan.Zero, _context.Stopping));
 
         // The first call may join a count that began before the key was added.
         await CountAsync();
@@ -64,43 +66,27 @@ internal sealed partial class RewriteJob
         return usage;
     }
 
-    /// <summary>Runs until the datacenter stops.</summary>
-    public async Task RunAsync()
-    {
-        var delay = Tick;
-        while (true)
-        {
-            var hasProgressed = !HasWork || await TryWorkAsync();
-            delay = hasProgressed ? Tick : TimeSpan.FromTicks(Math.Min(2 * delay.Ticks, MaxRetryDelay.Ticks));
-            await Task.Delay(delay, _time, _context.Stopping);
-        }
-    }
+    public void Start() => _context.Work.Start("record-encryption", Pace, StepAsync);
 
     private bool IsRotationDue(KeyUsage usage) => _time.GetUtcNow() >= NextRotation(usage);
 
-    /// <returns>Whether the attempt rewrote data or left nothing to do.</returns>
-    private async Task<bool> TryWorkAsync()
+    private async Task<TimeSpan> StepAsync(CancellationToken stopping)
     {
         try
         {
-            var hasProgressed = await WorkAsync();
+            _stepsWithoutProgress = !HasWork || await WorkAsync() ? 0 : _stepsWithoutProgress + 1;
             _problem = null;
-            return hasProgressed;
+            return _stepsWithoutProgress == 0 ? Tick : Pace.DelayAfter(_stepsWithoutProgress);
         }
-        catch (Exception reason)
+        catch (Exception reason) when (!stopping.IsCancellationRequested)
         {
-            // This is the top of a driver loop. A failed step loses nothing, and the store keeps serving.
-            _context.Stopping.ThrowIfCancellationRequested();
-            var problem = $"{_context.Datacenter} cannot rewrite its data with the newest data key, and keeps trying: {reason.Message}";
-            if (Interlocked.Exchange(ref _problem, problem) is null)
-            {
-                LogStalled(problem, reason is StoreException or IOException ? null : reason);
-            }
-
-            return false;
+            // A failed step loses nothing, and the store keeps serving.
+            _problem = $"{_context.Datacenter} cannot rewrite its data with the newest data key, and keeps trying: {reason.Message}";
+            throw;
         }
     }
 
+    /// <returns>Whether the attempt rewrote data or left nothing to do.</returns>
     private async Task<bool> WorkAsync()
     {
         var usage = await CountAsync();
@@ -133,13 +119,12 @@ internal sealed partial class RewriteJob
 
     private async Task RewriteAsync()
     {
-        var started = _time.GetTimestamp();
+        var (rate, started) = (RateLimiter.ForPacing(_options.RewriteBytesPerSecond), _time.GetTimestamp());
         while (await _context.Storage.RewriteAsync(_context.Stopping) is > 0 and var bytes)
         {
             Interlocked.Add(ref _rewrittenBytes, bytes);
             _problem = null;
-            var pause = TimeSpan.FromSeconds((double)bytes / _options.RewriteBytesPerSecond) - _time.GetElapsedTime(started);
-            await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, _time, _context.Stopping);
+            await rate.PauseAsync(bytes, started, _time, _context.Stopping);
             if (_time.GetElapsedTime(_latest!.Timestamp) >= BusyCountInterval)
             {
                 await CountAsync();
@@ -168,9 +153,6 @@ internal sealed partial class RewriteJob
 
     [LoggerMessage(6421, LogLevel.Information, "All records of {Datacenter} are encrypted with data key {Key}")]
     private partial void LogComplete(string datacenter, uint key);
-
-    [LoggerMessage(6422, LogLevel.Warning, "{Problem}")]
-    private partial void LogStalled(string problem, Exception? unexpected);
 
     private sealed record Count(KeyUsage Usage, long Timestamp);
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using OrleansStore.Service.Peers;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Links;
 
@@ -19,7 +20,7 @@ internal sealed class LinkConnection
     private readonly IFrameSink _sink;
     private readonly LinkEnvironment _environment;
     private readonly LinkTraffic _traffic;
-    private readonly TokenBucket? _rate;
+    private readonly RateLimiter? _rate;
     private readonly int _maxFlushBytes;
     private bool _isHeartbeatDue;
     private bool _isClosed;
@@ -36,7 +37,7 @@ internal sealed class LinkConnection
         var wake = new TaskPipeScheduler(environment.Scheduler);
         var isBulk = linkClass == LinkClass.Bulk;
         Queue = isBulk ? new SendQueue(options.BulkQueueBytes, 64 << 10, wake) : new SendQueue(options.ControlQueueBytes, 16 << 10, wake);
-        _rate = isBulk ? new TokenBucket(options.BulkBytesPerSecond, options.BulkBurstBytes, environment.Now) : null;
+        _rate = isBulk ? RateLimiter.PerSecond(options.BulkBytesPerSecond, options.BulkBurstBytes) : null;
     }
 
     public LinkClass LinkClass { get; }
@@ -193,20 +194,12 @@ internal sealed class LinkConnection
     }
 
     // The limit counts bytes rather than frames, so it also applies within a frame of several megabytes.
-    private async ValueTask<int> GrantAsync(TokenBucket rate, int wanted)
+    private async ValueTask<int> GrantAsync(RateLimiter rate, int wanted)
     {
-        while (wanted > 0 && !_isClosed)
-        {
-            var granted = rate.Take(wanted, _environment.Now);
-            if (granted > 0)
-            {
-                return granted;
-            }
-
-            await Task.Delay(rate.WaitFor(wanted, _environment.Now), _environment.Time);
-        }
-
-        return wanted;
+        // A grant covers about 20 ms, so that a slow connection sends steadily and notices its end soon. Less than 16 KiB is not worth a system call.
+        var granted = (int)Math.Min(wanted, Math.Max(16 << 10, rate.Rate / 50));
+        await Task.Delay(rate.Reserve(granted, _environment.Now), _environment.Time);
+        return granted;
     }
 
     private void WriteHeartbeat(PipeWriter output)

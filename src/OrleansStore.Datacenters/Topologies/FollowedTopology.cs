@@ -1,14 +1,20 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Topologies;
 
 /// <summary>Holds the current topology of this process and notifies subscribers of changes.</summary>
 /// <param name="first">The initial topology.</param>
-internal sealed class FollowedTopology(Topology first) : ITopologySource
+/// <param name="time">The clock.</param>
+internal sealed class FollowedTopology(Topology first, TimeProvider time) : ITopologySource
 {
     private readonly Lock _gate = new();
+    private readonly Signal _changed = new(time);
     private ImmutableArray<Subscription> _subscriptions = [];
+
+    // The latest topology that all subscribers have received. If one of them throws, the change can therefore be repeated.
+    private volatile Topology _adopted = first;
 
     public Topology Current { get; private set; } = first;
 
@@ -29,7 +35,7 @@ internal sealed class FollowedTopology(Topology first) : ITopologySource
     {
         lock (_gate)
         {
-            if (next.Epoch <= Current.Epoch)
+            if (IsAdopted(next.Epoch))
             {
                 return;
             }
@@ -40,8 +46,17 @@ internal sealed class FollowedTopology(Topology first) : ITopologySource
             {
                 subscription.Observer.OnTopologyChanged(next);
             }
+
+            _adopted = next;
         }
+
+        _changed.Set();
     }
+
+    /// <summary>Waits until the buckets and the router of this process use the topology of an epoch, or a later one.</summary>
+    public ValueTask WhenAdoptedAsync(Epoch epoch, CancellationToken cancellationToken) => _changed.WaitUntilAsync(() => IsAdopted(epoch), cancellationToken);
+
+    private bool IsAdopted(Epoch epoch) => _adopted.Epoch >= epoch;
 
     private void End(Subscription subscription)
     {

@@ -14,9 +14,9 @@ namespace OrleansStore.Datacenters.Topologies;
 /// datacenters hold no majority of voters, no bucket can commit or renew its leader lease. After the lease expires, no bucket serves reads. So no caller sees a
 /// write that is then lost, and a later keyspace of the same name cannot be confused with this one. The second epoch removes the keyspace.</para>
 /// </remarks>
-internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
+internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
-    private readonly TopologyAgreement _agreement = new(silo, uplink, time);
+    private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);
 
     /// <summary>As <see cref="Service.IStoreService.PutKeyspaceAsync"/>.</summary>
     public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>

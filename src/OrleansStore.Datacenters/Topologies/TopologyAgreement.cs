@@ -5,7 +5,7 @@ using OrleansStore.Service.Replicas;
 namespace OrleansStore.Datacenters.Topologies;
 
 /// <summary>Proposes topologies that any process can compute, and waits for the datacenters to adopt them.</summary>
-internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
+internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
@@ -28,10 +28,11 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
         }
     }
 
-    /// <summary>Waits until enough datacenters have adopted an epoch.</summary>
+    /// <summary>Waits until this process and enough datacenters have adopted an epoch. Other datacenters can only be polled.</summary>
     /// <returns>The number of datacenters that have not adopted it or have not answered.</returns>
     public async Task<int> UntilAsync(Epoch epoch, Func<int, bool> areEnough, CancellationToken cancellationToken)
     {
+        await followed.WhenAdoptedAsync(epoch, cancellationToken);
         while (true)
         {
             var holders = (await silo.AskEpochsAsync()).Count(answer => answer.Value >= epoch);

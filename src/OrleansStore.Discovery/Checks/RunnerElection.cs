@@ -4,6 +4,7 @@ using OrleansStore.Discovery.Views;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Discovery.Checks;
 
@@ -12,7 +13,7 @@ namespace OrleansStore.Discovery.Checks;
 /// A process waits in the queue of its own datacenter's lock. It takes the lock of another datacenter only if that stays free, never waits for it, and releases
 /// it as soon as a process waits. A datacenter without checks has no lock, so that the bucket can sleep.
 /// </remarks>
-internal sealed partial class RunnerElection(CheckEnvironment environment)
+internal sealed partial class RunnerElection(CheckEnvironment environment) : IAsyncDisposable
 {
     private const string LockPrefix = "_checks/";
 
@@ -22,13 +23,14 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan QueueTime = TimeSpan.FromHours(1);
 
+    private TaskSet<string>? _campaigns;
+
     private TimeProvider Time => environment.Time;
 
-    /// <summary>Runs until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken stopping)
+    public void Start(WorkGroup work)
     {
-        await using var campaigns = new TaskSet<string>(CampaignAsync);
-        while (true)
+        var campaigns = _campaigns = new((datacenter, token) => CampaignAsync(datacenter, work.Supervisor.RecordOf("health-checks", isRepeated: false), token));
+        work.Start("health-check-election", new Pacing(TimeSpan.Zero, PollInterval), async stopping =>
         {
             using var subscription = environment.View.Signals.Subscribe(Topic.Everything);
             var started = Time.GetTimestamp();
@@ -36,11 +38,14 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
             var pause = Duty.PauseAfter(Time.GetElapsedTime(started));
             await campaigns.KeepAsync(datacenters);
             await subscription.Signaled.WaitAsync(stopping);
-            await Task.Delay(pause, Time, stopping);
-        }
+            return pause;
+        });
     }
 
-    private async Task CampaignAsync(string datacenter, CancellationToken cancellationToken)
+    /// <summary>Ends the checks and releases their locks. The worker must have stopped.</summary>
+    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _campaigns, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private async Task CampaignAsync(string datacenter, WorkRecord results, CancellationToken cancellationToken)
     {
         var (name, isOwn) = (StoreKey.FromText(LockPrefix + datacenter), datacenter == environment.Store.Router.Datacenter);
         for (; ; await Task.Delay(isOwn ? KeepAliveInterval : PollInterval, Time, cancellationToken))
@@ -63,7 +68,7 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
             }
             catch (Exception fault) when (!cancellationToken.IsCancellationRequested)
             {
-                LogFault(environment.Log, fault, datacenter);
+                results.NoteFailure(fault);
             }
         }
     }
@@ -108,14 +113,12 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
             await stop.CancelAsync();
             await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             environment.Metrics.AddRunners(-1);
-            if (running.Exception is { } fault)
-            {
-                LogFault(environment.Log, fault, datacenter);
-            }
 
             // If the release fails, the lock expires.
             await ExecuteAsync(keyspace, new ReleaseLockRequest(token, identity: default), CancellationToken.None);
         }
+
+        await (running.IsFaulted ? running : Task.CompletedTask);
     }
 
     private static ValueTask<T> ExecuteAsync<T>(IStoreService keyspace, StoreRequest<T> request, CancellationToken cancellationToken) =>
@@ -126,7 +129,4 @@ internal sealed partial class RunnerElection(CheckEnvironment environment)
 
     [LoggerMessage(EventId = 9405, Level = LogLevel.Debug, Message = "The lock for the health checks of {Datacenter} was not served: {Reason}")]
     private static partial void LogNotServed(ILogger logger, string datacenter, string reason);
-
-    [LoggerMessage(EventId = 9406, Level = LogLevel.Error, Message = "The health checks of {Datacenter} stopped because of an internal error. They restart.")]
-    private static partial void LogFault(ILogger logger, Exception exception, string datacenter);
 }

@@ -2,19 +2,20 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Discovery.State;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Discovery.Views;
 
 /// <summary>Keeps a copy of the registry in memory, which one watch updates. Safe for concurrent use.</summary>
 /// <remarks>Until the keyspace exists, it only waits for a change of the topology. During an outage it keeps the last state.</remarks>
-internal sealed partial class RegistryView(RegistryStore store, TimeProvider time, ILogger log)
+internal sealed class RegistryView(RegistryStore store)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan FaultDelay = TimeSpan.FromSeconds(5);
 
     private volatile Snapshot _snapshot = new(null, RegistryState.Empty);
 
-    // The token after which the watch resumes; null if the registry must be listed again. Only RunAsync uses it.
+    // The token after which the watch resumes; null if the registry must be listed again. Only the worker uses it.
     private string? _token;
 
     public RegistryState State => _snapshot.State;
@@ -22,22 +23,7 @@ internal sealed partial class RegistryView(RegistryStore store, TimeProvider tim
     /// <summary>Signals the topics of every change after <see cref="State"/> has it, and all topics when the watch ends or starts anew.</summary>
     public TopicSignals Signals { get; } = new();
 
-    /// <summary>Follows the registry until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken stopping)
-    {
-        while (true)
-        {
-            var nextTopology = store.Router.Directory.NextTopology;
-            var keyspace = store.Known;
-            if (_snapshot.Keyspace is { } followed && followed != keyspace)
-            {
-                _token = null;
-                Publish(new(null, RegistryState.Empty), topics: null);
-            }
-
-            await (keyspace is null ? nextTopology.WaitAsync(stopping) : FollowOnceAsync(keyspace, stopping));
-        }
-    }
+    public void Start(WorkGroup work) => work.Start("service-registry", new Pacing(TimeSpan.Zero, FaultDelay), FollowOnceAsync);
 
     /// <summary>Returns the state that this process knows, without asking other datacenters. It waits only for the first listing.</summary>
     /// <exception cref="StoreException">The registry was not loaded in time.</exception>
@@ -84,10 +70,23 @@ internal sealed partial class RegistryView(RegistryStore store, TimeProvider tim
         }
     }
 
-    /// <summary>Runs one watch to its end, and pauses before the next.</summary>
-    private async Task FollowOnceAsync(KeyspaceRouter keyspace, CancellationToken stopping)
+    /// <summary>Runs one watch to its end. If the keyspace does not exist, it waits for the next topology instead.</summary>
+    private async Task<TimeSpan> FollowOnceAsync(CancellationToken stopping)
     {
-        var pause = RetryDelay;
+        var nextTopology = store.Router.Directory.NextTopology;
+        var keyspace = store.Known;
+        if (_snapshot.Keyspace is { } followed && followed != keyspace)
+        {
+            _token = null;
+            Publish(new(null, RegistryState.Empty), topics: null);
+        }
+
+        if (keyspace is null)
+        {
+            await nextTopology.WaitAsync(stopping);
+            return TimeSpan.Zero;
+        }
+
         try
         {
             await FollowAsync(keyspace, stopping);
@@ -97,15 +96,18 @@ internal sealed partial class RegistryView(RegistryStore store, TimeProvider tim
             // An outage or a deleted keyspace. Queries report either by themselves. A token can be refused after a restore.
             _token = refusal.Code == ErrorCode.BadRequest ? null : _token;
         }
-        catch (Exception fault) when (!stopping.IsCancellationRequested)
+        catch
         {
-            LogFault(log, fault);
-            (_token, pause) = (null, FaultDelay);
+            _token = null;
+            throw;
+        }
+        finally
+        {
+            // Linearizable queries must find out whether this datacenter is cut off, instead of waiting for changes that do not arrive.
+            Signals.Signal(topics: null);
         }
 
-        // Linearizable queries must find out whether this datacenter is cut off, instead of waiting for changes that do not arrive.
-        Signals.Signal(topics: null);
-        await Task.Delay(pause, time, stopping);
+        return RetryDelay;
     }
 
     private async Task FollowAsync(KeyspaceRouter keyspace, CancellationToken stopping)
@@ -150,9 +152,6 @@ internal sealed partial class RegistryView(RegistryStore store, TimeProvider tim
         previous.Replaced.SetResult();
         Signals.Signal(topics);
     }
-
-    [LoggerMessage(EventId = 9401, Level = LogLevel.Error, Message = "The service registry could not be loaded. It will be read again.")]
-    private static partial void LogFault(ILogger logger, Exception exception);
 
     /// <summary>A state, and the keyspace from which it was loaded. A keyspace that is deleted and created again has another router.</summary>
     private sealed record Snapshot(KeyspaceRouter? Keyspace, RegistryState State)

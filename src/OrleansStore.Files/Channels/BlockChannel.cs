@@ -1,4 +1,5 @@
 using System.Buffers;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Channels;
 

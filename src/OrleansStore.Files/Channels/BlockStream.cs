@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using OrleansStore.Files.Blocks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Channels;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Silos;
 
@@ -21,6 +22,9 @@ internal sealed record SiloReport(
     /// <summary>Null in the report of release 0.3.</summary>
     public SiloProtection? Protection { get; init; }
 
+    /// <summary>Its background work. Null in the report of release 0.3.</summary>
+    public WorkerStatus[]? Workers { get; init; }
+
     /// <summary>Describes the process of a router. It does not block, and wakes no bucket.</summary>
     public static SiloReport Of(KeyspaceRouter router, string silo, TimeSpan uptime)
     {
@@ -29,7 +33,10 @@ internal sealed record SiloReport(
             topology.Find(link.Peer)?.Name ?? link.Peer.ToString(), link.State, link.Reason, link.RoundTrip?.TotalMilliseconds));
         return new(
             router.Datacenter, silo, (long)uptime.TotalMilliseconds, [.. router.Status.Readiness.Reasons], [.. links], totals.Reads, totals.Writes,
-            totals.Failed);
+            totals.Failed)
+        {
+            Workers = router.Status.Supervisor?.List().ToArray(),
+        };
     }
 
     /// <summary>Returns null if the bytes are not a report that this release can read.</summary>

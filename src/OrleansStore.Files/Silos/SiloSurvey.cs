@@ -6,7 +6,7 @@ using OrleansStore.Service.Availability;
 namespace OrleansStore.Files.Silos;
 
 /// <summary>Periodically compares the processes of the store, so that the status, the metrics and the log of this one show their differences.</summary>
-internal sealed partial class SiloSurvey(IDiskControl channels, TimeProvider time, ILogger logger)
+internal sealed partial class SiloSurvey(IDiskControl channels, ILogger logger)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
@@ -26,27 +26,16 @@ internal sealed partial class SiloSurvey(IDiskControl channels, TimeProvider tim
         ];
     }
 
-    /// <summary>Runs until it is cancelled.</summary>
-    /// <param name="isNeeded">Returns whether to compare now. A comparison opens the channels of blocks.</param>
-    /// <param name="cancellationToken">Ends the work.</param>
-    public async Task RunAsync(Func<bool> isNeeded, CancellationToken cancellationToken)
+    /// <summary>Compares the processes once. This opens the channels of blocks.</summary>
+    public async Task CompareAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        var found = SiloDifferences.Find(await CollectAsync(channels, cancellationToken));
+        foreach (var difference in found.Except(Differences))
         {
-            await Task.Delay(Interval, time, cancellationToken);
-            if (!isNeeded())
-            {
-                continue;
-            }
-
-            var found = SiloDifferences.Find(await CollectAsync(channels, cancellationToken));
-            foreach (var difference in found.Except(Differences))
-            {
-                LogDifference(logger, difference.Text);
-            }
-
-            Differences = found;
+            LogDifference(logger, difference.Text);
         }
+
+        Differences = found;
     }
 
     [LoggerMessage(9480, LogLevel.Warning, "{Difference}")]

@@ -1,14 +1,13 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Disks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Sweeping;
 
 /// <summary>The background work of one disk: its sweep, scrub, encryption and metrics. Safe for concurrent use. It does not own the disk.</summary>
-internal sealed partial class DiskUpkeep : IDisposable
+internal sealed class DiskUpkeep : IDisposable
 {
-    private static readonly TimeSpan PauseAfterBug = TimeSpan.FromMinutes(1);
-
     private readonly UpkeepContext _context;
     private readonly Sweeper _sweeper;
     private readonly Scrubber _scrubber;
@@ -26,7 +25,7 @@ internal sealed partial class DiskUpkeep : IDisposable
         var metrics = new UpkeepMetrics(datacenter, disk.Id, () => disk.State.Describe(new DiskReport(disk.Id, default, string.Empty)));
         _context = new UpkeepContext(disk, catalog, options, time, logger, metrics);
         _sweeper = new Sweeper(_context, storeHasBlocks);
-        _scrubber = new Scrubber(_context);
+        _scrubber = new Scrubber(_context, () => _sweeper.IsSwept);
         _remover = new PlaintextRemover(_context, _sweeper);
         disk.State.DrainingChanged += _sweeper.Request;
     }
@@ -44,41 +43,22 @@ internal sealed partial class DiskUpkeep : IDisposable
     /// <summary>Starts a scrub from the beginning.</summary>
     public void RequestScrub() => _scrubber.Request();
 
-    /// <summary>Runs on the caller's scheduler until it is cancelled. The task never fails.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        KeepRunningAsync("sweep", () => _sweeper.RunAsync(cancellationToken), cancellationToken),
-        KeepRunningAsync("scrub", () => _scrubber.RunAsync(() => _sweeper.IsSwept, cancellationToken), cancellationToken));
-
-    /// <summary>As <see cref="RunAsync"/>, for the additional work in a datacenter with a master key.</summary>
-    public Task RemovePlaintextAsync(BlockRewriting rewriting, CancellationToken cancellationToken) =>
-        KeepRunningAsync("encryption", () => _remover.RunAsync(rewriting, cancellationToken), cancellationToken);
+    /// <summary>Starts the workers of the disk.</summary>
+    /// <param name="work">Their group.</param>
+    /// <param name="rewriting">How blocks in plaintext are replaced; null if the datacenter has no master key.</param>
+    public void Start(WorkGroup work, BlockRewriting? rewriting)
+    {
+        _sweeper.Start(work);
+        _scrubber.Start(work);
+        if (rewriting is not null)
+        {
+            _remover.Start(work, rewriting);
+        }
+    }
 
     public void Dispose()
     {
         _context.Disk.State.DrainingChanged -= _sweeper.Request;
         _context.Metrics.Dispose();
     }
-
-    private async Task KeepRunningAsync(string work, Func<Task> loop, CancellationToken cancellationToken)
-    {
-        for (var pause = TimeSpan.Zero; !cancellationToken.IsCancellationRequested; pause = PauseAfterBug)
-        {
-            try
-            {
-                await Task.Delay(pause, _context.Time, cancellationToken);
-                await loop();
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception exception)
-            {
-                LogFailed(_context.Logger, exception, work, _context.Disk.State.Location);
-            }
-        }
-    }
-
-    [LoggerMessage(9114, LogLevel.Error, "The {Work} of the disk {Location} failed unexpectedly. It starts again in a minute")]
-    private static partial void LogFailed(ILogger logger, Exception exception, string work, string location);
 }

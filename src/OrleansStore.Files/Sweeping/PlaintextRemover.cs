@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Disks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Sweeping;
 
@@ -9,50 +10,46 @@ namespace OrleansStore.Files.Sweeping;
 internal sealed record BlockRewriting(Func<KeyspaceId, StoreKey, CancellationToken, Task> EncryptAsync, long BytesPerSecond);
 
 /// <summary>While a disk has plaintext, encrypts the blocks that have a copy on it, and has the sweep delete the rest and count again.</summary>
-internal sealed partial class PlaintextRemover(UpkeepContext context, Sweeper sweeper)
+internal sealed class PlaintextRemover(UpkeepContext context, Sweeper sweeper)
 {
     // Disks and buckets need a moment after a start, so the first failures are not worth a warning.
     private const int QuietFailures = 2;
 
     private volatile string? _problem;
+    private int _passes;
+    private int _failures;
 
     /// <summary>Why blocks remain in plaintext; null while the work makes progress or is done.</summary>
     public string? Problem => HasPlaintext ? _problem : null;
 
     private bool HasPlaintext => context.Disk.State.Plaintext?.Count is { Copies: > 0 };
 
-    public async Task RunAsync(BlockRewriting rewriting, CancellationToken cancellationToken)
+    public void Start(WorkGroup work, BlockRewriting rewriting) =>
+        work.Start($"block-encryption/{context.Disk.Id}", new Pacing(PauseAfter(0), PauseAfter), stopping => StepAsync(rewriting, stopping));
+
+    private TimeSpan PauseAfter(int passes) =>
+        context.Options.RetryDelayAfter(passes + 1) is var pause && pause < context.Options.DrainSweepInterval ? pause : context.Options.DrainSweepInterval;
+
+    private async Task<TimeSpan> StepAsync(BlockRewriting rewriting, CancellationToken stopping)
     {
-        var options = context.Options;
-        for (var (passes, failures) = (0, 0); ;)
+        if (!HasPlaintext)
         {
-            var pause = options.RetryDelayAfter(passes + 1);
-            await Task.Delay(pause < options.DrainSweepInterval ? pause : options.DrainSweepInterval, context.Time, cancellationToken);
-            if (!HasPlaintext)
-            {
-                (passes, failures, _problem) = (0, 0, null);
-                continue;
-            }
-
-            var failure = await EncryptAllAsync(rewriting, cancellationToken) ?? sweeper.Failure;
-            (passes, failures) = (passes + 1, failure is null ? 0 : failures + 1);
-            _problem = failures > QuietFailures ? $"Blocks on the disk {context.Disk.State.Location} cannot be encrypted yet: {failure!.Message}" : null;
-            if (failures == QuietFailures + 1)
-            {
-                LogStalled(context.Logger, _problem);
-            }
-
-            sweeper.Request();
+            (_passes, _failures, _problem) = (0, 0, null);
+            return PauseAfter(0);
         }
-    }
 
-    [LoggerMessage(9120, LogLevel.Warning, "{Problem}")]
-    private static partial void LogStalled(ILogger logger, string? problem);
+        var failure = await EncryptAllAsync(rewriting, stopping) ?? sweeper.Failure;
+        (_passes, _failures) = (_passes + 1, failure is null ? 0 : _failures + 1);
+        _problem = _failures > QuietFailures ? $"Blocks on the disk {context.Disk.State.Location} cannot be encrypted yet: {failure!.Message}" : null;
+        sweeper.Request();
+        return failure is null ? PauseAfter(_passes) : throw failure;
+    }
 
     /// <returns>The first failure. One damaged block or silent bucket does not hold up the others.</returns>
     private async Task<Exception?> EncryptAllAsync(BlockRewriting rewriting, CancellationToken cancellationToken)
     {
         Exception? first = null;
+        var rate = RateLimiter.ForPacing(rewriting.BytesPerSecond);
 
         // Each disk begins at another shard, so that two datacenters seldom rewrite the same block at once.
         var start = 1 + (int)(context.Disk.Id.Value % (CopyName.ShardCount - 1));
@@ -70,13 +67,13 @@ internal sealed partial class PlaintextRemover(UpkeepContext context, Sweeper sw
             {
                 if (block.Key.IsEmpty && block.Copies.Any(copy => copy.Disk == context.Disk.Id))
                 {
-                    var pace = Task.Delay(TimeSpan.FromSeconds((double)block.Length / rewriting.BytesPerSecond), context.Time, cancellationToken);
+                    var begun = context.Time.GetTimestamp();
                     await TryAsync(async () =>
                     {
                         await rewriting.EncryptAsync(keyspace, key, cancellationToken);
                         context.Disk.State.Plaintext!.NoteReplaced(block.Length);
                     });
-                    await pace;
+                    await rate.PauseAsync(block.Length, begun, context.Time, cancellationToken);
                 }
             }
         }

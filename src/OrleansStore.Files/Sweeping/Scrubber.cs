@@ -2,25 +2,25 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Disks;
 using OrleansStore.Placement.Hashing;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Sweeping;
 
 /// <summary>Verifies every copy that the records name on a disk, at a limited rate, and marks those that are damaged or missing.</summary>
 /// <remarks>It walks the records and not the disk, because only the record knows which block a file must hold. So it also finds swapped files.</remarks>
-internal sealed partial class Scrubber(UpkeepContext context)
+/// <param name="context">The disk and its dependencies.</param>
+/// <param name="isReady">Returns whether the first sweep has ended. Before that the store may not answer yet.</param>
+internal sealed partial class Scrubber(UpkeepContext context, Func<bool> isReady)
 {
-    private const int QuietFailures = 5;
-
     private static readonly KeyRange AllBlocks = UpkeepContext.RangeOfShards(0, CopyName.ShardCount);
-    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(20);
 
-    private readonly Alarm _alarm = new(context.Time);
+    private readonly RateLimiter _rate = RateLimiter.ForPacing(context.Options.ScrubBytesPerSecond);
+    private volatile Worker? _worker;
     private volatile ScrubPosition? _position;
     private volatile bool _isRequested;
 
     // Whether this silo does the work of the running scrub. On a shared disk another silo may.
     private bool _isOwner;
-    private TimeSpan _owedPause;
     private long _savedTimestamp;
 
     public WallTime? EndedAt => _position?.EndedAt;
@@ -45,36 +45,23 @@ internal sealed partial class Scrubber(UpkeepContext context)
     public void Request()
     {
         _isRequested = true;
-        _alarm.Ring();
+        _worker?.Wake();
     }
 
-    /// <param name="isReady">Returns whether the first sweep has ended. Before that the store may not answer yet.</param>
-    /// <param name="cancellationToken">Ends the loop.</param>
-    public async Task RunAsync(Func<bool> isReady, CancellationToken cancellationToken)
+    public void Start(WorkGroup work)
     {
         var options = context.Options;
-        for (var failures = 0; ;)
+        var idle = options.CheckInterval < options.ScrubInterval ? options.CheckInterval : options.ScrubInterval;
+        _worker = work.Start($"block-scrub/{context.Disk.Id}", new Pacing(idle, options.RetryDelayAfter), async stopping =>
         {
-            var idle = options.CheckInterval < options.ScrubInterval ? options.CheckInterval : options.ScrubInterval;
-            await _alarm.SleepAsync(failures > 0 ? options.RetryDelayAfter(failures) : _isRequested ? TimeSpan.Zero : idle, cancellationToken);
-            try
+            // An empty disk is left untouched, so a store without files pays nothing.
+            if (_isRequested || (isReady() && (_isOwner || !context.Disk.State.IsEmpty)))
             {
-                // An empty disk is left untouched, so a store without files pays nothing.
-                if (_isRequested || (isReady() && (_isOwner || !context.Disk.State.IsEmpty)))
-                {
-                    await ScrubIfDueAsync(cancellationToken);
-                }
+                await ScrubIfDueAsync(stopping);
+            }
 
-                failures = 0;
-            }
-            catch (Exception exception) when (UpkeepContext.IsExpected(exception))
-            {
-                if (++failures == QuietFailures + 1)
-                {
-                    LogInterrupted(context.Logger, context.Disk.State.Location, exception.Message);
-                }
-            }
-        }
+            return idle;
+        });
     }
 
     private async ValueTask ScrubIfDueAsync(CancellationToken cancellationToken)
@@ -155,14 +142,8 @@ internal sealed partial class Scrubber(UpkeepContext context)
         await context.CheckAsync(key, copy, block, cancellationToken);
         context.Metrics.CountScrubbed(block.Length);
 
-        // A small copy costs a seek all the same, so it counts as one frame. A slow read earns no credit for a later burst.
-        var allowed = TimeSpan.FromSeconds((double)Math.Max(block.Length, FrameFormat.PlainBytes) / context.Options.ScrubBytesPerSecond);
-        _owedPause += TimeSpan.FromTicks(Math.Max(0, (allowed - context.Time.GetElapsedTime(begun)).Ticks));
-        if (_owedPause >= ShortestPause)
-        {
-            await Task.Delay(_owedPause, context.Time, cancellationToken);
-            _owedPause = TimeSpan.Zero;
-        }
+        // A small copy costs a seek all the same, so it counts as one frame.
+        await _rate.PauseAsync(Math.Max(block.Length, FrameFormat.PlainBytes), begun, context.Time, cancellationToken);
     }
 
     private async ValueTask SaveAsync(CancellationToken cancellationToken)
@@ -179,9 +160,6 @@ internal sealed partial class Scrubber(UpkeepContext context)
             LogNotSaved(context.Logger, context.Disk.State.Location, failure.Message);
         }
     }
-
-    [LoggerMessage(9112, LogLevel.Warning, "The scrub of the disk {Location} is interrupted and will continue later. {Reason}")]
-    private static partial void LogInterrupted(ILogger logger, string location, string reason);
 
     [LoggerMessage(9113, LogLevel.Warning, "The scrub of the disk {Location} cannot save its position. {Reason}")]
     private static partial void LogNotSaved(ILogger logger, string location, string reason);

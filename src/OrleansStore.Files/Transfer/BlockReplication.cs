@@ -58,7 +58,7 @@ internal sealed class BlockReplication
         catch
         {
             _chains.ForEach(static chain => chain.Drop("is no longer needed"));
-            _context.Tasks.Run(() => DropUnnamedAsync(named: []));
+            _context.Tasks.Run("block-replication", () => DropUnnamedAsync(named: []));
             throw;
         }
         finally
@@ -202,7 +202,7 @@ internal sealed class BlockReplication
         if (route is { Local: { } disk } && copies is [var only])
         {
             _block.Retain();
-            _context.Tasks.Run(() => StoreLocallyAsync(disk, only));
+            _context.Tasks.Run("block-replication", () => StoreLocallyAsync(disk, only));
         }
         else if (route is { Channel: { } channel })
         {
@@ -214,7 +214,7 @@ internal sealed class BlockReplication
             }
 
             _chains.Add(chain);
-            _context.Tasks.Run(chain.RunAsync);
+            _context.Tasks.Run("block-replication", chain.RunAsync);
         }
         else
         {
@@ -254,7 +254,7 @@ internal sealed class BlockReplication
         var lateCopies = new TaskCompletionSource<ImmutableArray<BlockCopy>>(TaskCreationOptions.RunContinuationsAsynchronously);
         if (attempts.Length > named.Length)
         {
-            _context.Tasks.Run(() => FollowLateAsync(named, late, graceEnd, lateCopies));
+            _context.Tasks.Run("block-replication", () => FollowLateAsync(named, late, graceEnd, lateCopies));
         }
         else
         {

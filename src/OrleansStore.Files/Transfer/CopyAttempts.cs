@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Files.Channels;
 using OrleansStore.Files.Copies;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 

@@ -1,6 +1,7 @@
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Channels;
 using OrleansStore.Files.Disks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 
@@ -14,10 +15,8 @@ internal sealed class CopyFetcher(TransferContext context)
 
     private readonly Lock _gate = new();
     private readonly Signal _ended = new(context.Time);
+    private readonly RateLimiter? _rate = context.Environment.CopyBytesPerSecond is { } rate ? RateLimiter.PerSecond(rate, burst: 0) : null;
     private int _running;
-
-    // The time, since the origin of the clock, at which the copy rate has paid for all bytes so far.
-    private TimeSpan _paidUntil;
 
     private long CallerBytes => context.Metrics.Written.Value + context.Metrics.Read.Value + context.Metrics.Received.Value;
 
@@ -120,16 +119,7 @@ internal sealed class CopyFetcher(TransferContext context)
     {
         context.Metrics.Repaired.Add(bytes);
         var rest = forCallers < MaxRest ? forCallers : MaxRest;
-        if (context.Environment.CopyBytesPerSecond is { } rate)
-        {
-            lock (_gate)
-            {
-                var now = context.Time.GetElapsedTime(0);
-                _paidUntil = (_paidUntil > now ? _paidUntil : now) + TimeSpan.FromSeconds((double)bytes / rate);
-                rest = _paidUntil - now > rest ? _paidUntil - now : rest;
-            }
-        }
-
-        await Task.Delay(rest, context.Time, cancellationToken);
+        var forRate = _rate?.Reserve(bytes, new MonotonicTime(context.Time.GetElapsedTime(0).Ticks)) ?? TimeSpan.Zero;
+        await Task.Delay(forRate > rest ? forRate : rest, context.Time, cancellationToken);
     }
 }

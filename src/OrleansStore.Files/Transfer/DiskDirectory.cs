@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Channels;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Disks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 

@@ -13,7 +13,7 @@ internal sealed class DiskServer(TransferContext context, DiskControl control, b
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Takes over a stream.</summary>
-    public void Serve(BlockStream stream, byte[] request) => context.Tasks.Run(async () =>
+    public void Serve(BlockStream stream, byte[] request) => context.Tasks.Run("block-request", async () =>
     {
         using (stream)
         {

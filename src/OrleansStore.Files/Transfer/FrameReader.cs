@@ -1,6 +1,7 @@
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Channels;
 using OrleansStore.Files.Copies;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 

@@ -1,12 +1,13 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Channels;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 
 /// <summary>Keeps a channel to each neighbor, and feeds their reports into the directory. Safe for concurrent use.</summary>
 /// <remarks>It does nothing until files are first used, by this process or by a neighbor. So a store without files pays nothing for it.</remarks>
-internal sealed partial class Neighborhood(TransferEnvironment environment, DiskDirectory directory, BackgroundTasks tasks)
+internal sealed partial class Neighborhood(TransferEnvironment environment, DiskDirectory directory, WorkGroup tasks)
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MinRedialDelay = TimeSpan.FromMilliseconds(25);
@@ -22,12 +23,11 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
     private readonly Lock _gate = new();
     private readonly ILogger _logger = environment.Logger;
     private readonly TimeProvider _time = environment.Time;
-    private readonly List<Func<Task>> _deferred = [];
+    private readonly List<Action> _deferred = [];
     private readonly Dictionary<Neighbor, BlockChannel?> _dialled = [];
     private readonly List<BlockChannel> _channels = [];
     private volatile bool _isActive;
     private long _activatedAt;
-    private int _isMeasuring;
 
     private bool IsWarmingUp => _time.GetElapsedTime(Volatile.Read(ref _activatedAt)) < WarmUp;
 
@@ -44,24 +44,27 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
             if (!_isActive)
             {
                 (_activatedAt, _isActive) = (_time.GetTimestamp(), true);
-                _deferred.ForEach(tasks.Run);
-                tasks.Run(TickAsync);
+                _deferred.ForEach(static start => start());
+
+                // These are two workers, because a disk that hangs must not stop the ticks.
+                tasks.Repeat("block-channel-ticks", TickInterval, Tick).Wake();
+                tasks.Repeat("disk-usage", TickInterval, MeasureAsync).Wake();
             }
         }
     }
 
-    /// <summary>Starts work in the background at the first use of files, or now if that has happened.</summary>
-    public void WhenActivated(Func<Task> work)
+    /// <summary>Calls an action that starts a worker, at the first use of files, or now if that has happened. The action must not block.</summary>
+    public void WhenActivated(Action start)
     {
         lock (_gate)
         {
             if (_isActive)
             {
-                tasks.Run(work);
+                start();
             }
             else
             {
-                _deferred.Add(work);
+                _deferred.Add(start);
             }
         }
     }
@@ -124,44 +127,27 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
         }
     }
 
-    private async Task TickAsync()
+    private void Tick()
     {
-        while (true)
+        BlockChannel[] channels;
+        lock (_gate)
         {
-            FollowNeighbors();
-            directory.RefreshLocal();
-            if (Interlocked.Exchange(ref _isMeasuring, 1) == 0)
-            {
-                // A disk that hangs must not stop the ticks.
-                tasks.Run(MeasureAsync);
-            }
-
-            await Task.Delay(TickInterval, _time, tasks.Stopping);
-            BlockChannel[] channels;
-            lock (_gate)
-            {
-                channels = [.. _channels];
-            }
-
-            Array.ForEach(channels, static channel => channel.Tick());
+            channels = [.. _channels];
         }
+
+        Array.ForEach(channels, static channel => channel.Tick());
+        FollowNeighbors();
+        directory.RefreshLocal();
     }
 
-    private async Task MeasureAsync()
+    private async Task MeasureAsync(CancellationToken stopping)
     {
-        try
+        foreach (var disk in directory.LocalDisks)
         {
-            foreach (var disk in directory.LocalDisks)
-            {
-                await disk.MeasureAsync(tasks.Stopping);
-            }
+            await disk.MeasureAsync(stopping);
+        }
 
-            directory.RefreshLocal();
-        }
-        finally
-        {
-            Volatile.Write(ref _isMeasuring, 0);
-        }
+        directory.RefreshLocal();
     }
 
     private void FollowNeighbors()
@@ -172,7 +158,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
         {
             foreach (var neighbor in neighbors.Where(neighbor => _dialled.TryAdd(neighbor, null)))
             {
-                tasks.Run(() => KeepConnectedAsync(neighbor));
+                tasks.Run("block-dialer", () => KeepConnectedAsync(neighbor));
             }
 
             departed = [.. _dialled.Where(each => !neighbors.Contains(each.Key)).Select(static each => each.Value)];
@@ -223,7 +209,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
             using var timeout = new CancellationTokenSource(DialTimeout, _time);
             using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, tasks.Stopping);
             channel = new BlockChannel(await environment.Network.ConnectAsync(neighbor, both.Token), name, _time, serve: null);
-            tasks.Run(() => RunAsync(channel));
+            tasks.Run("block-channel", () => RunAsync(channel));
             SetChannel(neighbor, channel);
             using var stream = channel.Open(new DiskRequest(DiskRequestKind.Reports).Encode());
             while (await stream.ReceiveAsync(timeout: null, tasks.Stopping) is { } reports)

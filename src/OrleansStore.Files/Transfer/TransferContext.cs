@@ -1,4 +1,5 @@
 using OrleansStore.Files.Blocks;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 
@@ -15,7 +16,6 @@ internal sealed class TransferContext
     public TransferContext(TransferEnvironment environment)
     {
         Environment = environment;
-        Tasks = new BackgroundTasks(environment);
         Directory = new DiskDirectory(environment);
         Neighbors = new Neighborhood(environment, Directory, Tasks);
         Pace = new DiskPace(environment.Time);
@@ -24,7 +24,7 @@ internal sealed class TransferContext
 
     public TransferEnvironment Environment { get; }
 
-    public BackgroundTasks Tasks { get; }
+    public WorkGroup Tasks => Environment.Work;
 
     public DiskDirectory Directory { get; }
 

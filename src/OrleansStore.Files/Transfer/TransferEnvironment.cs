@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Channels;
 using OrleansStore.Placement;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
 
@@ -20,8 +21,8 @@ internal sealed record TransferEnvironment
 
     public required BlockPool Pool { get; init; }
 
-    /// <summary>Runs the work that no caller waits for.</summary>
-    public required TaskScheduler Scheduler { get; init; }
+    /// <summary>Runs the work that no caller waits for. It stops with the transfers.</summary>
+    public required WorkGroup Work { get; init; }
 
     public required TimeProvider Time { get; init; }
 

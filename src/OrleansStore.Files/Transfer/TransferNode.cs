@@ -30,14 +30,14 @@ internal sealed class TransferNode : IAsyncDisposable
         }
 
         var channel = new BlockChannel(connection, "The sender", Context.Time, new DiskServer(Context, Control, isSilo).Serve);
-        Context.Tasks.Run(() => Context.Neighbors.RunAsync(channel));
+        Context.Tasks.Run("block-channel", () => Context.Neighbors.RunAsync(channel));
         return true;
     }
 
     /// <summary>Ends all transfers. Afterwards the disks can be closed.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Context.Tasks.DisposeAsync();
+        await Context.Tasks.StopAsync();
         Context.Metrics.Dispose();
         Context.Pool.Dispose();
     }

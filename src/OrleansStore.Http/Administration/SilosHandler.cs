@@ -4,6 +4,7 @@ using OrleansStore.Http.Replies;
 using OrleansStore.Service.Access.Modes;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Administration;
 
@@ -23,10 +24,16 @@ internal static class SilosHandler
         var links = report.Links.Select(static link => new SiloLinkEntry(link.Peer, StatusHandler.NameOf(link.State), link.Reason, link.RoundTripMs));
         return new(
             report.Datacenter, report.Silo, report.UptimeMs, readiness.IsReady, HealthHandler.ReasonsOf(readiness), [.. links], report.Reads, report.Writes,
-            report.Failed, report.Protection is { } own ? ToEntry(own) : null);
+            report.Failed, report.Protection is { } own ? ToEntry(own) : null, report.Workers?.Select(ToEntry).ToList());
     }
 
     private static ProtectionEntry ToEntry(SiloProtection own) => new(
         EncryptionHandler.NameOf(own.Encryption), AccessModeNames.Of(own.Access), own.Tls, own.RequiresClientCertificate, own.Release, own.MemoryUsedBytes,
-        own.MemoryLimitBytes, own.EncryptsBackups, own.CertificateExpiry is { } end ? new WallTime(end.ToUnixTimeMilliseconds()) : null);
+        own.MemoryLimitBytes, own.EncryptsBackups, ToWallTime(own.CertificateExpiry));
+
+    private static WorkerEntry ToEntry(WorkerStatus worker) => new(
+        worker.Name, worker.Running, worker.Failures, worker.ConsecutiveFailures, ToWallTime(worker.LastSuccess), ToWallTime(worker.LastFailure),
+        worker.LastError);
+
+    private static WallTime? ToWallTime(DateTimeOffset? time) => time is { } known ? new WallTime(known.ToUnixTimeMilliseconds()) : null;
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Authentication;
 
@@ -46,29 +47,20 @@ internal sealed class FailureLimiter(int burst, TimeProvider time)
     {
         private const long Never = long.MinValue;
 
-        private readonly Lock _lock = new();
-
-        // Each failure moves this time one period ahead.
-        private TimeSpan _forgivenAt = TimeSpan.MinValue;
+        private readonly RateLimiter _failures = new(1, Period, burst);
         private long _exceededAt = Never;
 
         public bool IsLimited(TimeProvider time) => Volatile.Read(ref _exceededAt) is var exceeded and not Never && time.GetElapsedTime(exceeded) < Period;
 
         public bool TryCount(TimeProvider time)
         {
-            lock (_lock)
+            if (_failures.TryTake(new MonotonicTime(time.GetElapsedTime(0).Ticks)))
             {
-                var now = time.GetElapsedTime(0);
-                var next = (_forgivenAt > now ? _forgivenAt : now) + Period;
-                if (next - now > burst * Period)
-                {
-                    Volatile.Write(ref _exceededAt, time.GetTimestamp());
-                    return false;
-                }
-
-                _forgivenAt = next;
                 return true;
             }
+
+            Volatile.Write(ref _exceededAt, time.GetTimestamp());
+            return false;
         }
     }
 }

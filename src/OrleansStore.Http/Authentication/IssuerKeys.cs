@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Authentication;
 
@@ -32,14 +33,16 @@ internal sealed partial class IssuerKeys : IDisposable
     private readonly ILogger _log;
     private readonly HttpClient _http;
     private readonly ITimer _timer;
+    private readonly WorkRecord _results;
     private readonly Lock _lock = new();
     private volatile Fetched? _fetched;
     private volatile bool _isDisposed;
     private Task<bool>? _fetch;
     private long _fetchEndedAt;
 
-    public IssuerKeys(string issuer, TimeProvider time, ILogger log)
+    public IssuerKeys(string issuer, TimeProvider time, ILogger log, WorkRecord results)
     {
+        _results = results;
         (_issuer, _isLoopback, _time, _log) = (issuer.TrimEnd('/'), new Uri(issuer).IsLoopback, time, log);
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !_isLoopback, PooledConnectionLifetime = FetchInterval })
         {
@@ -79,6 +82,7 @@ internal sealed partial class IssuerKeys : IDisposable
                 ? known.Keys
                 : [.. new JsonWebKeySet(json).GetSigningKeys().OfType<AsymmetricSecurityKey>().Cast<SecurityKey>()];
             _fetched = new Fetched(json, keys, _time.GetTimestamp());
+            _results.NoteSuccess();
             if (wasFailing)
             {
                 LogRecovered(_log, _issuer);
@@ -89,9 +93,11 @@ internal sealed partial class IssuerKeys : IDisposable
         catch (Exception failure)
         {
             // Nothing that the issuer sends may stop the store. The message can quote the issuer, so it is escaped.
+            var reason = JsonEncodedText.Encode(Describe(failure), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
+            _results.NoteFailure(new IOException(reason));
             if (!wasFailing && !_isDisposed)
             {
-                LogUnreachable(_log, _issuer, JsonEncodedText.Encode(Describe(failure), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value);
+                LogUnreachable(_log, _issuer, reason);
             }
 
             return false;

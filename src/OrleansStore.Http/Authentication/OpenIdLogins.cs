@@ -36,10 +36,10 @@ internal sealed class OpenIdLogins : IDisposable
     // Only its signature tells a valid token from a forged one. Limited addresses therefore take turns, and together use at most one processor.
     private readonly ConcurrencyLimiter _limitedTurns = new(new() { PermitLimit = 1, QueueLimit = MaxQueuedValidations });
 
-    public OpenIdLogins(OpenIdOptions options, Authenticator users, TimeProvider time, ILogger log)
+    public OpenIdLogins(OpenIdOptions options, AccessControl access, TimeProvider time, ILogger log)
     {
-        (_users, _time) = (users, time);
-        _keys = new IssuerKeys(options.Issuer, time, log);
+        (_users, _time) = (access.Authenticator, time);
+        _keys = new IssuerKeys(options.Issuer, time, log, access.Supervisor.RecordOf("openid-keys"));
         _validator = new OpenIdValidator(options, _keys);
     }
 

@@ -1,5 +1,8 @@
 using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Hosting;
 
@@ -15,24 +18,17 @@ internal static class AddressAnnouncement
     public static Uri? Choose(Uri? publicAddress, IPAddress listening, string bound) =>
         publicAddress ?? (listening.Equals(IPAddress.Any) || listening.Equals(IPAddress.IPv6Any) ? null : new Uri(bound));
 
-    /// <summary>Announces the address until the store has accepted it or <paramref name="stopping"/> is set.</summary>
-    public static Task RunAsync(IStoreService store, Uri? address, TimeProvider time, CancellationToken stopping) =>
-        RunAsync(store, address, store.AnnounceAsync, time, stopping);
+    /// <summary>Creates the group for the announcements of a host, which stops it before the store.</summary>
+    public static WorkGroup CreateGroup(IStoreService store, TimeProvider time) =>
+        new(store.FindAccessControl()?.Supervisor ?? new Supervisor(time, NullLogger.Instance), time, TaskScheduler.Default);
 
-    /// <summary>As the other overload, for the address of another front.</summary>
-    public static async Task RunAsync(
-        IStoreService store, Uri? address, Func<Uri, CancellationToken, ValueTask<bool>> announce, TimeProvider time, CancellationToken stopping)
+    /// <summary>Announces the address of a front, if it has one, until the store has accepted it.</summary>
+    public static void Start(WorkGroup work, IStoreService store, string front, Uri? address, Func<Uri, CancellationToken, ValueTask<bool>> announce)
     {
-        try
+        if (address is not null)
         {
-            while (address is not null && (store.NotReadyReason is not null || !await announce(address, stopping)))
-            {
-                await Task.Delay(store.NotReadyReason is null ? RetryDelay : ReadinessInterval, time, stopping);
-            }
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The next start announces the address again.
+            work.Start($"announce/{front}", new Pacing(TimeSpan.Zero, RetryDelay), async stopping =>
+                store.NotReadyReason is not null ? ReadinessInterval : await announce(address, stopping) ? Worker.UntilWoken : RetryDelay);
         }
     }
 }

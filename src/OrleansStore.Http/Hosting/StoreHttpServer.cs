@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Hosting;
 
@@ -17,7 +18,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
     private WebApplication? _application;
     private IStoreService? _store;
     private ServerTls? _tls;
-    private Task _announcing = Task.CompletedTask;
+    private WorkGroup? _announcing;
 
     /// <summary>Returns a builder that no configuration file, environment variable or signal can reach.</summary>
     /// <param name="loggers">Where the server logs. The application does not dispose of it.</param>
@@ -52,7 +53,8 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         _application.MapOrleansStore(_store, settings.Facade, TimeProvider.System);
         await _application.StartAsync(cancellationToken);
         var address = AddressAnnouncement.Choose(settings.PublicAddress, settings.Listen.Address, _application.Urls.First());
-        _announcing = AddressAnnouncement.RunAsync(_store, address, TimeProvider.System, _application.Lifetime.ApplicationStopping);
+        _announcing = AddressAnnouncement.CreateGroup(_store, TimeProvider.System);
+        AddressAnnouncement.Start(_announcing, _store, "http", address, _store.AnnounceAsync);
     }
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
@@ -61,7 +63,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         {
             _store!.PrepareToStop();
             await _application.StopAsync(cancellationToken);
-            await _announcing;
+            await (_announcing?.StopAsync() ?? Task.CompletedTask);
         }
     }
 

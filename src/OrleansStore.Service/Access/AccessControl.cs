@@ -1,6 +1,8 @@
 using System.Security.Claims;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Certificates;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Access;
 
@@ -19,10 +21,12 @@ internal sealed class AccessControl : IDisposable
     public AccessControl(AccessOptions options, IAccessRecordStore records, TimeProvider time, Func<MonotonicTime> now, Func<WallTime> wall)
     {
         (Options, Records, _now, Wall) = (options, records, now, wall);
-        _follower = new TableFollower(records, options.Environment, time, now, OnRefreshed);
+        var environment = options.Environment ?? new FollowerEnvironment(Scheduler: null, new Supervisor(time, NullLogger.Instance));
+        (Supervisor, Certificates) = (environment.Supervisor, new CertificateInventory(environment.Supervisor));
+        _follower = new TableFollower(records, environment, time, now, OnRefreshed);
         RootLogins = new RootLogins(options.RootToken);
         Authenticator = new Authenticator(_follower, RootLogins, wall);
-        Rechecks = new RecheckSchedule(time, options.Environment.Scheduler, () => Mode != AccessMode.Off);
+        Rechecks = new RecheckSchedule(time, environment.Scheduler, () => Mode != AccessMode.Off);
         Changed += Rechecks.RunSoon;
     }
 
@@ -38,7 +42,10 @@ internal sealed class AccessControl : IDisposable
     public RecheckSchedule Rechecks { get; }
 
     /// <summary>The certificates with which this process authenticates itself, its clients and its peers.</summary>
-    public CertificateInventory Certificates { get; } = new();
+    public CertificateInventory Certificates { get; }
+
+    /// <summary>Receives the results of background work that refreshes credentials and certificates.</summary>
+    public Supervisor Supervisor { get; }
 
     public IAccessRecordStore Records { get; }
 

@@ -29,5 +29,5 @@ internal sealed record AccessOptions
     public IAuditLog? AuditLog { get; init; }
 
     /// <summary>The scheduler and logger of the datacenter, which sets them itself.</summary>
-    public FollowerEnvironment Environment { get; init; } = new(Scheduler: null, NullLogger.Instance);
+    public FollowerEnvironment? Environment { get; init; }
 }

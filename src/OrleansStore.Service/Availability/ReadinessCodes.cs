@@ -66,6 +66,9 @@ public static class ReadinessCodes
     /// <summary>Warns. The log or a snapshot is damaged, and the datacenter waits until it can copy its records from the others.</summary>
     public const string RecordsDamaged = "records-damaged";
 
+    /// <summary>The latest step of a background worker ended with an unexpected exception. The step is repeated.</summary>
+    public const string WorkerFailing = "worker-failing";
+
     /// <summary>Warns. Buckets are moving to other datacenters after a topology change.</summary>
     public const string BucketsMoving = "buckets-moving";
 

@@ -1,15 +1,16 @@
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Certificates;
 
 /// <summary>The certificates of one datacenter in this process, for its status. Their owners set them at startup.</summary>
-internal sealed class CertificateInventory
+internal sealed class CertificateInventory(Supervisor supervisor)
 {
     /// <summary>The certificate of the ports for clients; null without TLS.</summary>
-    public RenewableCertificate? Http { get; set; }
+    public RenewableCertificate? Http { get; set => field = Supervise(value); }
 
     /// <summary>The certificate of the links; null without TLS.</summary>
-    public RenewableCertificate? Peer { get; set; }
+    public RenewableCertificate? Peer { get; set => field = Supervise(value); }
 
     public bool RequiresClientCertificate { get; set; }
 
@@ -29,4 +30,14 @@ internal sealed class CertificateInventory
 
     public IEnumerable<ReadinessReason> ListWarnings(AccessMode mode, DateTimeOffset now) =>
         All.SelectMany(each => each.ListWarnings(now)).Concat(FindOpenAccess(mode) is { } open ? [open] : []);
+
+    private RenewableCertificate? Supervise(RenewableCertificate? certificate)
+    {
+        if (certificate?.Checks is { } checks)
+        {
+            supervisor.Add(checks);
+        }
+
+        return certificate;
+    }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Certificates;
 
@@ -48,6 +49,9 @@ internal sealed partial class RenewableCertificate : IDisposable
     /// <summary>The certificates for new connections.</summary>
     public CertificateSet Current => _current;
 
+    /// <summary>The results of the periodic checks; null before <see cref="Watch"/>.</summary>
+    public WorkRecord? Checks { get; private set; }
+
     /// <summary>Lists the warnings for the status of the datacenter.</summary>
     public IEnumerable<ReadinessReason> ListWarnings(DateTimeOffset now)
     {
@@ -81,7 +85,8 @@ internal sealed partial class RenewableCertificate : IDisposable
                 (_current.EarliestEnd - time.GetUtcNow().UtcDateTime).TotalSeconds, new KeyValuePair<string, object?>("datacenter", _datacenter)),
             "s",
             $"The time until this datacenter's {_use.Name} certificate, its chain or a trusted authority expires.");
-        _timer = time.CreateTimer(_ => Check(logger, time), null, TimeSpan.Zero, _use.CheckInterval);
+        var checks = Checks = new WorkRecord($"certificate/{_use.Name}", isRepeated: true, time, logger);
+        _timer = time.CreateTimer(_ => checks.Run(() => Check(logger, time)), null, TimeSpan.Zero, _use.CheckInterval);
     }
 
     /// <summary>Reloads the files if their content has changed and is valid, and returns <see cref="Current"/>.</summary>
@@ -160,6 +165,11 @@ internal sealed partial class RenewableCertificate : IDisposable
             {
                 _warnedAt = time.GetTimestamp();
                 LogWarning(logger, ending);
+            }
+
+            if (_error is { } error)
+            {
+                throw new InvalidDataException(error);
             }
         }
     }

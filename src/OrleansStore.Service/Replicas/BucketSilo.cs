@@ -19,6 +19,7 @@ using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
@@ -55,7 +56,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         (Options, Gate, _links, _logger) = (options, environment.Gate, environment.Links, environment.Logger);
         var failures = new FailureReporter(_logger, member => MemberForgot?.Invoke(member), damage => DamageFound?.Invoke(damage));
         _parts = new SiloParts(environment, options, failures, () => environment.ListReplicasAsync(this));
-        _ticker = new Ticker(_parts.Scheduler, Tick, _logger);
+        _ticker = new Ticker(_parts.Scheduler, Tick, Supervisor.RecordOf("bucket-ticks"));
 
         // Groups hibernate without an unreachable member, and a joining member cannot wake them itself.
         _parts.Cluster.JoinerReturned += WakeForMembers;
@@ -132,6 +133,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     internal IActivationGate Gate { get; }
 
     internal PeerMessenger Messenger => _parts.Messenger;
+
+    internal Supervisor Supervisor => _parts.Work.Supervisor;
 
     internal SnapshotSender SnapshotSender => _parts.SnapshotSender;
 
@@ -415,16 +418,15 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.Work.BeginStop();
         await _ticker.DisposeAsync();
         _parts.Watches.Stop();
-        await _parts.Work.CancelAsync();
+        _parts.Work.Cancel();
 
         // Ticks no longer expire transfers and queries, and background work waits for them.
         _parts.SnapshotSender.CancelAll();
         _parts.SnapshotReceiver.CancelAll();
         _parts.PeerPositions.CancelAll();
-        await _parts.Work.DrainAsync();
+        await _parts.Work.StopAsync();
         Metrics.Dispose();
         _parts.Watches.Dispose();
-        _parts.Work.Dispose();
         _parts.Calls.AbandonAll();
     }
 
@@ -477,9 +479,13 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.Cluster.Refresh();
         _parts.Quorums.Tick();
         _parts.LockedKeys.Tick();
-        _parts.CatchUp.Tick(ReadinessDecider.IsCutOff(_parts.Quorums.Reach));
-        _parts.Rebalancer.Tick();
-        _parts.Learners.Tick();
+        if (!_parts.Work.IsStopping && _parts.Storage.Failure is null)
+        {
+            _parts.CatchUp.Tick(ReadinessDecider.IsCutOff(_parts.Quorums.Reach));
+            _parts.Rebalancer.Tick();
+            _parts.Learners.Tick();
+        }
+
         _parts.Loaded.Tick(ClusterView);
         _parts.Waker.Tick();
         _parts.Calls.Tick();

@@ -17,6 +17,7 @@ using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Watches;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas;
 
@@ -33,7 +34,7 @@ internal sealed class SiloParts
         Scheduler = new TurnScheduler(environment.Scheduler);
         Clock = new SiloClock(environment.Time);
         Random = new RandomForks(environment.Random);
-        Work = new BackgroundWork(environment.Scheduler, environment.BackgroundScheduler, logger);
+        Work = new WorkGroup(new Supervisor(environment.Time, logger), environment.Time, environment.Scheduler, environment.BackgroundScheduler);
         Memory = new MemoryMonitor(environment.ReadMemory, logger);
         Metrics = new SiloMetrics(initial.Datacenters.Single(each => each.Id == local).Name, () => Storage.Current?.Statistics, () => Memory.Reading);
         Topology = new SiloTopology(local, environment.Members, environment.Placement);
@@ -48,8 +49,8 @@ internal sealed class SiloParts
         Outbox = new OutboxCourier(Work);
         Cuts = new CutTable(options.Raft.TickInterval);
         Contents = new ContentFeed(Loaded, Cuts);
-        SnapshotSender = new SnapshotSender(
-            Storage, Messenger, Topology, new CopyRateLimit(options.CopyBytesPerSecond, Clock), Clock, Work, failures, logger, lastTransferId: seed >> 1);
+        var copyRate = options.CopyBytesPerSecond is { } rate ? RateLimiter.ForPacing(rate) : null;
+        SnapshotSender = new SnapshotSender(Storage, Messenger, Topology, copyRate, Clock, Work, failures, logger, lastTransferId: seed >> 1);
         Hosts = new HostTable(Topology, Storage, CreateHostServices(environment, options, failures));
 
         // The traffic with callers and peers.
@@ -68,12 +69,12 @@ internal sealed class SiloParts
 
         // Upkeep and health.
         Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);
-        CatchUp = new CatchUpCheck(NewCheck(), PeerPositions, localPositions, Waker, Topology, Peers, Clock);
-        Learners = new LearnerCheck(NewCheck(), PeerPositions, localPositions, Waker, Loaded, Topology);
+        CatchUp = new CatchUpCheck(Work, PeerPositions, localPositions, Waker, Topology, Peers, Clock);
+        Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
         MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
-        Rebalancer = new Rebalancer(NewCheck(), PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
+        Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
         Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
         Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
@@ -83,8 +84,7 @@ internal sealed class SiloParts
         Watches = new WatchHub(
             new WatchedBuckets(Caller, PeerPositions, localPositions, Waker, Topology, Peers, Storage, gate, Work, Clock, options.MaxWatches));
         Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);
-
-        PeriodicCheck NewCheck() => new(Clock, Work, Storage);
+        Metrics.ObserveWork(Work.Supervisor);
     }
 
     public SiloStorage Storage { get; } = new();
@@ -95,7 +95,7 @@ internal sealed class SiloParts
 
     public RandomForks Random { get; }
 
-    public BackgroundWork Work { get; }
+    public WorkGroup Work { get; }
 
     public MemoryMonitor Memory { get; }
 

@@ -8,13 +8,14 @@ using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Watches;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas;
 
 /// <summary>Gives watches the history of the local replicas, or of a remote replica if this datacenter has none. Safe for concurrent use.</summary>
 internal sealed class WatchedBuckets(
     ReplicaCaller caller, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
-    SiloStorage storage, IActivationGate gate, BackgroundWork work, SiloClock clock, int maxWatches) : IWatchedBuckets
+    SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, int maxWatches) : IWatchedBuckets
 {
     private static readonly ClaimsPrincipal Anonymous = new();
 
@@ -36,7 +37,7 @@ internal sealed class WatchedBuckets(
 
     public bool IsNear(BucketId bucket) => SourceOf(bucket) == topology.Local && gate.IsHere(bucket);
 
-    public void Run(Func<Task> task) => work.Run(task);
+    public void Run(Func<Task> task) => work.Run("watch-feed", task);
 
     public void Wake(BucketId bucket) => waker.Wake(bucket);
 

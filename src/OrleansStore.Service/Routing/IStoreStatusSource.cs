@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing;
 
@@ -28,6 +29,9 @@ public interface IStoreStatusSource
 
     /// <summary>The message with which requests are refused because this datacenter was removed from the store; null while it is a member.</summary>
     string? Removal => null;
+
+    /// <summary>The background work of this silo; null if the source is not a datacenter.</summary>
+    internal Supervisor? Supervisor => null;
 
     /// <summary>The encryption at rest of this datacenter.</summary>
     internal IEncryptionControl Encryption => throw new StoreException(ErrorCode.Unavailable, "This engine has no encryption at rest.");

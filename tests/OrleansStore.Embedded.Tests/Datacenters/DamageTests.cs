@@ -5,6 +5,7 @@ using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
@@ -108,16 +109,16 @@ public sealed class DamageTests
         var process = world.CreateProcess("dc1");
         var unreadable = new IOException("EIO", hresult: 5);
         Queue<Exception?> outcomes = new([new CorruptionException("once"), null, new IOException("busy"), unreadable, unreadable]);
-        var scrubber = new RecordScrubber("dc1", ScrubAsync, process.Time, NullLogger.Instance);
+        var work = new WorkGroup(new Supervisor(process.Time, NullLogger.Instance), process.Time, process.Scheduler);
         string? found = null;
         var started = world.NowTicks;
 
-        _ = process.Start(async () => found = await scrubber.FindDamageAsync(Often, default));
+        new RecordScrubber("dc1", ScrubAsync, damage => found = damage, work).Start(Often);
         world.RunUntil(() => found is not null, TimeSpan.FromMinutes(5));
 
         // Each pass takes 10 s. Three pauses are intervals, and two lead to a second look.
         Assert.Equal(("EIO", 0), (found, outcomes.Count));
-        Assert.InRange(new TimeSpan(world.NowTicks - started).TotalSeconds, 67, 68);
+        Assert.InRange(new TimeSpan(world.NowTicks - started).TotalSeconds, 66.5, 67.5);
 
         async Task ScrubAsync(Storage.ScrubPace pace)
         {

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
@@ -175,7 +176,7 @@ public sealed class RotationTests : IDisposable
 
         Assert.Contains($"keeps using master key {TestKeyFile.IdOf(_key.First)}", Warning(store));
         Assert.Equal(ErrorCode.PreconditionFailed, Refuse(() => Rotate(store)));
-        Assert.Single(store.LogOf(1).Lines, static line => line.Text.Contains("keeps using", StringComparison.Ordinal));
+        Assert.Single(store.LogOf(1).Lines, static line => line.Level > LogLevel.Debug && line.Text.Contains("keeps using", StringComparison.Ordinal));
         AssertSecrets(store, 1, Records);
         _key.Write(_key.First);
         store.World.RunFor(KeyFileDelay);

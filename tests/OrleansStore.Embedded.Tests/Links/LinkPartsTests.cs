@@ -41,37 +41,6 @@ public sealed class LinkPartsTests
         Assert.Contains("MaxFlushBytes is 81", message, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Property")]
-    public void TokenBucket_KeepsRateAndBurst_WhateverIsAskedFor()
-    {
-        for (var seed = 1UL; seed <= 200; seed++)
-        {
-            var random = new SplitMix64(seed);
-            var (rate, burst) = (65_536L << random.Next(8), 16_384 << random.Next(6));
-            var bucket = new TokenBucket(rate, burst, T0);
-            var (now, total) = (T0, 0L);
-            for (var step = 0; step < 500; step++)
-            {
-                var wanted = 1 + random.Next(200_000);
-                var granted = bucket.Take(wanted, now);
-                total += granted;
-                Assert.InRange(granted, 0, wanted);
-                Assert.True(total <= burst + ((now - T0).TotalSeconds * rate) + 1, $"seed {seed}: {total} after {now - T0}");
-                if (granted == 0)
-                {
-                    now += bucket.WaitFor(wanted, now);
-                    var then = bucket.Take(wanted, now);
-                    Assert.True(then > 0, $"seed {seed}: nothing after the wait");
-                    total += then;
-                }
-                else
-                {
-                    now += TimeSpan.FromMicroseconds(random.Next(3000));
-                }
-            }
-        }
-    }
-
     [Fact]
     public void Backoff_DoublesWithJitterUpToItsBound()
     {

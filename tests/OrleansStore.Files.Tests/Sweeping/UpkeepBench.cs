@@ -6,6 +6,7 @@ using OrleansStore.Files.Disks;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Tests.Blocks;
 using OrleansStore.Files.Tests.Disks;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Files.Tests.Sweeping;
@@ -91,7 +92,7 @@ internal sealed class UpkeepBench : IDisposable, ILogger
     public void Start()
     {
         var upkeep = Upkeep = new DiskUpkeep(Disk, "dc1", Catalog, () => StoreHasBlocks, Options, _process.Time, this);
-        _ = _process.Start(() => upkeep.RunAsync(CancellationToken.None));
+        upkeep.Start(new WorkGroup(new Supervisor(_process.Time, this), _process.Time, _process.Scheduler), rewriting: null);
         World.RunFor(TimeSpan.FromSeconds(1));
     }
 
@@ -111,7 +112,7 @@ internal sealed class UpkeepBench : IDisposable, ILogger
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
 
-    bool ILogger.IsEnabled(LogLevel logLevel) => true;
+    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         Warnings.Add(formatter(state, exception) + exception);

@@ -53,6 +53,8 @@ public sealed class AdministrationTests(ConsoleFixture console)
     {
         await using var tab = await console.OpenAsync("datacenters");
         await Expect(tab.Field("Protection").GetByText("no TLS")).ToHaveCountAsync(3);
+        await tab.Field("Show workers without errors").CheckAsync();
+        await Expect(tab.Field("Background work").GetByText("record-scrub")).ToHaveCountAsync(3);
         await tab.ClickAsync("Drain dc3");
         await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("dc3");
         await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);

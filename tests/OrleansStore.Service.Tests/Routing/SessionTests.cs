@@ -331,5 +331,5 @@ public sealed class SessionTests
     }
 
     private static SessionPool Pool(RouterOptions options) =>
-        new(default, new SessionAllowance(options), options, new SplitMix64(3), new RouterMetrics("dc1", () => 0, static () => Readiness.Ready));
+        new(default, SessionPools.CreateAllowance(options), options, new SplitMix64(3), new RouterMetrics("dc1", () => 0, static () => Readiness.Ready));
 }

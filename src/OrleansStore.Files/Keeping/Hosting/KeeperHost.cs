@@ -4,11 +4,12 @@ using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Files.Keeping.Keepers;
 using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Keeping.Hosting;
 
 /// <summary>Runs a keeper for each bucket with blocks that this process leads. Safe for concurrent use.</summary>
-internal sealed partial class KeeperHost(KeyspaceRouter router, KeeperContext context)
+internal sealed class KeeperHost(KeyspaceRouter router, KeeperContext context, WorkRecord results)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<BucketId, Post> _posts = [];
@@ -96,39 +97,26 @@ internal sealed partial class KeeperHost(KeyspaceRouter router, KeeperContext co
         return new SiloCensus([.. counts.Select(static count => count.Bucket)], [.. BlockGroup.Merge(counts.SelectMany(static count => count.Groups!))]);
     }
 
-    [LoggerMessage(9304, LogLevel.Error, "The keeper of bucket {Bucket} has failed, and is started again")]
-    private static partial void LogFailed(ILogger logger, BucketId bucket, Exception failure);
-
     private async Task RunAsync(Post post, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(post.Stop!.Token, cancellationToken);
-        try
+        if (!await results.TryRunAsync(KeepAsync, either.Token) && !either.IsCancellationRequested)
+        {
+            context.Metrics.CountFailure();
+        }
+
+        _keepers.TryRemove(post.Bucket, out _);
+        lock (_gate)
+        {
+            _posts.Remove(post.Bucket);
+        }
+
+        post.Ended!.SetResult();
+
+        async Task KeepAsync()
         {
             var records = await router.OpenRecordsAsync(post.Bucket.Keyspace, context.Options.RequestTimeout, either.Token);
             await (_keepers[post.Bucket] = new BucketKeeper(post.Bucket, records, context)).RunAsync(either.Token);
-        }
-        catch (OperationCanceledException) when (either.IsCancellationRequested)
-        {
-            // This is how a keeper ends.
-        }
-        catch (StoreException failure)
-        {
-            context.ReportFailure("read its bucket", failure);
-        }
-        catch (Exception failure)
-        {
-            // This is the top level of a driver task.
-            LogFailed(context.Logger, post.Bucket, failure);
-        }
-        finally
-        {
-            _keepers.TryRemove(post.Bucket, out _);
-            lock (_gate)
-            {
-                _posts.Remove(post.Bucket);
-            }
-
-            post.Ended!.SetResult();
         }
     }
 

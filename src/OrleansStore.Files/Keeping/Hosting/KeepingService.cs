@@ -7,6 +7,7 @@ using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Files.Keeping.Registry;
 using OrleansStore.Files.Records;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Keeping.Hosting;
 
@@ -19,7 +20,7 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
     // Set when another silo asks for a count, which shows that the store has blocks or disk records.
     private volatile bool _wasAsked;
 
-    public KeepingService(KeepingEnvironment environment, KeepingOptions options)
+    public KeepingService(KeepingEnvironment environment, KeepingOptions options, Supervisor supervisor)
     {
         var (router, disks) = (environment.Router, environment.Disks);
         _environment = environment;
@@ -29,7 +30,7 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
         {
             BackupTime = () => environment.Feed.BackupTime,
         };
-        Keepers = new KeeperHost(router, Context);
+        Keepers = new KeeperHost(router, Context, supervisor.RecordOf("block-keeper", isRepeated: false));
         Health = new FileHealth(environment.Local, Registry, new CensusTaker(router, disks, options), disks, environment.HasFiles, environment.Logger);
         Checks = new FileCheckRunner(Registry, options, environment.Random);
         environment.Feed.Changed += Keepers.OnChanged;
@@ -58,54 +59,15 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
     public static KeepingService Of(KeyspaceRouter router) => FileRuntime.Of(router).Keeping as KeepingService
         ?? throw new StoreException(ErrorCode.Unavailable, "This process does not keep files yet.", isTransient: true);
 
-    /// <summary>Works until it is cancelled, and returns when all keepers have ended. It is called once, when the storage is open.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Starts the workers, once the storage is open. After they have stopped, the caller stops <see cref="Keepers"/>.</summary>
+    public void Start(WorkGroup work)
     {
-        var following = RepeatAsync(Options.TickInterval, "follow the leaders", _ =>
-        {
-            var led = _environment.Feed.ListLed();
-            if (led.Count > 0)
-            {
-                Registry.NoteBlocks();
-            }
-
-            if (Registry.IsInUse)
-            {
-                Registry.UpdateView();
-            }
-
-            Keepers.Follow(led);
-            return Task.CompletedTask;
-        });
+        work.Repeat("block-keeper-placement", Options.TickInterval, FollowLeaders);
 
         // These wait for other processes, so none of them may delay another.
-        await Task.WhenAll(
-            following,
-            RepeatAsync(Options.RefreshInterval, "read the disk records", FollowDisksAsync),
-            RepeatAsync(Options.RefreshInterval, "count the blocks", token => Registry.IsInUse ? Health.RefreshAsync(token) : Task.CompletedTask),
-            RepeatAsync(Options.RefreshInterval, "drop copies", Context.Dropper.RepeatMissedAsync));
-        await Keepers.StopAsync();
-
-        async Task RepeatAsync(TimeSpan interval, string step, Func<CancellationToken, Task> work)
-        {
-            while (!cancellationToken.IsCancellationRequested)
-            {
-                try
-                {
-                    await Task.Delay(interval, Context.Time, cancellationToken);
-                    await work(cancellationToken);
-                }
-                catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-                {
-                    // The process is stopping.
-                }
-                catch (Exception failure)
-                {
-                    // This is the top level of a driver task.
-                    Context.ReportFailure(step, failure);
-                }
-            }
-        }
+        work.Repeat("disk-records", Options.RefreshInterval, FollowDisksAsync);
+        work.Repeat("block-census", Options.RefreshInterval, token => Registry.IsInUse ? Health.RefreshAsync(token) : Task.CompletedTask);
+        work.Repeat("block-drops", Options.RefreshInterval, Context.Dropper.RepeatMissedAsync);
     }
 
     /// <summary>As <see cref="FileHealth.TryRestoreAsync"/>. It pauses before it returns false, because every call counts all blocks.</summary>
@@ -126,6 +88,22 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
 
     [LoggerMessage(9305, LogLevel.Error, "Disk {Disk} has failed to store a block, and is drained. Replace it, or run `ostore disk resume` if it works")]
     private static partial void LogDrained(ILogger logger, DiskId disk);
+
+    private void FollowLeaders()
+    {
+        var led = _environment.Feed.ListLed();
+        if (led.Count > 0)
+        {
+            Registry.NoteBlocks();
+        }
+
+        if (Registry.IsInUse)
+        {
+            Registry.UpdateView();
+        }
+
+        Keepers.Follow(led);
+    }
 
     /// <summary>Reads the disk records, writes the missing ones, and tells the disks of this process their status.</summary>
     private async Task FollowDisksAsync(CancellationToken cancellationToken)

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Access.Tables;
 
 /// <summary>The environment in which the table is refreshed.</summary>
 /// <param name="Scheduler">Runs the refreshes; null to start them in the callback of the timer.</param>
-/// <param name="Logger">Receives the unexpected failures of refreshes.</param>
-internal sealed record FollowerEnvironment(TaskScheduler? Scheduler, ILogger Logger);
+/// <param name="Supervisor">Receives the results of refreshes.</param>
+internal sealed record FollowerEnvironment(TaskScheduler? Scheduler, Supervisor Supervisor);

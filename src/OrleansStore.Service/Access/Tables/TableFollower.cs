@@ -5,11 +5,11 @@ namespace OrleansStore.Service.Access.Tables;
 /// <summary>Keeps the table of a process current. It reads the version of the stored table, and loads the table if the version has changed.</summary>
 /// <remarks>At most one refresh runs at a time, and all callers that wait for the next one share it. Safe for concurrent use.</remarks>
 /// <param name="records">The stored table.</param>
-/// <param name="environment">The scheduler and the logger.</param>
+/// <param name="environment">The scheduler and the supervisor.</param>
 /// <param name="time">The timers.</param>
 /// <param name="now">The monotonic clock.</param>
 /// <param name="onRefreshed">Called after each successful refresh, and told whether the table has changed.</param>
-internal sealed partial class TableFollower(
+internal sealed class TableFollower(
     IAccessRecordStore records, FollowerEnvironment environment, TimeProvider time, Func<MonotonicTime> now, Action<bool> onRefreshed) : IDisposable
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -94,9 +94,6 @@ internal sealed partial class TableFollower(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The users, roles and credentials could not be refreshed.")]
-    private static partial void LogFailure(ILogger logger, Exception failure);
-
     private void Schedule()
     {
         if (_isRunning || _isDisposed || (_next is null && !_isPolling))
@@ -135,6 +132,7 @@ internal sealed partial class TableFollower(
             (waiting, _next, _isUrgent, _isRunning, _lastStart) = (_next, null, false, true, started);
         }
 
+        var results = environment.Supervisor.RecordOf("access-table");
         try
         {
             var before = _current.Table;
@@ -145,6 +143,11 @@ internal sealed partial class TableFollower(
                 // The age counts from before the read was sent, so a delayed response cannot make an old table look current.
                 _current = new TableSnapshot(table, started);
                 onRefreshed(table != before);
+                results.NoteSuccess();
+            }
+            else
+            {
+                results.NoteFailure(new StoreException(ErrorCode.Unavailable, "The bucket with the users, roles and credentials did not respond."));
             }
 
             waiting?.SetResult(table is not null);
@@ -152,7 +155,7 @@ internal sealed partial class TableFollower(
         catch (Exception failure)
         {
             // The table ages, so requests are refused if the failure persists.
-            LogFailure(environment.Logger, failure);
+            results.NoteFailure(failure);
             waiting?.TrySetResult(false);
         }
         finally

@@ -1,9 +1,10 @@
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Activation;
 
 /// <summary>Loads replicas in arrival order, a limited number at a time (invariant "everything is bounded"). Safe for concurrent use.</summary>
-internal sealed class ActivationQueue(SiloStorage storage, MemoryMonitor memory, BackgroundWork work, int maxConcurrent)
+internal sealed class ActivationQueue(SiloStorage storage, MemoryMonitor memory, WorkGroup work, int maxConcurrent)
 {
     // Concurrent loads may read snapshots up to this fraction of the memory limit. Each can read as much log again.
     private const int MemoryShareDivisor = 16;
@@ -29,7 +30,7 @@ internal sealed class ActivationQueue(SiloStorage storage, MemoryMonitor memory,
     {
         while (TakeNext() is var (loader, bytes))
         {
-            work.RunBlocking(async () =>
+            work.RunBlocking("bucket-load", async () =>
             {
                 try
                 {

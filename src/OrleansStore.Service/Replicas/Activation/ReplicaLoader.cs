@@ -4,13 +4,14 @@ using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Activation;
 
 /// <summary>Reads the replica of one bucket from storage in the background, and holds the engine's permission to keep it in memory.</summary>
 /// <remarks>The result is consumed in a turn, so that only turns change the state of the host.</remarks>
 internal sealed class ReplicaLoader(
-    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, BackgroundWork work, BucketLimits limits)
+    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, WorkGroup work, BucketLimits limits)
 {
     private volatile Task<StoredReplica?>? _finished;
 

@@ -4,11 +4,12 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Calls;
 
 /// <summary>The calls of this process that wait for a reply, by correlation id. Safe for concurrent use.</summary>
-internal sealed class PendingCalls(CorrelationIds ids, SiloClock clock, BackgroundWork work, SiloStorage storage)
+internal sealed class PendingCalls(CorrelationIds ids, SiloClock clock, WorkGroup work, SiloStorage storage)
 {
     /// <summary>A replica sends its refusal at the deadline. This allows time for the refusal to arrive.</summary>
     public static readonly TimeSpan ReplyGrace = TimeSpan.FromMilliseconds(250);

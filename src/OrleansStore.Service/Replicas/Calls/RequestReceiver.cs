@@ -6,12 +6,13 @@ using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Tracing;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Calls;
 
 /// <summary>Serves or relays the requests that other processes forward to this one. Safe for concurrent use.</summary>
 internal sealed class RequestReceiver(
-    DatacenterId local, RequestPoster poster, ReplicaCaller caller, PendingCalls calls, PeerMessenger messenger, TurnScheduler scheduler, BackgroundWork work,
+    DatacenterId local, RequestPoster poster, ReplicaCaller caller, PendingCalls calls, PeerMessenger messenger, TurnScheduler scheduler, WorkGroup work,
     SiloClock clock, ILogger logger)
 {
     // The maximum number of relayed requests in flight (invariant "everything is bounded").

@@ -3,11 +3,12 @@ using OrleansStore.Buckets.Parts;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Effects;
 
 /// <summary>Delivers outbox messages and resolves cross-bucket transactions for the buckets that this process leads. Safe for concurrent use.</summary>
-internal sealed class OutboxCourier(BackgroundWork work)
+internal sealed class OutboxCourier(WorkGroup work)
 {
     private volatile IErrandCarrier? _carrier;
 
@@ -15,7 +16,7 @@ internal sealed class OutboxCourier(BackgroundWork work)
     public void UseCarrier(IErrandCarrier carrier) => _carrier = carrier;
 
     /// <summary>Starts a delivery and posts its result to the bucket. A bucket that was unloaded meanwhile delivers again when it is reloaded.</summary>
-    public void Deliver(BucketId bucket, Mailbox mailbox, ErrandDelivery delivery) => work.Run(async () =>
+    public void Deliver(BucketId bucket, Mailbox mailbox, ErrandDelivery delivery) => work.Run("outbox-delivery", async () =>
     {
         ErrandMark? performed = null;
         try
@@ -36,7 +37,7 @@ internal sealed class OutboxCourier(BackgroundWork work)
     });
 
     /// <summary>Starts to resolve a cross-bucket transaction. The bucket receives the decision like the other participants, or asks again.</summary>
-    public void Settle(BucketId bucket, PartSettlement settlement) => work.Run(async () =>
+    public void Settle(BucketId bucket, PartSettlement settlement) => work.Run("transaction-recovery", async () =>
     {
         try
         {

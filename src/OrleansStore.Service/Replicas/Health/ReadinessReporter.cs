@@ -3,6 +3,7 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Upkeep;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Health;
@@ -10,7 +11,7 @@ namespace OrleansStore.Service.Replicas.Health;
 /// <summary>Collects the facts from which <see cref="ReadinessDecider"/> decides, without waking any bucket. Safe for concurrent use.</summary>
 internal sealed class ReadinessReporter(
     QuorumMonitor quorums, LockedKeyMonitor lockedKeys, CatchUpCheck catchUp, FailureReporter failures, ClusterMonitor cluster, SiloTopology topology,
-    PeerFeatures peers, IPeerLinks links, SiloStorage storage, BackgroundWork work)
+    PeerFeatures peers, IPeerLinks links, SiloStorage storage, WorkGroup work)
 {
     public ReadinessFacts GatherFacts() => new()
     {

@@ -9,6 +9,7 @@ using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Hosts;
 
@@ -29,7 +30,7 @@ internal sealed class HostServices
 
     public required SiloClock Clock { get; init; }
 
-    public required BackgroundWork Work { get; init; }
+    public required WorkGroup Work { get; init; }
 
     public required SiloStorage Storage { get; init; }
 

@@ -6,13 +6,14 @@ using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Moves;
 
 /// <summary>Drives bucket moves after a topology change: it wakes idle groups, releases replicas that have moved away, and reports the progress.</summary>
 /// <remarks>The leader of each group makes the membership changes itself (<see cref="MembershipDriver"/>).</remarks>
 internal sealed class Rebalancer(
-    PeriodicCheck check, PeerPositions peerPositions, LocalPositions localPositions, MoveWaker waker, HostTable hosts, LoadedHosts loaded,
+    WorkGroup work, PeerPositions peerPositions, LocalPositions localPositions, MoveWaker waker, HostTable hosts, LoadedHosts loaded,
     SiloTopology topology, SiloClock clock)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -22,6 +23,8 @@ internal sealed class Rebalancer(
     // The set is replaced, never modified.
     private volatile HashSet<BucketId> _stillVoting = [];
     private volatile MoveProgress? _progress;
+    private Worker? _worker;
+    private MonotonicTime _checkedAt;
 
     /// <summary>The progress of the moves; null if the topology has never changed, or the first check of the current one has not finished.</summary>
     public MoveProgress? Progress => _progress is { } progress && progress.Epoch == topology.Placement.Topology.Epoch ? progress : null;
@@ -35,20 +38,14 @@ internal sealed class Rebalancer(
     public void Tick()
     {
         waker.Tick(clock.Now);
+        _worker ??= work.Start("bucket-moves", Pacing.OnDemand(CheckInterval), StepAsync);
 
         // A check exchanges the positions of all buckets, so a long move is checked less often than a short one.
-        if (!topology.Placement.HasChanged || !check.IsDue() || (Progress is { } last && !check.IsDue(MoveEstimate.ExtraDelayAfter(last))))
+        var isDue = topology.Placement.HasChanged && _worker.IsRested
+            && (Progress is not { } last || clock.Now - _checkedAt >= CheckInterval + MoveEstimate.ExtraDelayAfter(last));
+        if (isDue && (_worker.HasFailed || Progress is not { IsComplete: true } || topology.Departed.Any(loaded.IsAwake)))
         {
-            return;
-        }
-
-        if (Progress is not { IsComplete: true })
-        {
-            check.Start(CheckAsync);
-        }
-        else if (topology.Departed.Any(loaded.IsAwake))
-        {
-            check.Start(CloseDepartedAsync);
+            _worker.Wake();
         }
     }
 
@@ -70,70 +67,55 @@ internal sealed class Rebalancer(
         return count;
     }
 
+    private async Task<TimeSpan> StepAsync(CancellationToken stopping)
+    {
+        await (Progress is { IsComplete: true } ? CloseDepartedAsync() : CheckAsync());
+        _checkedAt = clock.Now;
+        return CheckInterval;
+    }
+
     /// <summary>Closes removed replicas that a late message from a former leader has woken. No leader would let them hibernate again.</summary>
     private async Task CloseDepartedAsync()
     {
-        try
+        foreach (var bucket in topology.Departed.Where(loaded.IsAwake))
         {
-            foreach (var bucket in topology.Departed.Where(loaded.IsAwake))
-            {
-                await hosts.CloseAsync(bucket);
-            }
-        }
-        catch (Exception reason) when (SiloStorage.IsTransient(reason))
-        {
-            // The next pass tries again.
-        }
-        finally
-        {
-            check.Finish(CheckInterval);
+            await hosts.CloseAsync(bucket);
         }
     }
 
     private async Task CheckAsync()
     {
-        try
+        var placement = topology.Placement;
+        var others = await peerPositions.QueryAsync();
+        var own = await localPositions.GetRecentAsync();
+        Func<DatacenterId, PositionReport?> reportOf = datacenter => datacenter == topology.Local ? own : others.GetValueOrDefault(datacenter).Report;
+        var arrived = 0;
+        HashSet<BucketId> stillVoting = [];
+        foreach (var bucket in placement.AllBuckets)
         {
-            var placement = topology.Placement;
-            var others = await peerPositions.QueryAsync();
-            var own = await localPositions.GetRecentAsync();
-            Func<DatacenterId, PositionReport?> reportOf = datacenter => datacenter == topology.Local ? own : others.GetValueOrDefault(datacenter).Report;
-            var arrived = 0;
-            HashSet<BucketId> stillVoting = [];
-            foreach (var bucket in placement.AllBuckets)
+            var hasLog = own[bucket].Last > LogIndex.None;
+            if (CountTargets(placement, bucket, reportOf, isSettled: true) < placement.DatacentersOf(bucket).Length)
             {
-                var hasLog = own[bucket].Last > LogIndex.None;
-                if (CountTargets(placement, bucket, reportOf, isSettled: true) < placement.DatacentersOf(bucket).Length)
-                {
-                    FollowMoving(placement, bucket, hasLog, reportOf, stillVoting);
-                    continue;
-                }
-
-                arrived++;
-                if (topology.RecordArrival(placement, bucket) && hasLog)
-                {
-                    // Keep its term, vote and last entry, so that it cannot come back as a replica that never voted.
-                    hosts.GetOrAddAsMember(bucket)?.Post(new HostInput.Vacate(FindLeastCommit(placement, bucket, others)));
-                }
-                else if (topology.HasDeparted(bucket) && loaded.IsAwake(bucket))
-                {
-                    // A replica that has not learned of its removal would campaign forever.
-                    await hosts.CloseAsync(bucket);
-                }
+                FollowMoving(placement, bucket, hasLog, reportOf, stillVoting);
+                continue;
             }
 
-            _stillVoting = stillVoting;
-            var progress = new MoveProgress(placement.Topology.Epoch, arrived, placement.AllBuckets.Length);
-            _progress = progress with { Remaining = _estimate.Update(progress, clock.Now) };
+            arrived++;
+            if (topology.RecordArrival(placement, bucket) && hasLog)
+            {
+                // Keep its term, vote and last entry, so that it cannot come back as a replica that never voted.
+                hosts.GetOrAddAsMember(bucket)?.Post(new HostInput.Vacate(FindLeastCommit(placement, bucket, others)));
+            }
+            else if (topology.HasDeparted(bucket) && loaded.IsAwake(bucket))
+            {
+                // A replica that has not learned of its removal would campaign forever.
+                await hosts.CloseAsync(bucket);
+            }
         }
-        catch (Exception reason) when (SiloStorage.IsTransient(reason))
-        {
-            // The next pass tries again.
-        }
-        finally
-        {
-            check.Finish(CheckInterval);
-        }
+
+        _stillVoting = stillVoting;
+        var progress = new MoveProgress(placement.Topology.Epoch, arrived, placement.AllBuckets.Length);
+        _progress = progress with { Remaining = _estimate.Update(progress, clock.Now) };
     }
 
     /// <summary>Records the voters of a bucket that has not arrived, and wakes its group if that can help.</summary>

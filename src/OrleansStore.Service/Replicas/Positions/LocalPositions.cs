@@ -4,6 +4,7 @@ using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Positions;
@@ -11,7 +12,7 @@ namespace OrleansStore.Service.Replicas.Positions;
 /// <summary>Lists the log positions of this datacenter's replicas in all its processes, from memory and storage metadata. Safe for concurrent use.</summary>
 /// <remarks>It wakes no bucket. The last parameter is <see cref="SiloEnvironment.ListReplicasAsync"/>.</remarks>
 internal sealed class LocalPositions(
-    SiloTopology topology, SiloStorage storage, PeerMessenger messenger, IActivationGate gate, BackgroundWork work, SiloClock clock,
+    SiloTopology topology, SiloStorage storage, PeerMessenger messenger, IActivationGate gate, WorkGroup work, SiloClock clock,
     Func<ValueTask<IEnumerable<SeenReplica>>> listReplicas)
 {
     /// <summary>Listing 65,536 buckets takes tens of milliseconds, so callers within this time share one result.</summary>

@@ -5,12 +5,13 @@ using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Positions;
 
 /// <summary>Queries the log positions of the other datacenters. The queries wake no bucket. Safe for concurrent use.</summary>
 internal sealed class PeerPositions(
-    PeerMessenger messenger, PeerFeatures peers, CorrelationIds ids, SiloTopology topology, SiloStorage storage, BackgroundWork work, SiloClock clock)
+    PeerMessenger messenger, PeerFeatures peers, CorrelationIds ids, SiloTopology topology, SiloStorage storage, WorkGroup work, SiloClock clock)
 {
     // A query that times out is repeated when it is next needed.
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(2);

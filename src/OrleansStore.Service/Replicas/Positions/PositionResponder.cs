@@ -2,11 +2,12 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Positions;
 
 /// <summary>Answers the position queries of other datacenters. Safe for concurrent use.</summary>
-internal sealed class PositionResponder(LocalPositions positions, PeerMessenger messenger, SiloStorage storage, BackgroundWork work)
+internal sealed class PositionResponder(LocalPositions positions, PeerMessenger messenger, SiloStorage storage, WorkGroup work)
 {
     /// <summary>Whether this datacenter is about to stop. It then reports no positions, so that no other one relies on it.</summary>
     public bool IsLeaving { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -17,7 +18,7 @@ internal sealed class PositionResponder(LocalPositions positions, PeerMessenger 
     /// <param name="to">The datacenter that sent the query.</param>
     /// <param name="id">The correlation id of the query.</param>
     /// <param name="allowCached">Whether positions that were read shortly before the query may be returned.</param>
-    public void Respond(DatacenterId to, ulong id, bool allowCached) => work.Run(async () =>
+    public void Respond(DatacenterId to, ulong id, bool allowCached) => work.Run("position-report", async () =>
     {
         if (IsLeaving || IsWithdrawing || storage.Failure is not null)
         {

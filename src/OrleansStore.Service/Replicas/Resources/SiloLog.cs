@@ -36,9 +36,6 @@ internal static partial class SiloLog
         7, LogLevel.Warning, "The transfer of a snapshot of bucket {Bucket} with datacenter {Datacenter} ended early; it resumes when it is next needed")]
     public static partial void LogTransferEnded(this ILogger logger, BucketId bucket, DatacenterId datacenter, Exception reason);
 
-    [LoggerMessage(8, LogLevel.Error, "A background task failed")]
-    public static partial void LogBackgroundFailed(this ILogger logger, Exception reason);
-
     [LoggerMessage(9, LogLevel.Warning, "Bucket {Bucket} could not be loaded; the next request for it tries again: {Reason}")]
     public static partial void LogBucketNotLoaded(this ILogger logger, BucketId bucket, string reason);
 

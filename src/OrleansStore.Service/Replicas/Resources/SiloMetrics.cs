@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Resources;
@@ -96,6 +97,8 @@ internal sealed class SiloMetrics : IDisposable
     public void CountCommitted(ulong entries) => Interlocked.Add(ref _committed, (long)entries);
 
     public void CountActivation() => Interlocked.Increment(ref _activations);
+
+    public void ObserveWork(Supervisor supervisor) => WorkerMetrics.Observe(_meter, supervisor, _datacenter);
 
     /// <summary>Notes how long a request waited for its turn.</summary>
     public void RecordWait(TimeSpan duration) => _wait.Record(duration.TotalSeconds, _datacenter);

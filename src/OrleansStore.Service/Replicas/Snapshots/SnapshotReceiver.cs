@@ -7,6 +7,7 @@ using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Snapshots;
@@ -14,7 +15,7 @@ namespace OrleansStore.Service.Replicas.Snapshots;
 /// <summary>Receives snapshots from other datacenters: stages the chunks, verifies and commits the file, loads it, and passes it to the replica.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed class SnapshotReceiver(
-    SiloStorage storage, PeerMessenger messenger, IMemberDirectory members, MemoryMonitor memory, BackgroundWork work, ILogger logger)
+    SiloStorage storage, PeerMessenger messenger, IMemberDirectory members, MemoryMonitor memory, WorkGroup work, ILogger logger)
 {
     private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
 
@@ -55,7 +56,7 @@ internal sealed class SnapshotReceiver(
         }
 
         _receptions[bucket] = reception;
-        work.RunBlocking(async () =>
+        work.RunBlocking("snapshot-receive", async () =>
         {
             if (previous is not null)
             {
@@ -104,6 +105,7 @@ internal sealed class SnapshotReceiver(
         catch (Exception reason) when (reason is StoreException or CorruptionException or IOException or UnknownStateFormatException)
         {
             logger.LogTransferEnded(bucket, reception.From, reason);
+            throw;
         }
         finally
         {

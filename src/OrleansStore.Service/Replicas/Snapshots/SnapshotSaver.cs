@@ -3,13 +3,14 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Snapshots;
 
 /// <summary>Streams snapshots to storage while their buckets keep running. Safe for concurrent use.</summary>
 /// <remarks>Only a few are written at a time. The others wait in a queue, at most one for each bucket.</remarks>
-internal sealed class SnapshotSaver(SiloStorage storage, BackgroundWork work, int maxConcurrent, ILogger logger)
+internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int maxConcurrent, ILogger logger)
 {
     private readonly Lock _gate = new();
     private readonly Queue<Job> _waiting = new();
@@ -33,15 +34,25 @@ internal sealed class SnapshotSaver(SiloStorage storage, BackgroundWork work, in
             _workers++;
         }
 
-        work.RunBlocking(async () =>
-        {
-            for (var job = first; job is not null; job = TakeNextOrRetire())
-            {
-                var saved = await TrySaveAsync(job.Source.Bucket, job.Order);
-                job.Source.Mailbox.Post(new HostInput.Snapshotted(job.Writer, job.Order.Metadata, saved, job.Order.View.IsHollow));
-            }
-        });
+        Start(first);
     }
+
+    private void Start(Job job) => work.RunBlocking("snapshot-save", async () =>
+    {
+        SnapshotDescriptor? saved = null;
+        try
+        {
+            saved = await SaveAsync(job.Source.Bucket, job.Order);
+        }
+        finally
+        {
+            job.Source.Mailbox.Post(new HostInput.Snapshotted(job.Writer, job.Order.Metadata, saved, job.Order.View.IsHollow));
+            if (TakeNextOrRetire() is { } next)
+            {
+                Start(next);
+            }
+        }
+    });
 
     private Job? TakeNextOrRetire()
     {
@@ -57,8 +68,8 @@ internal sealed class SnapshotSaver(SiloStorage storage, BackgroundWork work, in
         }
     }
 
-    /// <returns>Null if it could not be saved. A failed write leaves the bucket as it was, and a failed sync stops the whole storage by itself.</returns>
-    private async Task<SnapshotDescriptor?> TrySaveAsync(BucketId bucket, SnapshotOrder order)
+    /// <remarks>A failed write leaves the bucket as it was, and a failed sync stops the whole storage by itself.</remarks>
+    private async Task<SnapshotDescriptor> SaveAsync(BucketId bucket, SnapshotOrder order)
     {
         try
         {
@@ -78,12 +89,12 @@ internal sealed class SnapshotSaver(SiloStorage storage, BackgroundWork work, in
         {
             // The lack of space is already logged. The bucket orders another snapshot soon.
             logger.LogNoSpaceForSnapshot(bucket, reason.Message);
-            return null;
+            throw;
         }
         catch (Exception reason) when (reason is StoreException or IOException or ArgumentException)
         {
             logger.LogSnapshotNotTaken(bucket, reason);
-            return null;
+            throw;
         }
     }
 

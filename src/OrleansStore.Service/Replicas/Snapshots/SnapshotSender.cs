@@ -6,6 +6,7 @@ using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Snapshots;
@@ -13,7 +14,7 @@ namespace OrleansStore.Service.Replicas.Snapshots;
 /// <summary>Sends snapshots to other datacenters: offers each one, sends its chunks within a window, and resumes at the receiver's offset.</summary>
 /// <remarks>Safe for concurrent use. The first transfer id is random, because a peer may still respond to the transfers of a previous process.</remarks>
 internal sealed class SnapshotSender(
-    SiloStorage storage, PeerMessenger messenger, SiloTopology topology, CopyRateLimit rateLimit, SiloClock clock, BackgroundWork work,
+    SiloStorage storage, PeerMessenger messenger, SiloTopology topology, RateLimiter? copyRate, SiloClock clock, WorkGroup work,
     FailureReporter failures, ILogger logger, ulong lastTransferId)
 {
     /// <summary>
@@ -46,7 +47,7 @@ internal sealed class SnapshotSender(
             return;
         }
 
-        work.RunBlocking(async () =>
+        work.RunBlocking("snapshot-send", async () =>
         {
             var isDelivered = false;
             var slots = _slots.GetOrAdd(peer, static _ => new SemaphoreSlim(MaxTransfersPerPeer));
@@ -66,6 +67,8 @@ internal sealed class SnapshotSender(
                 {
                     source.Mailbox.Post(new HostInput.Visit(replica => replica?.DamagedSnapshot = snapshot!.Metadata.Index));
                 }
+
+                throw;
             }
             finally
             {
@@ -155,7 +158,9 @@ internal sealed class SnapshotSender(
             }
 
             var length = await reader.ReadStoredAsync(next, chunk, CancellationToken.None);
-            if (rateLimit.Reserve(length) is { Ticks: > 0 } pause)
+
+            // The chunk waits here, because in the link's queue it would delay large client requests.
+            if (copyRate?.Reserve(length, clock.Now) is { Ticks: > 0 } pause)
             {
                 // The pause does not count towards the receiver's timeout.
                 var silence = sending.SilenceAt(clock.Now);

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Turns;
 
 /// <summary>The one timer of a silo. It runs the ticks on the scheduler of turns, one at a time.</summary>
-internal sealed class Ticker(TurnScheduler scheduler, Action tick, ILogger logger) : IAsyncDisposable
+internal sealed class Ticker(TurnScheduler scheduler, Action tick, WorkRecord record) : IAsyncDisposable
 {
     private ITimer? _timer;
     private int _isTicking;
@@ -24,18 +25,7 @@ internal sealed class Ticker(TurnScheduler scheduler, Action tick, ILogger logge
 
     private void RunTick()
     {
-        try
-        {
-            tick();
-        }
-        catch (Exception reason)
-        {
-            // Log the error and keep ticking, because all timeouts of the buckets depend on ticks.
-            logger.LogBackgroundFailed(reason);
-        }
-        finally
-        {
-            Volatile.Write(ref _isTicking, 0);
-        }
+        record.Run(tick);
+        Volatile.Write(ref _isTicking, 0);
     }
 }

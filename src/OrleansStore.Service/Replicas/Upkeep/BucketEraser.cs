@@ -5,6 +5,7 @@ using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Upkeep;
@@ -15,7 +16,7 @@ namespace OrleansStore.Service.Replicas.Upkeep;
 /// buckets cannot commit anything.
 /// </remarks>
 internal sealed class BucketEraser(
-    HostTable hosts, DueTimes dueTimes, SiloTopology topology, SiloStorage storage, IActivationGate gate, BackgroundWork work, SiloClock clock)
+    HostTable hosts, DueTimes dueTimes, SiloTopology topology, SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
@@ -75,11 +76,11 @@ internal sealed class BucketEraser(
     {
         if (_erasures.TryAdd(bucket, new Erasure(default)))
         {
-            work.Run(() => EraseAsync(bucket, host));
+            work.Run("bucket-erase", () => EraseAsync(bucket, host));
         }
     }
 
-    /// <summary>Removes all stored data of a bucket. After a crash, the next start finishes the removal.</summary>
+    /// <summary>Removes all stored data of a bucket. After a failure, the next start or sweep finishes the removal.</summary>
     private async Task EraseAsync(BucketId bucket, BucketHost? host)
     {
         try
@@ -94,10 +95,6 @@ internal sealed class BucketEraser(
             {
                 await Task.Delay(RetryDelay, clock.Time, work.Stopping);
             }
-        }
-        catch (Exception reason) when (SiloStorage.IsTransient(reason))
-        {
-            // The silo is stopping, its storage has failed, or another silo has opened the bucket. The next start or sweep finishes the removal.
         }
         finally
         {

@@ -4,6 +4,7 @@ using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Upkeep;
 
@@ -13,7 +14,7 @@ namespace OrleansStore.Service.Replicas.Upkeep;
 /// are lost. New elections therefore start as others end. Buckets that another datacenter should lead are cheaper, and are woken meanwhile.
 /// </remarks>
 internal sealed class BucketWaker(
-    HostTable hosts, LoadedHosts loaded, DueTimes dueTimes, SiloTopology topology, ClusterMonitor cluster, IActivationGate gate, BackgroundWork work,
+    HostTable hosts, LoadedHosts loaded, DueTimes dueTimes, SiloTopology topology, ClusterMonitor cluster, IActivationGate gate, WorkGroup work,
     SiloClock clock)
 {
     private const int MaxWakesPerTick = 128;
@@ -105,7 +106,7 @@ internal sealed class BucketWaker(
             return;
         }
 
-        work.RunBlocking(async () =>
+        work.RunBlocking("bucket-wake", async () =>
         {
             if (!await gate.WakeAsync(bucket))
             {

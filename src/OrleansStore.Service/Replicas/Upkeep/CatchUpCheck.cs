@@ -3,12 +3,13 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Upkeep;
 
 /// <summary>Finds the writes that this datacenter missed while it was away, and fetches them without waiting for a request.</summary>
 internal sealed class CatchUpCheck(
-    PeriodicCheck check, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
+    WorkGroup work, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
     SiloClock clock)
 {
     // Wake a bucket again if it has not caught up, for example because its group had no leader. It cannot have hibernated much earlier.
@@ -18,6 +19,7 @@ internal sealed class CatchUpCheck(
     private volatile MissedWrites _missed = new(topology.Placement, topology.Local);
     private volatile CatchUpState _state = new(IsDone: false, 0);
     private volatile bool _mustCompare = true;
+    private Worker? _worker;
 
     public CatchUpState State => _state;
 
@@ -30,9 +32,15 @@ internal sealed class CatchUpCheck(
     /// <param name="isCutOff">Whether the other datacenters may be going on without this one.</param>
     public void Tick(bool isCutOff)
     {
-        if (!check.IsDue())
+        _worker ??= work.Start("catch-up", Pacing.OnDemand(peerPositions.ComparisonInterval), CompareAsync);
+        if (!_worker.IsRested)
         {
             return;
+        }
+
+        if (_worker.HasFailed)
+        {
+            RequestComparison();
         }
 
         if (isCutOff)
@@ -45,41 +53,31 @@ internal sealed class CatchUpCheck(
         else if ((_mustCompare || _missed.Buckets.Count > 0) && !topology.Members.IsJoining(topology.Local))
         {
             // A datacenter that joins has nothing to compare, because the leaders send it its buckets.
-            check.Start(CompareAsync);
+            _worker.Wake();
         }
     }
 
-    private async Task CompareAsync()
+    private async Task<TimeSpan> CompareAsync(CancellationToken stopping)
     {
-        try
+        // Clear the flag first, so that a datacenter that returns meanwhile triggers another comparison.
+        var missed = _missed;
+        var isNew = _mustCompare || !missed.IsKnown;
+        _mustCompare = false;
+        var others = await peerPositions.QueryAsync();
+        var own = await localPositions.GetRecentAsync();
+        if (!isNew)
         {
-            // Clear the flag first, so that a datacenter that returns meanwhile triggers another comparison.
-            var missed = _missed;
-            var isNew = _mustCompare || !missed.IsKnown;
-            _mustCompare = false;
-            var others = await peerPositions.QueryAsync();
-            var own = await localPositions.GetRecentAsync();
-            if (!isNew)
-            {
-                missed.Follow(own, others);
-            }
-            else if (!missed.TryCompare(own, others))
-            {
-                _mustCompare = true;
-            }
-
-            var isDone = missed.IsKnown && missed.Buckets.All(MayWaitForAbsentVoter);
-            _state = new CatchUpState(_state.IsDone || isDone, missed.Buckets.Count);
-            WakeLagging(missed.Buckets);
+            missed.Follow(own, others);
         }
-        catch (Exception reason) when (SiloStorage.IsTransient(reason))
+        else if (!missed.TryCompare(own, others))
         {
             _mustCompare = true;
         }
-        finally
-        {
-            check.Finish(peerPositions.ComparisonInterval);
-        }
+
+        var isDone = missed.IsKnown && missed.Buckets.All(MayWaitForAbsentVoter);
+        _state = new CatchUpState(_state.IsDone || isDone, missed.Buckets.Count);
+        WakeLagging(missed.Buckets);
+        return peerPositions.ComparisonInterval;
     }
 
     // With only a witness to catch up from, a bucket may have to wait for another datacenter. The other keyspaces must not wait with it.

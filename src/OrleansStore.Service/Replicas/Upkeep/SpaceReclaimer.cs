@@ -3,12 +3,13 @@ using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Upkeep;
 
 /// <summary>Monitors the free disk space. While it is short, it has the buckets take the snapshots that free some.</summary>
 internal sealed class SpaceReclaimer(
-    SiloStorage storage, LoadedHosts loaded, BucketWaker waker, IActivationGate gate, BackgroundWork work, SiloClock clock, ILogger logger)
+    SiloStorage storage, LoadedHosts loaded, BucketWaker waker, IActivationGate gate, WorkGroup work, SiloClock clock, ILogger logger)
 {
     // The number of unloaded buckets that are woken in one round, because a new snapshot of theirs may free disk space.
     private const int MaxWokenPerRound = 4;
@@ -31,7 +32,7 @@ internal sealed class SpaceReclaimer(
 
         // The log measures free space only when it writes, but other programs can fill or free the disk at any time.
         _nextCheck = clock.Now + CheckInterval;
-        work.RunBlocking(async () => await opened.CheckSpaceAsync());
+        work.RunBlocking("space-check", async () => await opened.CheckSpaceAsync());
         var shortage = opened.Shortage;
         if (shortage is null && _isShort)
         {

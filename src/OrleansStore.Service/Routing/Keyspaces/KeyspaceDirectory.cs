@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
@@ -9,17 +10,14 @@ namespace OrleansStore.Service.Routing.Keyspaces;
 internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
 {
     private static readonly TimeSpan TopologyTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan TopologyInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly RouterEnvironment _environment;
     private readonly Func<KeyspaceRouter, IStoreService> _createService;
     private readonly Lock _lock = new();
+    private readonly Signal _adopted;
 
     // The routers of the keyspaces other than the default one. The dictionary is replaced under the lock, and never changed.
     private volatile Dictionary<string, KeyspaceRouter> _named = [];
-
-    // Guarded by the lock. Null while no caller waits for the next topology.
-    private TaskCompletionSource? _nextTopology;
 
     /// <summary>Creates the routers of the keyspaces in a topology.</summary>
     /// <param name="environment">The ports that all routers share.</param>
@@ -27,7 +25,7 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     /// <param name="createService">Creates the <see cref="KeyspaceRouter.Service"/> of a keyspace.</param>
     public KeyspaceDirectory(RouterEnvironment environment, Topology topology, Func<KeyspaceRouter, IStoreService> createService)
     {
-        (_environment, _createService) = (environment, createService);
+        (_environment, _createService, _adopted) = (environment, createService, new Signal(environment.Time));
         var map = PlacementMap.Create(topology);
         Default = CreateRouter(map, definition: null);
         FollowKeyspaces(map);
@@ -41,17 +39,8 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     /// <inheritdoc/>
     public IEnumerable<string> Names => _named.Keys.Prepend(Keyspace.DefaultName);
 
-    /// <summary>Completes when this process has adopted another topology.</summary>
-    public Task NextTopology
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return (_nextTopology ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            }
-        }
-    }
+    /// <summary>Completes when this process has adopted another topology. It may also complete earlier.</summary>
+    public Task NextTopology => _adopted.Next;
 
     /// <summary>Returns the router of a keyspace that this process knows, without asking other datacenters.</summary>
     public KeyspaceRouter? Find(string name) => name == Keyspace.DefaultName ? Default : _named.GetValueOrDefault(name);
@@ -97,13 +86,16 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     public async ValueTask CatchUpWithTopologyAsync(CancellationToken cancellationToken)
     {
         var latest = await _environment.Status.FindLatestEpochAsync();
-        for (var since = _environment.Now; Map.Topology.Epoch < latest; await Task.Delay(TopologyInterval, _environment.Time, cancellationToken))
+        var deadline = _environment.Now + TopologyTimeout;
+        for (var next = _adopted.Next; Map.Topology.Epoch < latest; next = _adopted.Next)
         {
             // The topology should arrive soon, over the same links as the responses.
-            if (_environment.Now - since > TopologyTimeout)
+            if (_environment.Now >= deadline)
             {
                 throw new StoreException(ErrorCode.Unavailable, $"This datacenter has not received the topology of epoch {latest} yet.", isTransient: true);
             }
+
+            await _adopted.WaitAsync(next, deadline - _environment.Now, cancellationToken);
         }
     }
 
@@ -120,8 +112,7 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
 
                 // This comes last, so that a caller that sees the new epoch also finds the new keyspaces.
                 Default.Routes.Update(map, definition: null);
-                _nextTopology?.SetResult();
-                _nextTopology = null;
+                _adopted.Set();
             }
         }
     }

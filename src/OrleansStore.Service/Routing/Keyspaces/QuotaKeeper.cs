@@ -2,13 +2,14 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Policies;
 using OrleansStore.Service.Routing.Reads;
 using OrleansStore.Service.Routing.Routes;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <summary>Enforces the quotas of one keyspace. Requests drive it, so an unused keyspace costs nothing. Safe for concurrent use.</summary>
 internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes routes, BucketStatistics statistics, CallerFollower follower)
 {
-    private readonly RequestQuota _requestQuota = new();
+    private volatile RateLimiter? _requests;
 
     /// <summary>Counts a request against the quota. Lock and lease requests are exempt, so that a busy keyspace cannot make holders lose them.</summary>
     /// <remarks>The contents of files are exempt too, so that repairs continue. A request for a file counts once, when it uses the name.</remarks>
@@ -26,7 +27,10 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
         }
 
         return rules.QuotaRequests == 0 || space == NamespaceId.System || space == NamespaceId.Contents
-            || _requestQuota.TryTake(environment.Now, rules.QuotaRequests);
+            || LimiterFor(rules.QuotaRequests).TryTake(environment.Now);
+
+        // The burst is the quota of one second.
+        RateLimiter LimiterFor(int quota) => _requests is { } known && known.Rate == quota ? known : _requests = RateLimiter.PerSecond(quota, quota);
     }
 
     /// <inheritdoc cref="TryTake(NamespaceId, bool)"/>

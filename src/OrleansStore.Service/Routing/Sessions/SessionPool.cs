@@ -1,3 +1,5 @@
+using OrleansStore.Service.Work;
+
 namespace OrleansStore.Service.Routing.Sessions;
 
 /// <summary>The sessions of this router with one bucket, for one user. Safe for concurrent use.</summary>
@@ -7,7 +9,7 @@ namespace OrleansStore.Service.Routing.Sessions;
 /// <para>New sessions are rate-limited, because the bucket remembers each until its idle timeout. If none may be created, a session with an unknown outcome
 /// stays in use. Its answered numbers stop below that write, so no outcome is forgotten, but its window fills up.</para>
 /// </remarks>
-internal sealed class SessionPool(RequestScope scope, SessionAllowance allowance, RouterOptions options, IRandomSource random, RouterMetrics metrics)
+internal sealed class SessionPool(RequestScope scope, RateLimiter allowance, RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
     // How long sessions are not used after the bucket has refused several new ones.
     private static readonly TimeSpan RefusalTime = TimeSpan.FromMinutes(1);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Sessions;
 
@@ -10,9 +11,12 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
     private readonly ConcurrentDictionary<PoolKey, SessionPool> _ofUsers = new();
 
     // All users share one allowance for each bucket, or many users would fill its table of sessions.
-    private readonly ConcurrentDictionary<uint, SessionAllowance> _allowances = new();
+    private readonly ConcurrentDictionary<uint, RateLimiter> _allowances = new();
     private readonly Lock _sweepLock = new();
     private int _sweepAtCount = 1024;
+
+    /// <summary>Creates the limit for new sessions with one bucket, which remembers each until its idle timeout.</summary>
+    public static RateLimiter CreateAllowance(RouterOptions options) => new(1, options.SessionInterval, options.MaxSessionsPerBucket);
 
     /// <summary>Returns the pool for the callers that are not authenticated.</summary>
     public SessionPool Of(BucketId bucket)
@@ -23,7 +27,7 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
             return existing;
         }
 
-        var created = new SessionPool(default, new SessionAllowance(options), options, random, metrics);
+        var created = new SessionPool(default, CreateAllowance(options), options, random, metrics);
         return Interlocked.CompareExchange(ref pool, created, null) ?? created;
     }
 
@@ -40,7 +44,7 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
         }
 
         RemoveIdlePools(now);
-        var allowance = _allowances.GetOrAdd(bucket.Number, static (_, options) => new SessionAllowance(options), options);
+        var allowance = _allowances.GetOrAdd(bucket.Number, static (_, options) => CreateAllowance(options), options);
         return _ofUsers.GetOrAdd(new(scope.UserId, bucket.Number), new SessionPool(scope, allowance, options, random, metrics));
     }
 

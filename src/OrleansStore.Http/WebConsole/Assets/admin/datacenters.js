@@ -10,6 +10,7 @@ import { badge, button, card, code, empty, heading, rowButton, table } from '../
 import { disksCard } from './disks.js';
 import { drawMoves } from './moves.js';
 import { drawProtection } from './protection.js';
+import { drawWorkers } from './workers.js';
 
 function post(name, verb, options = {}) {
   const query = Object.entries(options).filter(([, value]) => value !== undefined).map(([option, value]) => [option, encodeURIComponent(value)]);
@@ -99,12 +100,16 @@ export function datacentersPage({ signal }) {
   }
 
   const [datacenters, protection, moves] = [h('div.region', {}, empty('Loading…')), h('div.region'), h('div.region')];
+  const [workers, showsAll] = [h('div.region'), h('input', { type: 'checkbox' })];
+  const updateWorkers = () => update(workers, drawWorkers(monitor.state ?? {}, showsAll.checked));
+  showsAll.addEventListener('change', updateWorkers);
   monitor.subscribe(() => {
     // A dialog returns the focus to the button that opened it, so that button must stay.
     if (monitor.state && !document.querySelector('dialog')) {
       update(datacenters, drawTable(monitor.state));
       update(protection, drawProtection(monitor.state));
       update(moves, drawMoves(monitor.state.topology));
+      updateWorkers();
     }
   }, signal);
   return [
@@ -113,5 +118,6 @@ export function datacentersPage({ signal }) {
     card('Protection', null, protection),
     card('Bucket moves', null, moves),
     disksCard(signal),
+    card('Background work', h('div.checks', {}, h('label', {}, showsAll, 'Show workers without errors')), workers),
   ];
 }

@@ -22,6 +22,7 @@ export const ADVICE = new Map(Object.entries({
   'inodes-low': ['warning', 'Inodes are running out', 'Each file above the inline size takes one. Delete files or add a disk.'],
   'files-degraded': ['warning', 'Files lack copies', 'The store repairs them when it has somewhere to put the copies. Look for a disk that is away or full.'],
   'encryption-stalled': ['warning', 'Encryption has stalled', 'Check the master key, and run `ostore encryption status`.'],
+  'worker-failing': ['warning', 'Background work fails', 'The page Datacenters shows the error. Report it with the stack trace from the log.'],
   'audit-log-failing': ['warning', 'The audit log fails', 'Check the free space and the permissions of its file.'],
   'access-off': ['warning', 'Access control is off', null],
   'access-insecure': ['warning', 'Tokens travel without TLS', 'Give the datacenter certificates for HTTP and for its peers.'],

@@ -1,4 +1,4 @@
-namespace OrleansStore.Files.Channels;
+namespace OrleansStore.Service.Work;
 
 /// <summary>Wakes the tasks that wait for a change. Take <see cref="Next"/>, check the condition, and then wait. Safe for concurrent use.</summary>
 /// <remarks>Unlike semaphores and <c>Task.WaitAsync</c>, it stays on the caller's scheduler, so a simulated run can repeat it.</remarks>
@@ -39,6 +39,15 @@ internal sealed class Signal(TimeProvider time)
         }
 
         cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Waits until a condition holds. Every change that can make it true must be followed by <see cref="Set"/>.</summary>
+    public async ValueTask WaitUntilAsync(Func<bool> condition, CancellationToken cancellationToken)
+    {
+        for (var next = Next; !condition(); next = Next)
+        {
+            await WaitAsync(next, timeout: null, cancellationToken);
+        }
     }
 
     private static void Wake(object? signal) => ((Signal)signal!).Set();

@@ -1,0 +1,19 @@
+// Shows the background work of every process, with its last success and error.
+import { h } from '../ui/dom.js';
+import { count, number, time } from '../ui/format.js';
+import { badge, muted, table } from '../ui/widgets.js';
+
+const COLUMNS = [
+  ['Datacenter', ({ datacenter, silo }) => [h('strong', {}, datacenter), silo !== datacenter && muted(` ${silo}`)]],
+  ['Worker', worker => worker.name],
+  ['State', worker => (worker.consecutiveFailures > 0 ? badge('warning', 'failing') : badge('good', worker.running > 0 ? 'running' : 'idle'))],
+  ['Last success', worker => (worker.lastSuccess ? time(worker.lastSuccess) : muted('none')), 'wide'],
+  ['Failures', worker => number(worker.failures), 'wide.number'],
+  ['Last error', worker => (worker.lastError ? [muted(time(worker.lastFailure)), ' ', worker.lastError] : muted('none'))],
+];
+
+export function drawWorkers({ silos }, showsAll) {
+  const all = (silos?.silos ?? []).flatMap(({ datacenter, silo, workers }) => (workers ?? []).map(worker => ({ datacenter, silo, ...worker })));
+  const shown = all.filter(worker => showsAll || worker.failures > 0).sort((left, right) => right.consecutiveFailures - left.consecutiveFailures);
+  return table(COLUMNS, shown, all.length > 0 ? `None of the ${count(all.length, 'worker')} has had an error.` : 'No datacenter has reported its workers.');
+}
