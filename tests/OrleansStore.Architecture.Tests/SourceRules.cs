@@ -17,11 +17,11 @@ internal static partial class SourceRules
     {
         ["tests/OrleansStore.Consensus.Tests/Conformance/VectorFolder.cs"] =
             "where the conformance vectors are absent, their tests are skipped and say where they looked",
-        ["tests/OrleansStore.Integration/Harness/ReleasedData.cs"] =
+        ["tests/OrleansStore.TestKit/Processes/ReleasedData.cs"] =
             "where the data of earlier releases are absent, their tests are skipped and say where they looked",
         ["tests/OrleansStore.Storage.Testing/Postgres/PostgresBinaries.cs"] = "where PostgreSQL is absent, its tests are skipped and say where they looked",
         ["tests/OrleansStore.Storage.Testing/Postgres/PostgresServer.cs"] = "which users there are, looked up only where PostgreSQL is present",
-        ["tests/OrleansStore.Cli.Tests/Support/ProgramFactAttribute.cs"] = "tests that need a program such as nginx are skipped if it is absent",
+        ["tests/OrleansStore.TestKit/ProgramFactAttribute.cs"] = "tests that need a program such as nginx are skipped if it is absent",
         ["tests/OrleansStore.Silo.Tests/MistakeTests.cs"] = "a datacenter name that is refused; nothing is opened",
         ["tests/OrleansStore.Integration/WebConsole/KeyTests.cs"] = "keys with dot segments; no path of a file",
         ["tests/OrleansStore.Http.Tests/KeyTests.cs"] = "keys with dot segments; no path of a file",

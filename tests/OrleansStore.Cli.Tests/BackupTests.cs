@@ -2,7 +2,6 @@ using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 
@@ -96,9 +95,9 @@ public sealed class BackupTests : IDisposable
     public async Task Mistake_IsRefused_BeforeAnythingIsSent(string arguments) =>
         (await new Ostore(new Uri($"http://127.0.0.1:{FreePorts.Take()}")).RunAsync(["backup", .. arguments.Split(' ')])).Ends(ExitCode.Usage);
 
-    private async Task<RealDatacenter> StartAsync(string name)
+    private async Task<HostedDatacenter> StartAsync(string name)
     {
-        var datacenter = await RealDatacenter.StartAsync(new EmbeddedOptions
+        var datacenter = await HostedDatacenter.StartAsync(new EmbeddedOptions
         {
             Datacenter = name,
             Peers = new Dictionary<string, PeerEndpoint> { [name] = new("127.0.0.1", FreePorts.Take()) },
@@ -110,7 +109,6 @@ public sealed class BackupTests : IDisposable
                 Keys = File.Exists(KeyFile) ? BackupKeyFile.Read(KeyFile) : null,
             },
         });
-        await Until.TrueAsync($"{name} is ready", () => datacenter.NotReadyReason is null);
         return datacenter;
     }
 }

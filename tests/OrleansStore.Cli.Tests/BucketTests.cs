@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary><c>ostore bucket</c>, through the client library and HTTP to a real store.</summary>
 [Trait("Category", "Integration")]
-public sealed class BucketTests(RealStore real) : IClassFixture<RealStore>
+public sealed class BucketTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>datacenter against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class DatacenterTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class DatacenterTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private const string Drained = """
         {"epoch":3,"done":true,"settledBuckets":8,"buckets":8,"datacenters":[{"id":1,"name":"dc1","weight":1,"state":"draining","buckets":0,"epoch":3}]}

@@ -1,5 +1,4 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
@@ -11,11 +10,11 @@ namespace OrleansStore.Cli.Tests;
 public sealed class DiskTests : IAsyncLifetime, IDisposable
 {
     private readonly TestFolder _folder = new();
-    private RealDatacenter _datacenter = null!;
+    private HostedDatacenter _datacenter = null!;
 
     public async Task InitializeAsync()
     {
-        _datacenter = await RealDatacenter.StartAsync(new EmbeddedOptions
+        _datacenter = await HostedDatacenter.StartAsync(new EmbeddedOptions
         {
             Datacenter = "east",
             Peers = new Dictionary<string, PeerEndpoint> { ["east"] = new("127.0.0.1", FreePorts.Take()) },
@@ -23,7 +22,6 @@ public sealed class DiskTests : IAsyncLifetime, IDisposable
             BucketCount = 2,
             Blocks = new BlockOptions { Directories = [$"{_folder.Path}/a", $"{_folder.Path}/b"], SweepInterval = TimeSpan.FromSeconds(1) },
         });
-        await Until.TrueAsync("the datacenter is ready", () => _datacenter.NotReadyReason is null);
     }
 
     public async Task DisposeAsync() => await _datacenter.DisposeAsync();

@@ -1,12 +1,11 @@
 using System.Text.RegularExpressions;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary><c>ostore edit</c> against a real store, with shell commands as editors.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed partial class EditTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed partial class EditTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
     private readonly string _key = $"edit/{Guid.NewGuid():N} $(x)";

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
@@ -66,9 +65,9 @@ public sealed class EncryptionTests : IDisposable
         Assert.Equal("unfinished", JsonSerializer.Deserialize<JsonElement>(result.Errors).GetProperty("code").GetString());
     }
 
-    private async Task<RealDatacenter> StartAsync(string name, EncryptionOptions encryption)
+    private async Task<HostedDatacenter> StartAsync(string name, EncryptionOptions encryption)
     {
-        var datacenter = await RealDatacenter.StartAsync(new EmbeddedOptions
+        var datacenter = await HostedDatacenter.StartAsync(new EmbeddedOptions
         {
             Datacenter = name,
             Peers = new Dictionary<string, PeerEndpoint> { [name] = new("127.0.0.1", FreePorts.Take()) },
@@ -76,7 +75,6 @@ public sealed class EncryptionTests : IDisposable
             BucketCount = 2,
             Encryption = encryption,
         });
-        await Until.TrueAsync($"{name} is ready", () => datacenter.NotReadyReason is null);
         return datacenter;
     }
 }

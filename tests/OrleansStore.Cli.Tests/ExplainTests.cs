@@ -1,12 +1,11 @@
 using OrleansStore.Cli.Explain;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary><c>ostore explain</c>, against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class ExplainTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class ExplainTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     [Fact]
     public async Task Put_ShowsEveryHop_ThroughEachDatacenter()

@@ -1,13 +1,12 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary><c>ostore file</c> against a real store. Each test has a directory of its own in the store, and one on disk.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class FileTests(RealStore real) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class FileTests(ReplicatedStoreFixture real) : IDisposable, IClassFixture<ReplicatedStoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
     private readonly HttpStore _store = real.Connect();

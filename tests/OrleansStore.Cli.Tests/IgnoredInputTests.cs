@@ -1,12 +1,11 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>A command does everything that it was given, or says what it left out.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class IgnoredInputTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class IgnoredInputTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

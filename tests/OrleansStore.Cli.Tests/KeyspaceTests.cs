@@ -1,12 +1,11 @@
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>Policies, from the command line through the client library and HTTP to a real store. It is one of its own: its topology changes.</summary>
 [Trait("Category", "Integration")]
-public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
+public sealed class KeyspaceTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class LeaseTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class LeaseTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly string _key = TestKeys.Unique();
     private readonly Ostore _ostore = new(real.Addresses);

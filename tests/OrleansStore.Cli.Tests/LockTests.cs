@@ -1,12 +1,11 @@
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>Commands that run under a lock.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class LockTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class LockTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly string _name = $"{{{TestKeys.Unique()}}}";
     private readonly Ostore _ostore = new(real.Addresses);

@@ -1,13 +1,12 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>Commands that run under several locks, and the list of locks. The tests have their own store, because they add a keyspace.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class NestedLockTests(RealStore real) : IClassFixture<RealStore>
+[Trait("Category", "Integration")]
+public sealed class NestedLockTests(StoreFixture real) : IClassFixture<StoreFixture>, IClassFixture<StoreFixture>
 {
     private readonly string _id = TestKeys.Unique();
 

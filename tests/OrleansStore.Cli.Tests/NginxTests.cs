@@ -3,13 +3,12 @@ using System.Text;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>The configuration in infra/nginx, in a real nginx.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Slow")]
-public sealed class NginxTests(RealStore real)
+[Trait("Category", "Slow")]
+public sealed class NginxTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private readonly string _prefix = TestKeys.Unique();
 
@@ -116,7 +115,7 @@ public sealed class NginxTests(RealStore real)
     [Fact]
     public void ReadTimeout_OutlastsTheLongestRequest()
     {
-        var line = File.ReadLines(Path.Combine(BuiltFiles.Root, "infra", "nginx", "orleansstore.conf"))
+        var line = File.ReadLines(Path.Combine(Repository.Root, "infra", "nginx", "orleansstore.conf"))
             .Single(static line => line.Contains("proxy_read_timeout", StringComparison.Ordinal));
         Assert.True(DurationOption.TryParse(line.Split(' ')[^1].TrimEnd(';'), out var timeout));
         Assert.True(timeout > new Http.HttpFacadeOptions().MaxTimeout);

@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>Many records at once: del and get with a prefix, and the short names of commands.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class PrefixTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class PrefixTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
     private readonly string _prefix = TestKeys.Unique() + "/";

@@ -2,13 +2,12 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>Every line of the tours in the documentation, typed into a shell: the tool as a process, against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Slow")]
-public sealed partial class ReadmeTests(RealStore real)
+[Trait("Category", "Slow")]
+public sealed partial class ReadmeTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     [LinuxFact]
     public async Task Tour_GoesAsItSays()
@@ -70,7 +69,7 @@ public sealed partial class ReadmeTests(RealStore real)
         using var folder = new TestFolder();
         var page = Path.Combine(folder.Path, "verify.html");
         var local = string.Join(',', Enumerable.Range(5101, 3).Select(port => $"http://127.0.0.1:{port}"));
-        var text = await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, "infra", "docs", "design", "testing.md"));
+        var text = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "infra", "docs", "design", "testing.md"));
         var lines = text.Replace("\\\n  ", "", StringComparison.Ordinal).Split('\n')
             .Where(line => line.StartsWith(tool + "verify ", StringComparison.Ordinal))
             .Select(line => line[tool.Length..].Replace("verify.html", page, StringComparison.Ordinal)
@@ -89,7 +88,7 @@ public sealed partial class ReadmeTests(RealStore real)
 
     private static List<(string Line, int Exit)> LinesOf(params IEnumerable<string> page)
     {
-        var text = File.ReadAllText(Path.Combine([BuiltFiles.Root, .. page]));
+        var text = File.ReadAllText(Path.Combine([Repository.Root, .. page]));
         return
         [
             .. ShellBlock().Matches(text)

@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>put, get and del against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class RecordTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class RecordTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private static readonly byte[] AllBytes = [.. Enumerable.Range(0, 256).Select(value => (byte)value), (byte)'\n', 0];
 

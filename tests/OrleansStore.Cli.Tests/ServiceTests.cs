@@ -1,10 +1,9 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class ServiceTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class ServiceTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly string _name = $"s{Guid.NewGuid():N}";
     private readonly Ostore _ostore = new(real.Addresses);

@@ -1,13 +1,12 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>status against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class StatusTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class StatusTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

@@ -1,12 +1,11 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>txn against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class TransactionTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class TransactionTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

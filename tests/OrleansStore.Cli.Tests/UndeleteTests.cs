@@ -1,14 +1,13 @@
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>
 /// Deletions that are taken back. The store is their own: in the one that others share, large values may have pushed the past out of the history.
 /// </summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class UndeleteTests(RealStore own) : IClassFixture<RealStore>
+[Trait("Category", "Integration")]
+public sealed class UndeleteTests(StoreFixture own) : IClassFixture<StoreFixture>, IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(own.Addresses);
 

@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>upgrade against a real store, and against one that is in the middle of it.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class UpgradeTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class UpgradeTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private const string Pending = """
         {"datacenter":"dc1","formatLevel":1,"newestLevel":2,"canGoBack":true,"risesAt":"2026-03-02T12:00:00.000Z","waitsFor":null,"new":[{}],

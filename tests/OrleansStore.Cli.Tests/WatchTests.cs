@@ -1,13 +1,12 @@
 using System.Text.Json;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>watch against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class WatchTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class WatchTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

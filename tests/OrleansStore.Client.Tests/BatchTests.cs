@@ -3,8 +3,8 @@ using OrleansStore.Client.Tests.Support;
 namespace OrleansStore.Client.Tests;
 
 /// <summary>PutManyAsync and GetManyAsync against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class BatchTests(RealStore real) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class BatchTests(StoreFixture real) : IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
     private readonly string _prefix = TestKeys.Unique();

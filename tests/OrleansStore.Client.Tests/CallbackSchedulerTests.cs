@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>Callbacks run on the scheduler of the caller, in every round.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class CallbackSchedulerTests(RealStore real) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class CallbackSchedulerTests(StoreFixture real) : IDisposable, IClassFixture<StoreFixture>
 {
     private const int Rounds = 3;
 

@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>Ranges over HTTP.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class HttpRangeTests(RealStore real) : RangeBehaviour, IDisposable
+[Trait("Category", "Integration")]
+public sealed class HttpRangeTests(StoreFixture real) : RangeBehaviour, IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
 

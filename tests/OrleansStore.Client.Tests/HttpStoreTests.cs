@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>The flavour over HTTP, against a real store of three datacenters.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class HttpStoreTests(RealStore real) : StoreBehaviour, IDisposable
+[Trait("Category", "Integration")]
+public sealed class HttpStoreTests(ReplicatedStoreFixture real) : StoreBehaviour, IDisposable, IClassFixture<ReplicatedStoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
 

@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>A keyspace behaves like a store of its own.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class KeyspaceStoreTests(RealStore real) : SpanningBehaviour, IAsyncLifetime
+[Trait("Category", "Integration")]
+public sealed class KeyspaceStoreTests(ReplicatedStoreFixture real) : SpanningBehaviour, IAsyncLifetime, IClassFixture<ReplicatedStoreFixture>
 {
     private const string Keyspace = "tests";
 

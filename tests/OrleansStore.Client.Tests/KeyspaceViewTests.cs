@@ -1,11 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 
 /// <summary>Other keyspaces are reached through any <see cref="IStore"/>.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class KeyspaceViewTests(RealStore real) : IAsyncLifetime
+[Trait("Category", "Integration")]
+public sealed class KeyspaceViewTests(StoreFixture real) : IAsyncLifetime, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
     private readonly string _keyspace = TestKeys.Unique() + "view";

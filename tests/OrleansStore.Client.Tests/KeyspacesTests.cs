@@ -1,11 +1,10 @@
 using System.Text;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 
 /// <summary>Keyspaces over HTTP, against a real store of three datacenters.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class KeyspacesTests(RealStore real) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class KeyspacesTests(ReplicatedStoreFixture real) : IDisposable, IClassFixture<ReplicatedStoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
     private readonly string _name = $"k{Guid.NewGuid():n}";

@@ -1,9 +1,7 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class LeaderCampaignTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class LeaderCampaignTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly string _name = TestKeys.Unique();
 

@@ -1,12 +1,10 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>A client that was given the address of one datacenter of a real store.</summary>
 [Trait("Category", "Integration")]
 public sealed class LearntEndpointTests : IAsyncLifetime, IDisposable
 {
-    private readonly RealStore _real = new();
+    private readonly ReplicatedStoreFixture _real = new();
 
     public async Task InitializeAsync()
     {

@@ -1,13 +1,11 @@
 using System.Diagnostics;
 using System.Text.Json;
-using OrleansStore.Client.Tests.Support;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Client.Tests;
 
 /// <summary>What a lock that nobody else wants costs, beside a put: both against three datacenters in this process, on real files.</summary>
-[Collection(RealStoreCollection.Name)]
-public sealed class LockCostTests(RealStore real, ITestOutputHelper output)
+public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper output) : IClassFixture<ReplicatedStoreFixture>
 {
     private const int WarmUp = 100;
 

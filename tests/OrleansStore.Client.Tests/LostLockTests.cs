@@ -1,11 +1,10 @@
 using OrleansStore.Client.Retries;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 
 /// <summary>What a process does whose lock is taken away.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class LostLockTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class LostLockTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     // Work that ends in good order because it is told to stop has not done what it was for.
     [Fact]

@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>A namespace behaves like a store of its own.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class NamespacedStoreTests(RealStore real) : StoreBehaviour, IDisposable
+[Trait("Category", "Integration")]
+public sealed class NamespacedStoreTests(StoreFixture real) : StoreBehaviour, IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
 

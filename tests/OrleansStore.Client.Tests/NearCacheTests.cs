@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 

@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>Overloads pass their cancellation token on, and do not capture calls that were written before they existed.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class OverloadTests(RealStore real) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class OverloadTests(StoreFixture real) : IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
     private readonly string _text = TestKeys.Unique() + "overloaded";

@@ -18,7 +18,7 @@ public sealed class PackageTests : IDisposable
         foreach (var project in new[] { "src/OrleansStore.Abstractions", "src/OrleansStore.Contract", "client/OrleansStore.Client" })
         {
             await BuiltFiles.RunAsync(
-                BuiltFiles.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo",
+                Repository.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo",
                 "-p:WithNet8=false");
         }
 

@@ -9,7 +9,7 @@ public sealed class RealFailureTests : IAsyncLifetime, IDisposable
     private const int Callers = 8;
     private const int WritesEach = 25;
 
-    private readonly RealStore _real = new();
+    private readonly ReplicatedStoreFixture _real = new();
     private readonly PartitionKey _partition = PartitionKey.FromText("p");
 
     public Task InitializeAsync() => _real.InitializeAsync();

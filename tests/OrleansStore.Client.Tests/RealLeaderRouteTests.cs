@@ -1,10 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class RealLeaderRouteTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class RealLeaderRouteTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     [Fact]
     public async Task Client_SendsEachKeyToItsLeader()

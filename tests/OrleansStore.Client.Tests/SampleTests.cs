@@ -1,10 +1,8 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>The samples run, as programs, against a real store, and say what they should.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class SampleTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class SampleTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     [Theory]
     [InlineData("QuickStart", "written", "read: hello", "not written: the condition failed", "outcome: Applied")]
@@ -21,7 +19,7 @@ public sealed class SampleTests(RealStore real)
         var words = command.Split(' ');
         var binary = BuiltFiles.Output($"client/samples/OrleansStore.Samples.{words[0]}");
 
-        var output = await BuiltFiles.RunAsync(BuiltFiles.Root, [binary, .. words[1..], .. real.Addresses.Select(address => address.ToString())]);
+        var output = await BuiltFiles.RunAsync(Repository.Root, [binary, .. words[1..], .. real.Addresses.Select(address => address.ToString())]);
 
         var said = output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(lines.Length, said.Length);

@@ -1,10 +1,7 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests;
 
 /// <summary>Transactions that read, compute and write: their limits, and answers that are lost.</summary>
-[Collection(RealStoreCollection.Name)]
-public sealed class TransactTests(RealStore real) : IDisposable
+public sealed class TransactTests(StoreFixture real) : IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
     private readonly string _id = TestKeys.Unique();

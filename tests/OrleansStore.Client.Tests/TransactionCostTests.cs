@@ -1,12 +1,10 @@
 using System.Diagnostics;
-using OrleansStore.Client.Tests.Support;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Client.Tests;
 
 /// <summary>What a transaction over two buckets costs, beside a put: both against three datacenters in this process, on real files.</summary>
-[Collection(RealStoreCollection.Name)]
-public sealed class TransactionCostTests(RealStore real, ITestOutputHelper output)
+public sealed class TransactionCostTests(ReplicatedStoreFixture real, ITestOutputHelper output) : IClassFixture<ReplicatedStoreFixture>
 {
     private const int Blocks = 6;
     private const int Keys = 100_000;

@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Consul.Tests;
 

@@ -4,7 +4,6 @@ using Consul;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Consul.Tests.Support;
 using OrleansStore.Http.Hosting;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Consul.Tests;
 

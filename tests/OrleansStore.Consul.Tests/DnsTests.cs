@@ -2,11 +2,9 @@ using System.Net;
 using DnsClient;
 using DnsClient.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Consul.Dns;
 using OrleansStore.Consul.Tests.Support;
 using OrleansStore.Discovery.Model;
-using OrleansStore.Integration.Harness;
 using Wire = DNS.Protocol;
 
 namespace OrleansStore.Consul.Tests;

@@ -7,7 +7,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Client;
 using OrleansStore.Etcd.Tests.Support;
 using OrleansStore.Http.Hosting;
-using OrleansStore.Integration.Harness;
 using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;

@@ -5,7 +5,6 @@ using OrleansStore.Etcd.Tests.Support;
 using OrleansStore.Http;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Fronts;
-using OrleansStore.Integration.Harness;
 using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using OrleansStore.Etcd.Tests.Support;
-using OrleansStore.Integration.Harness;
 using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;

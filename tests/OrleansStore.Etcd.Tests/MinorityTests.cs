@@ -1,7 +1,6 @@
 using Etcdserverpb;
 using Grpc.Core;
 using OrleansStore.Etcd.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Etcd.Tests;
 

@@ -2,7 +2,6 @@ using Etcdserverpb;
 using Grpc.Core;
 using OrleansStore.Etcd.Tests.Support;
 using OrleansStore.Etcd.Watches;
-using OrleansStore.Integration.Harness;
 using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;

@@ -1,6 +1,5 @@
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Status;
 

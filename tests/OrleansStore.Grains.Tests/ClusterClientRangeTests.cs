@@ -1,5 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Client.Tests;
 using OrleansStore.Grains.Tests.Harness;
 
 namespace OrleansStore.Grains.Tests;

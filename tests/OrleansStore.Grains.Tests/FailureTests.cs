@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;

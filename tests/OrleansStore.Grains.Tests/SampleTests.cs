@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Grains.Tests;
 

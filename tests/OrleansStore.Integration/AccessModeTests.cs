@@ -2,8 +2,6 @@ using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

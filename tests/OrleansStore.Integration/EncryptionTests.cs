@@ -1,6 +1,4 @@
 using System.Net;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using OrleansStore.Integration.Harness;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

@@ -1,4 +1,3 @@
-using OrleansStore.Integration.Harness;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Faults;
 using OrleansStore.Verification.Nemesis.Links;

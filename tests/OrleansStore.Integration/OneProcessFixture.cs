@@ -1,6 +1,3 @@
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
-
 namespace OrleansStore.Integration;
 
 /// <summary>Three datacenters in one process, for all tests of a class.</summary>

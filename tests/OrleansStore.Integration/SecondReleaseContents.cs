@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;

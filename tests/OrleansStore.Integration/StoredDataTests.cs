@@ -3,8 +3,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using OrleansStore.Integration.Harness;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;

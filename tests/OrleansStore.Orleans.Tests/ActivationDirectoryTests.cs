@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.GrainDirectory;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Orleans.Clustering;
 using OrleansStore.Orleans.Directories;
 using OrleansStore.Orleans.Tests.Support;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using Orleans.Storage;
 using OrleansStore.Client;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Orleans.State;
 using OrleansStore.Orleans.Tests.Support;
 using OrleansStore.Storage.Testing.Postgres;

@@ -1,5 +1,3 @@
-using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Orleans.Clustering;
 using OrleansStore.Orleans.Tests.Support;
 using Xunit.Abstractions;

@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Storage;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Orleans.Clustering;
 using OrleansStore.Orleans.Directories;
 using OrleansStore.Orleans.Reminders;

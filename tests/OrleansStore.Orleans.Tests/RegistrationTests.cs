@@ -6,7 +6,6 @@ using Orleans.Serialization;
 using Orleans.Storage;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Orleans.Tests.Support;
 using OrleansStore.Orleans.TestSilo;
 

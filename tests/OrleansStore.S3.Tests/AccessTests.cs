@@ -1,7 +1,6 @@
 using System.Net;
 using Amazon.S3;
 using OrleansStore.Client;
-using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Tests.Support;
 using OrleansStore.Service.Access.Tables;
 using static OrleansStore.S3.Tests.Support.S3Store;

@@ -1,6 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Tests.Support;
 
 namespace OrleansStore.S3.Tests;

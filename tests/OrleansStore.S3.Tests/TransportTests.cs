@@ -7,7 +7,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Hosting;
-using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Tests.Support;
 using static OrleansStore.S3.Tests.Support.S3Store;

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Transfer;
-using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Tests.Support;
 using static OrleansStore.S3.Tests.Support.S3Store;
 

@@ -2,13 +2,12 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Bench;
 
 /// <summary>bench as it is typed: against a real store, and against servers that fail.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class BenchTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private static readonly string[] Percentiles = ["p50", "p90", "p99", "p999", "max"];
     private static readonly string[] Cold = ["--duration", "3s", "--keys", "50", "--callers", "8", "--seed", "7", "--keep", "--warm-up", "0"];

@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Mirror;
 
 /// <summary>Mirrors a real etcd, which is driven with etcdctl.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Slow")]
-public sealed class EtcdMirrorTests(RealStore real) : IAsyncLifetime, IDisposable
+[Trait("Category", "Slow")]
+public sealed class EtcdMirrorTests(StoreFixture real) : IAsyncLifetime, IDisposable, IClassFixture<StoreFixture>
 {
     private const string Root = "root:secret";
 

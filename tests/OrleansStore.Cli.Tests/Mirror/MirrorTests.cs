@@ -4,12 +4,11 @@ using OrleansStore.Cli.Mirror;
 using OrleansStore.Cli.Mirror.Sources;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Mirror;
 
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class MirrorTests(RealStore real) : IAsyncLifetime, IDisposable
+[Trait("Category", "Integration")]
+public sealed class MirrorTests(StoreFixture real) : IAsyncLifetime, IDisposable, IClassFixture<StoreFixture>
 {
     private readonly string _keyspace = $"mirror-{Guid.NewGuid():N}";
     private readonly Ostore _ostore = new(real.Addresses);

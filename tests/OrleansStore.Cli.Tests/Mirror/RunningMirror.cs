@@ -1,6 +1,5 @@
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Mirror;
 

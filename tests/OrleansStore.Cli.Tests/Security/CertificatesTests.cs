@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 
 namespace OrleansStore.Cli.Tests.Security;

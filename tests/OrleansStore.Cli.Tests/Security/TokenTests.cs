@@ -1,6 +1,5 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Security;
 

@@ -1,11 +1,10 @@
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Supervision;
 
 /// <summary>How <c>ostore lock</c>, as a process, starts and stops its command.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Slow")]
-public sealed class LockedCommandTests(RealStore real)
+[Trait("Category", "Slow")]
+public sealed class LockedCommandTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     // A command with a background child and a daemon in another session. All three ignore SIGTERM.
     private const string StubbornFamily = """

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Support;
 

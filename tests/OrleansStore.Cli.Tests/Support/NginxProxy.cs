@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Support;
 
@@ -31,7 +30,7 @@ internal sealed class NginxProxy : IAsyncDisposable
 
     private NginxProxy(IReadOnlyList<Uri> upstreams)
     {
-        var site = File.ReadAllText(Path.Combine(BuiltFiles.Root, "infra", "nginx", "orleansstore.conf"));
+        var site = File.ReadAllText(Path.Combine(Repository.Root, "infra", "nginx", "orleansstore.conf"));
         foreach (var (port, address) in ((int[])[5101, 5102, 5103, 8080]).Zip(upstreams.Append(Address)))
         {
             Assert.Contains($"127.0.0.1:{port};", site);

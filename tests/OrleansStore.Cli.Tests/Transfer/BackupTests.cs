@@ -2,14 +2,13 @@ using System.Text;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Cli.Transfer;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
 /// <summary>Backups of a whole store. The tests have a store of their own, because an export holds the keyspaces of all tests that share it.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class BackupTests(RealStore own) : IClassFixture<RealStore>
+[Trait("Category", "Integration")]
+public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<ReplicatedStoreFixture>, IClassFixture<ReplicatedStoreFixture>
 {
     private readonly Ostore _ostore = new(own.Addresses);
 

@@ -2,13 +2,12 @@ using System.Net;
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
 /// <summary>Export and import of the records that the fronts keep for themselves.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class FrontRecordTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class FrontRecordTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

@@ -1,13 +1,12 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Cli.Transfer;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
 /// <summary>What other tools write, and what people save it as.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class ImportFormatTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private const string Consul = """[{"key":"PREFIXredis/100%","flags":0,"value":"NQ=="},{"key":"PREFIXempty","flags":42,"value":""}]""";
     private const string Etcd = """

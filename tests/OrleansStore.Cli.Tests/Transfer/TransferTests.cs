@@ -1,13 +1,12 @@
 using System.Text;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
 /// <summary>export and import against a real store.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class TransferTests(RealStore real)
+[Trait("Category", "Integration")]
+public sealed class TransferTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(real.Addresses);
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Embedded;

@@ -4,7 +4,6 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using OrleansStore.Http;
-using OrleansStore.Http.Tests.Support;
 using OrleansStore.Service;
 using OrleansStore.Service.Status;
 

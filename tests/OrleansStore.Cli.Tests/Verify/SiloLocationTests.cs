@@ -1,5 +1,4 @@
 using OrleansStore.Cli.Verify;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests.Verify;
 

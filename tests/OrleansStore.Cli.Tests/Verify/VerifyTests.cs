@@ -1,7 +1,5 @@
 using System.Text.Json;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Http.Tests.Support;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Faults;
 

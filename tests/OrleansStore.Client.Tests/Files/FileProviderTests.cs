@@ -9,8 +9,8 @@ using OrleansStore.Client.Tests.Support;
 namespace OrleansStore.Client.Tests.Files;
 
 /// <summary>The file provider, by itself and under the parts of ASP.NET Core that use one.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class FileProviderTests(RealStore real) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class FileProviderTests(StoreFixture real) : IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
     private readonly string _root = TestKeys.Unique();

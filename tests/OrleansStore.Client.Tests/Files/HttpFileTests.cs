@@ -3,8 +3,8 @@ using OrleansStore.Client.Tests.Support;
 namespace OrleansStore.Client.Tests.Files;
 
 /// <summary>Files over HTTP, against a real store. The tests use a namespace, so that every path passes through a view.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class HttpFileTests(RealStore real) : FileBehaviour, IDisposable
+[Trait("Category", "Integration")]
+public sealed class HttpFileTests(ReplicatedStoreFixture real) : FileBehaviour, IDisposable, IClassFixture<ReplicatedStoreFixture>
 {
     private readonly HttpStore _store = real.Connect();
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Guides;
 

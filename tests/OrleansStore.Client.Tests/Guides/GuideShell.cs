@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Guides;
 

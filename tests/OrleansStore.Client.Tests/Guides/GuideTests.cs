@@ -54,7 +54,7 @@ public sealed class GuideTests
 
     private static async Task RunAsync(string page, TimeSpan timeout)
     {
-        var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, page))).ReplaceLineEndings("\n"));
+        var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(Repository.Root, page))).ReplaceLineEndings("\n"));
         Assert.Contains(examples, example => example.Output is not null);
         using var shell = new GuideShell(timeout);
 

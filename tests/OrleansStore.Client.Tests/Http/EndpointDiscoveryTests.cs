@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Tests.Http;

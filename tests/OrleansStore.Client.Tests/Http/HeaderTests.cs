@@ -1,5 +1,3 @@
-using OrleansStore.Client.Tests.Support;
-
 namespace OrleansStore.Client.Tests.Http;
 
 /// <summary>What a proxy in front of the store asks for.</summary>

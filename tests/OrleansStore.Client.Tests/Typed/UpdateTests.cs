@@ -1,18 +1,17 @@
 using System.Text;
-using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Typed;
 
 /// <summary>Updates take effect once, whatever becomes of their writes.</summary>
-[Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class UpdateTests : IDisposable
+[Trait("Category", "Integration")]
+public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _real;
     private readonly FaultyStore _faulty;
     private readonly IStore<Counter> _counters;
     private readonly StoreKey _key = StoreKey.FromText(TestKeys.Unique() + "n");
 
-    public UpdateTests(RealStore real)
+    public UpdateTests(StoreFixture real)
     {
         _real = real.Connect();
         _faulty = new FaultyStore(_real);

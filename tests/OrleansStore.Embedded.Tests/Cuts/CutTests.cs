@@ -12,6 +12,7 @@ using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Testing;
+using OrleansStore.TestKit.Backups;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Cuts;

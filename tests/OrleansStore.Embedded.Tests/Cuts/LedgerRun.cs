@@ -5,6 +5,7 @@ using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
+using OrleansStore.TestKit.Backups;
 
 namespace OrleansStore.Embedded.Tests.Cuts;
 

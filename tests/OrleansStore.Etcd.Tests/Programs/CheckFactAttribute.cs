@@ -1,6 +1,3 @@
-using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Integration.Harness;
-
 namespace OrleansStore.Etcd.Tests.Programs;
 
 /// <summary>A test that runs a script from the folder that ORLEANSSTORE_CHECKS names, else from shared/checks beside the repository.</summary>

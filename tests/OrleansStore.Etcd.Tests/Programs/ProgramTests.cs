@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Etcd.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Etcd.Tests.Programs;
 

@@ -5,14 +5,12 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
 using OrleansStore.Http.Listening;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Service;
 
 namespace OrleansStore.Etcd.Tests.Support;

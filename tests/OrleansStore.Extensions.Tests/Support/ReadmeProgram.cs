@@ -18,7 +18,7 @@ internal sealed partial class ReadmeProgram : IDisposable
     /// <param name="generated">The code that the project's SDK would generate, such as its implicit usings.</param>
     public async Task CompileAsync(string page, Uri? address = null, string generated = "")
     {
-        var text = (await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, "client", page))).ReplaceLineEndings("\n");
+        var text = (await File.ReadAllTextAsync(Path.Combine(Repository.Root, "client", page))).ReplaceLineEndings("\n");
         var source = FirstBlock().Match(text).Groups[1].Value.Replace("http://127.0.0.1:5101", address?.ToString(), StringComparison.Ordinal);
         await File.WriteAllTextAsync(_folder.Child("Program.cs"), source);
         await File.WriteAllLinesAsync(_folder.Child("Generated.cs"), [.. ConsoleUsings.Select(name => $"global using {name};"), generated]);

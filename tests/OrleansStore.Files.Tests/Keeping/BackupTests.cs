@@ -1,9 +1,9 @@
-using OrleansStore.Embedded.Tests.Cuts;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Records;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Tests.Harness;
+using OrleansStore.TestKit.Backups;
 using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans.Calls;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;

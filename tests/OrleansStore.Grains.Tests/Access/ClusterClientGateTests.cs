@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Core.Internal;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Buckets;

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Service.Access.Audit;
 using OrleansStore.Service.Access.Changes;

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Service.Access;

@@ -3,12 +3,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Storage.Testing.Postgres;
-using SiloRun = OrleansStore.Integration.Harness.SiloRun;
 
 namespace OrleansStore.Grains.Tests.Backups;
 

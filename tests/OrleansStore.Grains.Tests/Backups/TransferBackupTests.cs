@@ -1,6 +1,5 @@
 using System.Net;
 using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Grains.Tests.Backups;

@@ -1,6 +1,5 @@
 using Orleans.Core.Internal;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Replicas;

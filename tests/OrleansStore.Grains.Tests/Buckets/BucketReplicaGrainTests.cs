@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Tests.Harness;

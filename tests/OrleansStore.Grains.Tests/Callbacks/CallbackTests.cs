@@ -1,4 +1,3 @@
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Tests.Harness;
 
 namespace OrleansStore.Grains.Tests.Callbacks;

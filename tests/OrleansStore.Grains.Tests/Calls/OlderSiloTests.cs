@@ -1,7 +1,6 @@
 using System.Reflection;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Tests.Calls;

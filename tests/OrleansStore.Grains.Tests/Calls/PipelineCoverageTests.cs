@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Grains.Abstractions;

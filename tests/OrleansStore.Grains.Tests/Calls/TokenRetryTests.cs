@@ -1,6 +1,5 @@
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Tests.Calls;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using OrleansStore.Client;
 using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Grains.Tests.Calls;
 

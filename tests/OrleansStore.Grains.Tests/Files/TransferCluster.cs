@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Files;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions.Files;
 
 namespace OrleansStore.Grains.Tests.Files;

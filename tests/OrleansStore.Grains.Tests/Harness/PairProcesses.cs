@@ -1,5 +1,4 @@
 using Npgsql;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Storage.Testing.Postgres;
 
 namespace OrleansStore.Grains.Tests.Harness;

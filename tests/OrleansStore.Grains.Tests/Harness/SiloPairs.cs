@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Storage.Testing.Postgres;
 

@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Service.Availability;

@@ -1,5 +1,4 @@
 using Orleans.Core.Internal;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Requests;

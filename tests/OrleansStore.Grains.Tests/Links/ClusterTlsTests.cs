@@ -5,7 +5,6 @@ using Orleans.Configuration;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Grains.Tests.Links;
 
@@ -33,8 +32,8 @@ public sealed class ClusterTlsTests : IDisposable
         _trustsRoot = trustsRoot;
         var options = new OrleansDatacenterOptions
         {
-            SiloPort = Client.Tests.Support.FreePorts.Take(),
-            GatewayPort = Client.Tests.Support.FreePorts.Take(),
+            SiloPort = FreePorts.Take(),
+            GatewayPort = FreePorts.Take(),
             Store = new OrleansStoreOptions { Datacenter = "dc2", DataDirectory = _folder.Path, Security = Security("dc2") },
         };
         await using var datacenter = await OrleansDatacenter.StartAsync(options, NullLoggerFactory.Instance);

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Grains.Hosting;
 
 namespace OrleansStore.Grains.Tests.Links;

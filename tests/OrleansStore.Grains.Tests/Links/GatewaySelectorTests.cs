@@ -1,6 +1,5 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Links;
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Hosting;
 

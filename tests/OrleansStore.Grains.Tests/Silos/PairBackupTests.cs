@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Security.Claims;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Embedded.Tests.Cuts;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Storage.Testing.Postgres;
+using OrleansStore.TestKit.Backups;
 using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.Grains.Tests.Silos;

@@ -1,5 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Client.Tests;
 using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.Grains.Tests.Silos;

@@ -6,7 +6,6 @@ using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing.Postgres;
 using RequestContext = OrleansStore.Service.RequestContext;
-using Until = OrleansStore.Client.Tests.Support.Until;
 
 namespace OrleansStore.Grains.Tests.Silos;
 

@@ -1,5 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing.Postgres;

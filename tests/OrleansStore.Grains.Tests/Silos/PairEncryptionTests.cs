@@ -1,6 +1,5 @@
 using System.Net;
 using Npgsql;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Storage.Testing.Postgres;
 
 namespace OrleansStore.Grains.Tests.Silos;

@@ -7,12 +7,10 @@ using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Silos;
 using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing.Postgres;
 using RequestContext = OrleansStore.Service.RequestContext;
-using Until = OrleansStore.Client.Tests.Support.Until;
 
 namespace OrleansStore.Grains.Tests.Silos;
 

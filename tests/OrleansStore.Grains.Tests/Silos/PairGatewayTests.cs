@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Configuration;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Links;
 using OrleansStore.Grains.Tests.Harness;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Storage.Testing.Postgres;
 using Xunit.Abstractions;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing.Postgres;

@@ -1,7 +1,6 @@
 using OrleansStore.Client;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Storage.Testing.Postgres;
 
 namespace OrleansStore.Grains.Tests.Silos;

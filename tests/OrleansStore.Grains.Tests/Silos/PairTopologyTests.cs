@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using System.Text;
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service;

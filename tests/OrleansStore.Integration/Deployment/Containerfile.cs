@@ -1,5 +1,3 @@
-using OrleansStore.Integration.Harness;
-
 namespace OrleansStore.Integration.Deployment;
 
 /// <summary>The instructions of <c>infra/container/Containerfile</c>.</summary>

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration.Deployment;
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration.Deployment;
 

@@ -3,8 +3,6 @@ using System.Text;
 using Etcdserverpb;
 using Grpc.Core;
 using Grpc.Net.Client;
-using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Histories;
 using OrleansStore.Verification.Invariants;

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Text;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration.Tracing;
 

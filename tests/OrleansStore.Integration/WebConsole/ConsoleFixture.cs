@@ -4,8 +4,6 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Playwright;
-using OrleansStore.Grains.Tests.Harness;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration.WebConsole;
 

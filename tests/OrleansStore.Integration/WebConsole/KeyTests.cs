@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Playwright;
-using OrleansStore.Integration.Harness;
 using static Microsoft.Playwright.Assertions;
 
 namespace OrleansStore.Integration.WebConsole;

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
-using OrleansStore.Integration.Harness;
 using static Microsoft.Playwright.Assertions;
 
 namespace OrleansStore.Integration.WebConsole;

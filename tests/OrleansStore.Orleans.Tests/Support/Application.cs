@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using OrleansStore.Client;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Orleans.TestSilo;
 
 namespace OrleansStore.Orleans.Tests.Support;

@@ -7,7 +7,6 @@ using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Http.Hosting;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Orleans.Records;
 using OrleansStore.Orleans.State;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using OrleansStore.Cli.Tests.Support;
 
 namespace OrleansStore.S3.Tests.Clients;
 

@@ -1,7 +1,4 @@
 using System.Security.Cryptography;
-using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Tests.Support;
 
 namespace OrleansStore.S3.Tests.Clients;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Amazon.S3;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Silo.Hosting;
 
 namespace OrleansStore.Silo.Tests.Matrix;

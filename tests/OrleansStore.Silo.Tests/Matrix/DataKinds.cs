@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Amazon.S3.Model;
-using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Silo.Tests.Matrix;
 

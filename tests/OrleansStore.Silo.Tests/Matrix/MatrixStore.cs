@@ -2,8 +2,6 @@ using System.Collections;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Tests.Support;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Service.Memory;
 using OrleansStore.Silo.Hosting;
 using OrleansStore.Silo.Limits;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using OrleansStore.Integration.Harness;
 using OrleansStore.Service.Memory;
 
 namespace OrleansStore.Silo.Tests.Matrix;

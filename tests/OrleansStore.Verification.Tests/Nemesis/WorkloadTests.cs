@@ -1,5 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Client.Tests.Support;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Workload;
 

@@ -7,8 +7,8 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 internal static class FreePorts
 {
     // This range is below the ephemeral ports, so an outgoing connection cannot take a port while its process restarts.
-    private const int First = 15_000;
-    private const int End = 30_000;
+    private const int First = 10_000;
+    private const int End = 20_000;
 
     /// <summary>Finds ports.</summary>
     /// <param name="count">The number of distinct ports.</param>

@@ -1,0 +1,138 @@
+using System.Text;
+
+namespace OrleansStore.TestKit.Behaviours;
+
+/// <summary>Counts, watches from a revision and ranges in transactions, through any kind of <see cref="IStore"/>.</summary>
+public abstract class RangeBehaviour
+{
+    private readonly string _prefix = $"{{{TestKeys.Unique()}}}/";
+
+    /// <summary>The store, which has several buckets; owned by the derived class.</summary>
+    protected abstract IStore Store { get; }
+
+    [Fact]
+    public async Task Count_AddsAllBuckets_AndExcludesTheEnd()
+    {
+        var prefix = TestKeys.Unique();
+        await Store.CommitAsync(new([], [.. Enumerable.Range(10, 30).Select(number => Operation.Put($"{prefix}{number}", "v"))])).ThrowIfNotApplied();
+
+        var bounds = new ScanOptions { Start = Encoding.UTF8.GetBytes($"{prefix}15"), End = Encoding.UTF8.GetBytes($"{prefix}20"), PageSize = 2 };
+        Assert.Equal(new RecordCount(30, null), await Store.CountAsync(prefix));
+        Assert.Equal(5, (await Store.CountAsync(bounds)).Count);
+        Assert.Equal(0, (await Store.CountAsync(bounds with { Start = bounds.End, End = bounds.Start })).Count);
+    }
+
+    [Fact]
+    public async Task CountScanAndWatch_MeetAtOneRevision()
+    {
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await FillAsync("a", "b");
+        var (count, revision) = await Store.CountAsync(_prefix);
+        var deleted = (await Store.DeleteAsync(Key("a"))).ThrowIfNotApplied();
+
+        var past = ScanOptions.OfPrefix(_prefix) with { Revision = revision };
+        Assert.Equal((2, 2, 2), (count, (await Store.CountAsync(past)).Count, await Store.ScanAsync(past).CountAsync()));
+        var first = await Store.WatchAsync(WatchRequest.ForPrefix(_prefix) with { FromRevision = revision!.Value.Next }, stop.Token)
+            .FirstAsync(static next => next.Changes is not null);
+        Assert.Equal(new RecordChange(RecordChangeKind.Delete, Key("a"), deleted.Revision, null), Assert.Single(first.Changes!.Changes));
+    }
+
+    [Fact]
+    public async Task Watch_SkipsChangesBeforeAFutureRevision_AlsoWhenItIsResumed()
+    {
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var start = new Revision((await FillAsync("a")).Value + 5);
+        var open = await Store.WatchAsync(WatchRequest.ForPrefix(_prefix) with { FromRevision = start }, stop.Token).FirstAsync();
+        List<Revision> written = [];
+        while (written.Count == 0 || written[^1] < start)
+        {
+            written.Add(await FillAsync("a"));
+        }
+
+        var resumed = Store.WatchAsync(WatchRequest.ForPrefix(_prefix) with { From = open.Token }, stop.Token);
+
+        Assert.Equal(written[^1], (await resumed.FirstAsync(static next => next.Changes is not null)).Changes!.Revision);
+    }
+
+    [Fact]
+    public async Task RevisionOrRange_IsRefused_ForKeysOfSeveralBuckets()
+    {
+        var watch = Store.WatchAsync(WatchRequest.ForPrefix(TestKeys.Unique()) with { FromRevision = new Revision(1) });
+        var deletion = Transaction.Of(Operation.DeleteRange(KeyRange.OfPrefix(TestKeys.Unique())));
+
+        Assert.Equal(ErrorCode.CrossBucket, (await Assert.ThrowsAsync<StoreException>(async () => await watch.FirstAsync())).Code);
+        Assert.Equal(ErrorCode.CrossBucket, (await Assert.ThrowsAsync<StoreException>(async () => await Store.CommitAsync(deletion))).Code);
+    }
+
+    [Fact]
+    public async Task Transaction_ReplacesARange_AndReadsTheStateBeforeIt_Once()
+    {
+        await FillAsync("a", "b", "c", "d");
+        var replace = Store.Transact().Then(Operation.DeleteRange(Range("b", "d"))).Put(Key("b"), "new")
+            .Then(Operation.GetRange(Range("b", "z"), limit: 2)).Then(Operation.CountRange(Range("a", "d")));
+        var once = new WriteOptions { IdempotencyKey = Guid.NewGuid().ToString() };
+
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var applied = (await replace.CommitAsync(once)).ThrowIfNotApplied();
+
+            Assert.Equal([OperationOutcome.RangeDeleted, OperationOutcome.Created, OperationOutcome.Read, OperationOutcome.Read], applied.Operations.ToList());
+            Assert.Equal([2, null, null, 3], applied.Results.Select(static result => result.Number));
+            Assert.Equal([$"{Key("b")}=old", $"{Key("c")}=old"], applied.Results[2].Items.Select(static item => $"{item.Key}={item.GetText()}"));
+            Assert.True(applied is { HasChanged: true, Results: [_, _, { HasMore: true }, _] });
+        }
+
+        Assert.Equal(["old", "new", "old"], await Store.ScanAsync(_prefix).Select(static item => item.GetText()).ToListAsync());
+        Assert.False((await Store.CommitAsync(Transaction.Of(Operation.DeleteRange(Range("x", "y"))))).ThrowIfNotApplied().HasChanged);
+    }
+
+    [Fact]
+    public async Task Guards_DecideAlike_WithAndWithoutARange()
+    {
+        var revision = await FillAsync("a", "b");
+        var (value, some, none) = (Encoding.UTF8.GetBytes("old"), Key(""), Key("z"));
+        List<Guard> guards = [];
+        foreach (var key in (StoreKey[])[Key("a"), none])
+        {
+            guards.AddRange(Guard.Exists(key), Guard.NotExists(key), Guard.RevisionIn(key, revision), Guard.RevisionNotIn(key, revision));
+            guards.AddRange(Enum.GetValues<CompareOperator>().Select(op => Guard.Compare(key, op, value)));
+            guards.Add(Guard.CompareLease(key, CompareOperator.NotEqual, null));
+        }
+
+        foreach (var (prefix, op) in ((StoreKey[])[some, none]).SelectMany(prefix => Enum.GetValues<CompareOperator>().Select(op => (prefix, op))))
+        {
+            guards.AddRange(Guard.CompareRange(prefix, op, value), Guard.CompareRange(prefix, CompareField.Count, op, 2));
+            guards.AddRange(Guard.CompareRange(prefix, CompareField.Version, op, 1), Guard.CompareRange(prefix, CompareField.Revision, op, ulong.MaxValue));
+            guards.Add(Guard.CompareRangeLease(prefix, op == CompareOperator.Equal ? op : CompareOperator.NotEqual, null));
+        }
+
+        foreach (var guard in guards)
+        {
+            var plain = await Store.Transact().When(guard).Get(none).Else().CommitAsync().ThrowIfNotApplied();
+            var ranged = await Store.Transact().When(guard).Then(Operation.CountRange(Range("a", "b"))).Else().CommitAsync().ThrowIfNotApplied();
+            Assert.True(plain.Succeeded == ranged.Succeeded, $"{guard.Kind} {guard.Key} {guard.Field} {guard.Operator}");
+        }
+    }
+
+    [Fact]
+    public async Task Transaction_NamesTheGuardThatFailed_AndChangesNothing()
+    {
+        await FillAsync("a", "b");
+
+        var outcome = await Store.Transact()
+            .When(Guard.CompareRange(Range("a", "b"), CompareField.Count, CompareOperator.Equal, 1))
+            .When(Guard.CompareRange(Range("b", "c"), CompareField.Count, CompareOperator.Equal, 0))
+            .Then(Operation.DeleteRange(KeyRange.OfPrefix(_prefix))).CommitAsync();
+
+        Assert.Equal(1, Assert.IsType<WriteOutcome.PreconditionFailed>(outcome).FailedGuard);
+        Assert.Equal(2, (await Store.CountAsync(_prefix)).Count);
+        Assert.Throws<ArgumentException>(() => Store.Transact().Increment(Key("n")).Then(Operation.DeleteRange(Range("a", "b"))).Build());
+    }
+
+    private StoreKey Key(string name) => StoreKey.FromText(_prefix + name);
+
+    private KeyRange Range(string start, string end) => KeyRange.Between(_prefix + start, _prefix + end);
+
+    private async Task<Revision> FillAsync(params string[] names) =>
+        (await Store.CommitAsync(new Transaction([], [.. names.Select(name => Operation.Put(Key(name), "old"))]))).ThrowIfNotApplied().Revision;
+}

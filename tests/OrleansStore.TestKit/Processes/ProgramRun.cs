@@ -1,0 +1,33 @@
+using System.Diagnostics;
+
+namespace OrleansStore.TestKit.Processes;
+
+/// <summary>A process of another program. Disposing of it kills the process.</summary>
+internal sealed class ProgramRun : IAsyncDisposable
+{
+    private readonly Process _process;
+    private readonly Task<string[]> _output;
+
+    public ProgramRun(string folder, string program, params string[] arguments)
+    {
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
+        _process = Process.Start(start)!;
+        _output = Task.WhenAll(_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
+    }
+
+    /// <summary>Runs a program to its end, and fails the test with its output unless it succeeds.</summary>
+    public static async Task SucceedAsync(string folder, string program, params string[] arguments)
+    {
+        await using var run = new ProgramRun(folder, program, arguments);
+        await run._process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+        Assert.True(run._process.ExitCode == 0, string.Concat(await run._output));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.Kill();
+        await _process.WaitForExitAsync();
+        await _output;
+        _process.Dispose();
+    }
+}
