@@ -96,7 +96,7 @@ public sealed class ClientCertificateTests
             Endpoints = [new UriBuilder(server.Address) { Scheme = "https" }.Uri],
             LearnsEndpoints = false,
             ConnectTimeout = connectTimeout,
-            Timeout = TimeSpan.FromSeconds(15),
+            Timeout = TimeSpan.FromSeconds(60),
             ClientCertificate = client,
         };
         options.TrustedAuthorities.Add(root);

@@ -30,8 +30,7 @@ public sealed class DatacenterTests(ReplicatedStoreFixture real) : IClassFixture
     [Fact]
     public async Task List_ShowsWhereBucketsAre_AndDrain_IsRefusedWhereCopiesWouldGo()
     {
-        // The registry of services adds one bucket if another test has used it.
-        Assert.Matches("^all 1[67] buckets are where they should be$", (await _ostore.RunAsync("datacenter", "list")).Ends(ExitCode.Ok).Lines[0]);
+        Assert.Equal("all 16 buckets are where they should be", (await _ostore.RunAsync("datacenter", "list")).Ends(ExitCode.Ok).Lines[0]);
         Assert.Contains("Add another datacenter first", (await _ostore.RunAsync("datacenter", "drain", "dc1")).Ends(ExitCode.Failed).Errors);
         (await _ostore.RunAsync("datacenter", "drain")).Ends(ExitCode.Usage);
         (await _ostore.RunAsync("datacenter", "drain", "dc1", "--weight", "2")).Ends(ExitCode.Usage);

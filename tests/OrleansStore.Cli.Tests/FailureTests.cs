@@ -13,7 +13,7 @@ public sealed class FailureTests
         Uri[] nobody = [new($"http://127.0.0.1:{FreePorts.Take()}"), new($"http://127.0.0.1:{FreePorts.Take()}")];
         foreach (var arguments in new string[][] { ["get", "a"], ["put", "a", "v"], ["scan"], ["status"], ["export"] })
         {
-            var failed = (await new Ostore(nobody).RunAsync([.. arguments, "--timeout", "200ms"])).Ends(ExitCode.Unavailable);
+            var failed = (await new Ostore(nobody) { Time = new SteppedTime() }.RunAsync([.. arguments, "--timeout", "200ms"])).Ends(ExitCode.Unavailable);
 
             Assert.Empty(failed.Bytes);
             Assert.All(nobody, endpoint => Assert.Contains($"{endpoint.Authority} refuses connections", failed.Errors));

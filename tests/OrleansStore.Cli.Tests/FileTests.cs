@@ -170,7 +170,9 @@ public sealed class FileTests(ReplicatedStoreFixture real) : IDisposable, IClass
     {
         string[] command = ["bench", "mixed", "--files", "--keys", "4", "--callers", "2", "--duration", "200ms", "--warm-up", "0s", "-n", "b", "-o", "json"];
 
-        Assert.True((await _ostore.RunAsync(command)).Ends(ExitCode.Ok).Json.TryGetProperty("fileMebibytesPerSecond", out _));
+        var ostore = new Ostore(real.Addresses) { Time = new CountingClock() };
+
+        Assert.True((await ostore.RunAsync(command)).Ends(ExitCode.Ok).Json.TryGetProperty("fileMebibytesPerSecond", out _));
 
         Assert.Empty(await _store.Namespace("b").Files.ListAsync().ToListAsync());
         Assert.NotEmpty(await _store.Namespace("b").Files.ListAsync("", new() { ListsDeleted = true }).ToListAsync());

@@ -44,7 +44,7 @@ public sealed class LockTests(StoreFixture real) : IClassFixture<StoreFixture>
     {
         using var store = real.Connect();
         var running = _ostore.RunAsync("lock", _name, "--ttl", "1s", "--timeout", "60s", "--", "sleep", "600");
-        await Until.TrueAsync("the lock is held", async () => await store.FindLockAsync(_name) is not null);
+        await Until.TrueAsync("the lock is held or has expired", async () => await store.FindLockAsync(_name) is not null || running.IsCompleted);
         using var http = new HttpClient();
         await http.DeleteAsync(new Uri(real.Addresses[0], $"/v1/locks/{Uri.EscapeDataString(_name)}?force=true"));
         Assert.Contains("lock was lost", (await running).Ends(ExitCode.PreconditionFailed).Errors);

@@ -6,7 +6,7 @@ namespace OrleansStore.Cli.Tests;
 
 /// <summary>Commands that run under several locks, and the list of locks. The tests have their own store, because they add a keyspace.</summary>
 [Trait("Category", "Integration")]
-public sealed class NestedLockTests(StoreFixture real) : IClassFixture<StoreFixture>, IClassFixture<StoreFixture>
+public sealed class NestedLockTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private readonly string _id = TestKeys.Unique();
 

@@ -17,8 +17,10 @@ public sealed class PipeTests
     public async Task Command_EndsWith1AndWithoutAWord_WhenNobodyReadsItsOutput(string arguments)
     {
         // Pages that never end.
-        await using var server = new ScriptedServer(request => request.Target.StartsWith("/v1/kv?", StringComparison.Ordinal) ? ScriptedReply.Of(200, Page)
-            : ScriptedReply.Value("x"));
+        await using var server = new ScriptedServer(request =>
+            request.Target.StartsWith("/v1/kv?", StringComparison.Ordinal) ? ScriptedReply.Of(200, Page)
+            : request.Target == "/v1/kv/a" ? ScriptedReply.Value("x")
+            : ScriptedReply.Problem(404, "not-found"));
 
         Assert.Equal(((int)ExitCode.Failed, "", ""), await RunAsync($"exec 3> >(:); wait $!; ostore {arguments} >&3", server.Address));
     }

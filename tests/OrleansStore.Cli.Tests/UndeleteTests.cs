@@ -3,11 +3,9 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Tests;
 
-/// <summary>
-/// Deletions that are taken back. The store is their own: in the one that others share, large values may have pushed the past out of the history.
-/// </summary>
+/// <summary>Deletions that are taken back.</summary>
 [Trait("Category", "Integration")]
-public sealed class UndeleteTests(StoreFixture own) : IClassFixture<StoreFixture>, IClassFixture<StoreFixture>
+public sealed class UndeleteTests(StoreFixture own) : IClassFixture<StoreFixture>
 {
     private readonly Ostore _ostore = new(own.Addresses);
 

@@ -9,6 +9,9 @@ namespace OrleansStore.Client.Tests;
 [Trait("Category", "Unit")]
 public sealed class IgnoredOutcomeAnalyzerTests
 {
+    private static readonly MetadataReference[] References =
+        [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(path => MetadataReference.CreateFromFile(path))];
+
     [Theory]
     [InlineData("await store.PutAsync(key, value);", "ThrowIfNotApplied")]
     [InlineData("await store.DeleteAsync(key).ConfigureAwait(false);", "ThrowIfNotApplied")]
@@ -34,10 +37,8 @@ public sealed class IgnoredOutcomeAnalyzerTests
                 }
             }
             """;
-        var references = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Select(path => MetadataReference.CreateFromFile(path));
         var compilation = CSharpCompilation.Create(
-            "Program", [CSharpSyntaxTree.ParseText(program)], references, new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
+            "Program", [CSharpSyntaxTree.ParseText(program)], References, new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
         Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
 
         var found = await compilation.WithAnalyzers([new IgnoredOutcomeAnalyzer()]).GetAnalyzerDiagnosticsAsync();

@@ -1,7 +1,7 @@
 namespace OrleansStore.Client.Tests;
 
 /// <summary>A keyspace behaves like a store of its own.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class KeyspaceStoreTests(ReplicatedStoreFixture real) : SpanningBehaviour, IAsyncLifetime, IClassFixture<ReplicatedStoreFixture>
 {
     private const string Keyspace = "tests";

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace OrleansStore.Client.Tests;
 
-/// <summary>What a lock that nobody else wants costs, beside a put: both against three datacenters in this process, on real files.</summary>
+/// <summary>What a lock that nobody else wants costs, beside a put: both against three datacenters in memory.</summary>
 public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper output) : IClassFixture<ReplicatedStoreFixture>
 {
     private const int WarmUp = 100;

@@ -1,7 +1,7 @@
 namespace OrleansStore.Client.Tests;
 
 /// <summary>A namespace behaves like a store of its own.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class NamespacedStoreTests(StoreFixture real) : StoreBehaviour, IDisposable, IClassFixture<StoreFixture>
 {
     private readonly HttpStore _store = real.Connect();

@@ -63,7 +63,7 @@ public sealed class OptionsTests
     {
         await using var server = ScriptedServer.Answering(ScriptedReply.Value("x"));
         var services = new ServiceCollection();
-        services.AddOrleansStore(options => options.Endpoints.Add(server.Address)).Configure(options => options.Timeout = TimeSpan.FromSeconds(3));
+        services.AddOrleansStore(options => options.Endpoints.Add(server.Address)).Configure(options => options.Timeout = CallOptions.MaxTimeout);
         var provider = services.BuildServiceProvider();
         provider.GetRequiredService<IStartupValidator>().Validate();
         var store = provider.GetRequiredService<IStore>();

@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace OrleansStore.Client.Tests;
 
 /// <summary>What the client costs: requests a second against a server that does nothing.</summary>
-[Collection(AloneCollection.Name), Trait("Category", "Slow")]
+[Collection(AloneCollection.Name), Trait("Category", "Slow"), Trait("Category", "Long")]
 public sealed class ThroughputTests(ITestOutputHelper output)
 {
     private const int Callers = 64;

@@ -9,6 +9,21 @@ public sealed class TransactTests(StoreFixture real) : IDisposable, IClassFixtur
     public void Dispose() => _store.Dispose();
 
     [Fact]
+    public async Task Transact_SaysSo_WhenOthersAreAlwaysFaster()
+    {
+        var rounds = 0;
+        var e = await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(async tx =>
+        {
+            rounds++;
+            await tx.GetAsync("contended");
+            await _store.PutAsync("contended", $"{rounds}").ThrowIfNotApplied();
+            tx.Put("never", "x");
+        }));
+        Assert.Equal((ErrorCode.Throttled, true, TransactExtensions.MaxRounds), (e.Code, e.IsTransient, rounds));
+        Assert.Null(await _store.GetAsync("never"));
+    }
+
+    [Fact]
     public async Task Round_IsRefusedAtOnce_PastItsLimits()
     {
         await _store.TransactAsync(async tx =>

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace OrleansStore.Client.Tests;
 
-/// <summary>What a transaction over two buckets costs, beside a put: both against three datacenters in this process, on real files.</summary>
+/// <summary>What a transaction over two buckets costs, beside a put: both against three datacenters in memory.</summary>
 public sealed class TransactionCostTests(ReplicatedStoreFixture real, ITestOutputHelper output) : IClassFixture<ReplicatedStoreFixture>
 {
     private const int Blocks = 6;

@@ -8,8 +8,7 @@ using OrleansStore.Http.Hosting;
 namespace OrleansStore.Consul.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class AccessTests(ConsulStore store)
+public sealed class AccessTests(ConsulFixture store) : IClassFixture<ConsulFixture>
 {
     [Fact]
     public async Task EveryRouteButTheStatus_RefusesAnUnknownToken()
@@ -84,7 +83,7 @@ public sealed class AccessTests(ConsulStore store)
     {
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { DefaultRequestHeaders = { { "X-Consul-Token", "" } } };
 
-        Assert.Equal("[]", await client.GetStringAsync($"{store.Endpoint}/v1/health/service/{ConsulStore.PublicPrefix}none?token="));
+        Assert.Equal("[]", await client.GetStringAsync($"{store.Endpoint}/v1/health/service/{ConsulFixture.PublicPrefix}none?token="));
         Assert.Equal(HttpStatusCode.Forbidden, (await client.GetAsync($"{store.Endpoint}/v1/kv/a")).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await client.PutAsync($"{store.Endpoint}/v1/session/create", null)).StatusCode);
     }

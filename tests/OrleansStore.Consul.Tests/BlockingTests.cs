@@ -5,8 +5,7 @@ using OrleansStore.Consul.Tests.Support;
 namespace OrleansStore.Consul.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class BlockingTests(ConsulStore store)
+public sealed class BlockingTests(ConsulFixture store) : IClassFixture<ConsulFixture>
 {
     private IKVEndpoint KV => store.Client.KV;
 

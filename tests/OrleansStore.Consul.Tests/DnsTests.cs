@@ -10,8 +10,7 @@ using Wire = DNS.Protocol;
 namespace OrleansStore.Consul.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class DnsTests(ConsulStore store)
+public sealed class DnsTests(ConsulFixture store) : IClassFixture<ConsulFixture>
 {
     [Theory]
     [InlineData(false)]
@@ -124,7 +123,8 @@ public sealed class DnsTests(ConsulStore store)
         Assert.Equal(expected, services.Additionals.ARecords().Select(static record => record.Address));
     }
 
-    [LinuxFact]
+    // This binds 127.0.0.2, which no test of the default run may do.
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task EachLocalAddress_GetsOneSocket_WhichIsServedToo()
     {
         var (number, second, served) = (FreePorts.Take(), IPAddress.Parse("127.0.0.2"), 0);

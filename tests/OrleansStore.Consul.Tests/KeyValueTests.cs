@@ -1,12 +1,11 @@
 using Consul;
 using OrleansStore.Consul.Tests.Support;
-using static OrleansStore.Consul.Tests.Support.ConsulStore;
+using static OrleansStore.Consul.Tests.Support.ConsulFixture;
 
 namespace OrleansStore.Consul.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class KeyValueTests(ConsulStore store)
+public sealed class KeyValueTests(ConsulFixture store) : IClassFixture<ConsulFixture>
 {
     private IKVEndpoint KV => store.Client.KV;
 

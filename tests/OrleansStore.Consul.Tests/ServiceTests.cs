@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Consul;
 using OrleansStore.Consul.Tests.Support;
@@ -7,8 +6,7 @@ using OrleansStore.Consul.Tests.Support;
 namespace OrleansStore.Consul.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class ServiceTests(ConsulStore store)
+public sealed class ServiceTests(ConsulFixture store) : IClassFixture<ConsulFixture>
 {
     private IAgentEndpoint Agent => store.Client.Agent;
 
@@ -65,15 +63,14 @@ public sealed class ServiceTests(ConsulStore store)
         Assert.Equal("127.0.0.8", Assert.Single((await store.Client.Catalog.Service("added")).Response).Address);
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task TwoMachines_MayUseTheSameServiceId()
     {
-        using var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectFromSecondAddressAsync };
-        using var other = new HttpClient(handler);
+        var other = await store.ServeMachineAsync("127.0.0.2");
         using var body = new StringContent("""{"Name":"twins"}""");
 
         await Agent.ServiceRegister(new() { Name = "twins" });
-        (await other.PutAsync($"{store.Endpoint}/v1/agent/service/register?token={store.RootToken}", body)).EnsureSuccessStatusCode();
+        (await store.Http.PutAsync($"{other}/v1/agent/service/register?token={store.RootToken}", body)).EnsureSuccessStatusCode();
         Assert.Equal(2, (await store.Client.Catalog.Service("twins")).Response.Length);
         await Agent.ServiceDeregister("twins");
 
@@ -105,12 +102,12 @@ public sealed class ServiceTests(ConsulStore store)
         Assert.Equal((503, "critical"), await store.SendAsync("GET", "agent/health/service/id/paused?format=text"));
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task Deregistration_FromAnotherAddress_FailsAndNamesTheNode()
     {
-        using var other = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectFromSecondAddressAsync });
+        var other = await store.ServeMachineAsync("127.0.0.2");
         using var body = new StringContent("""{"Name":"remote","Check":{"TTL":"1h"}}""");
-        (await other.PutAsync($"{store.Endpoint}/v1/agent/service/register?token={store.RootToken}", body)).EnsureSuccessStatusCode();
+        (await store.Http.PutAsync($"{other}/v1/agent/service/register?token={store.RootToken}", body)).EnsureSuccessStatusCode();
 
         foreach (var path in (string[])["agent/service/deregister/remote", "agent/check/deregister/service:remote"])
         {
@@ -142,26 +139,18 @@ public sealed class ServiceTests(ConsulStore store)
         Assert.NotNull((await store.Client.Session.Info(bystander)).Response);
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task Sessions_OfAMachineThatRegisteredNothing_EndWithItsDeregistration()
     {
-        using var other = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectFromSecondAddressAsync });
+        var other = await store.ServeMachineAsync("127.0.0.2");
         await store.Client.Catalog.Deregister(new() { Node = "ip-127-0-0-2" });
         await Parallel.ForAsync(0, 501, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, token) =>
-            (await other.PutAsync($"{store.Endpoint}/v1/session/create?token={store.RootToken}", null, token)).EnsureSuccessStatusCode());
+            (await store.Http.PutAsync($"{other}/v1/session/create?token={store.RootToken}", null, token)).EnsureSuccessStatusCode());
         var stranger = await store.CreateUserAsync("stranger", "stranger/");
 
         Assert.Equal(403, (await store.SendAsync("PUT", $"catalog/deregister?token={stranger}", """{"Node":"ip-127-0-0-2"}""")).Status);
         Assert.Equal(501, (await store.Client.Session.Node("ip-127-0-0-2")).Response.Length);
         await store.Client.Catalog.Deregister(new() { Node = "ip-127-0-0-2" });
         Assert.Empty((await store.Client.Session.Node("ip-127-0-0-2")).Response);
-    }
-
-    private static async ValueTask<Stream> ConnectFromSecondAddressAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
-        await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
-        return new NetworkStream(socket, ownsSocket: true);
     }
 }

@@ -12,13 +12,13 @@ using static OrleansStore.Etcd.Tests.Support.Connection;
 namespace OrleansStore.Etcd.Tests;
 
 [Trait("Category", "Integration")]
-public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedEtcdStore>
+public sealed class AccessTests(GuardedEtcdFixture store) : IClassFixture<GuardedEtcdFixture>
 {
     [Fact]
     public async Task Stranger_IsRefused_CreatesNoKeyspace_AndLearnsOnlyTheAddressThatItCalled()
     {
         var name = store.NewName();
-        var endpoint = new Uri((await store.ServeAsync(EtcdStore.OptionsFor(name))).Urls.First());
+        var endpoint = new Uri((await store.ServeAsync(EtcdFixture.OptionsFor(name))).Urls.First());
         using Connection anonymous = new(endpoint), unknown = new(endpoint, token: AccessTokens.Create());
 
         await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: user name is empty", anonymous.PutAsync("a"));
@@ -121,7 +121,7 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
     public async Task FailureLimit_IsSharedBetweenFronts()
     {
         var shared = new Http.Fronts.SharedLimits(new() { MaxAuthenticationFailures = 1 }, new StoppedClock());
-        var options = EtcdStore.OptionsFor("etcd") with { Limits = new() { Shared = shared } };
+        var options = EtcdFixture.OptionsFor("etcd") with { Limits = new() { Shared = shared } };
         using var first = new Connection(new Uri((await store.ServeAsync(options)).Urls.First()), token: "wrong");
         using var second = new Connection(new Uri((await store.ServeAsync(options)).Urls.First()), token: "wrong");
 
@@ -140,7 +140,7 @@ public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedE
         await Task.WhenAll(File.WriteAllTextAsync(folder.Child("pem"), chain + "\n" + key), File.WriteAllTextAsync(folder.Child("ca"), authority.Pem));
         using var tls = new HttpTlsOptions(folder.Child("pem"), folder.Child("pem")) { ClientAuthorityPath = folder.Child("ca") }
             .Load("one", NullLoggerFactory.Instance, TimeProvider.System);
-        var endpoint = new Uri((await store.ServeAsync(EtcdStore.OptionsFor("etcd"), tls)).Urls.First());
+        var endpoint = new Uri((await store.ServeAsync(EtcdFixture.OptionsFor("etcd"), tls)).Urls.First());
         using Connection trusted = Connect(authority), forged = Connect(foreign);
 
         await trusted.PutAsync("a");

@@ -10,8 +10,7 @@ using static OrleansStore.Etcd.Tests.Support.Connection;
 namespace OrleansStore.Etcd.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class BudgetTests(EtcdStore store)
+public sealed class BudgetTests(EtcdFixture store) : IClassFixture<EtcdFixture>
 {
     private const int Capacity = 12 * 1024 * 1024;
 
@@ -137,7 +136,7 @@ public sealed class BudgetTests(EtcdStore store)
 
     private async Task<Connection> ConnectAsync(int keys)
     {
-        var front = await store.ServeAsync(EtcdStore.OptionsFor("etcd") with { Limits = new() { Shared = _shared } });
+        var front = await store.ServeAsync(EtcdFixture.OptionsFor("etcd") with { Limits = new() { Shared = _shared } });
         var etcd = new Connection(new Uri(front.Urls.First()), $"{store.NewName()}/");
         for (var i = 0; i < keys; i++)
         {

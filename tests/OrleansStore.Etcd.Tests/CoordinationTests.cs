@@ -4,8 +4,8 @@ using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;
 
-[Collection(SharedStore.Name), Trait("Category", "Integration")]
-public sealed class CoordinationTests(EtcdStore store) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class CoordinationTests(EtcdFixture store) : IDisposable, IClassFixture<EtcdFixture>
 {
     private readonly Connection _etcd = store.Connect();
 

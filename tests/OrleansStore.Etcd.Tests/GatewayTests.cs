@@ -6,8 +6,8 @@ using OrleansStore.Etcd.Tests.Support;
 
 namespace OrleansStore.Etcd.Tests;
 
-[Collection(SharedStore.Name), Trait("Category", "Integration")]
-public sealed class GatewayTests(EtcdStore store) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class GatewayTests(EtcdFixture store) : IDisposable, IClassFixture<EtcdFixture>
 {
     private readonly Connection _etcd = store.Connect();
 

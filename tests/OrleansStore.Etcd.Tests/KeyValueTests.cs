@@ -8,8 +8,8 @@ using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;
 
-[Collection(SharedStore.Name), Trait("Category", "Integration")]
-public sealed class KeyValueTests(EtcdStore store) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class KeyValueTests(EtcdFixture store) : IDisposable, IClassFixture<EtcdFixture>
 {
     private readonly Connection _etcd = store.Connect();
 
@@ -135,5 +135,5 @@ public sealed class KeyValueTests(EtcdStore store) : IDisposable
 
     private RequestOp Put(string name) => new() { RequestPut = new() { Key = _etcd.Key(name), Value = ByteString.Empty } };
 
-    private async Task<Connection> ConnectAsync(string keyspace) => new(new Uri((await store.ServeAsync(EtcdStore.OptionsFor(keyspace))).Urls.First()));
+    private async Task<Connection> ConnectAsync(string keyspace) => new(new Uri((await store.ServeAsync(EtcdFixture.OptionsFor(keyspace))).Urls.First()));
 }

@@ -5,7 +5,7 @@ using OrleansStore.Etcd.Tests.Support;
 namespace OrleansStore.Etcd.Tests;
 
 [Trait("Category", "Integration")]
-public sealed class MinorityTests(ReplicatedEtcdStore store) : IClassFixture<ReplicatedEtcdStore>
+public sealed class MinorityTests(ReplicatedEtcdFixture store) : IClassFixture<ReplicatedEtcdFixture>
 {
     [Fact]
     public async Task SingleCall_IsRefusedWithoutAMajority_OnlyIfItRequiresALeader()
@@ -16,7 +16,7 @@ public sealed class MinorityTests(ReplicatedEtcdStore store) : IClassFixture<Rep
         await etcd.Keys.PutAsync(new() { Key = local.Key }, hasLeader);
         await Until.TrueAsync("this member has the key", async () => (await etcd.Keys.RangeAsync(local, hasLeader)).Count == 1);
 
-        await store.StopOtherDatacentersAsync();
+        await Task.WhenAll(store.Datacenters.Skip(1).Select(other => other.DisposeAsync().AsTask()));
 
         await Until.TrueAsync("the member misses its leader", async () => await Record.ExceptionAsync(ReadAsync) is not null);
         await Connection.RefusedAsync(StatusCode.Unavailable, "etcdserver: no leader", ReadAsync());

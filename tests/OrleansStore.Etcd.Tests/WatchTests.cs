@@ -6,8 +6,8 @@ using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;
 
-[Collection(SharedStore.Name), Trait("Category", "Integration")]
-public sealed class WatchTests(EtcdStore store) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class WatchTests(EtcdFixture store) : IDisposable, IClassFixture<EtcdFixture>
 {
     private readonly Connection _etcd = store.Connect();
 
@@ -139,7 +139,7 @@ public sealed class WatchTests(EtcdStore store) : IDisposable
     [Fact]
     public async Task StoppingServer_FailsTheStream_SoThatTheClientResumesElsewhere()
     {
-        var server = await store.ServeAsync(EtcdStore.OptionsFor("etcd"));
+        var server = await store.ServeAsync(EtcdFixture.OptionsFor("etcd"));
         using var etcd = new Connection(new Uri(server.Urls.First()));
         using var stream = etcd.Watch();
         await stream.CreateAsync(new() { Key = _etcd.Key("a") });

@@ -11,7 +11,7 @@ public sealed class ConnectionLimitTests
 {
     private const string Status = "GET /v1/status HTTP/1.1";
 
-    private static readonly TimeSpan LongerThanGrace = ConnectionLimit.FirstRequestGrace + TimeSpan.FromMilliseconds(300);
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public async Task NewConnections_AreClosedAtOnce_WhereAllAreInUse_AndTheLogSaysSoOnce()
@@ -28,13 +28,13 @@ public sealed class ConnectionLimitTests
             },
         };
         ConnectionLimit? limit = null;
-        await using var host = await TestHost.StartAsync(store, limit: loggers => limit = new ConnectionLimit("busy", 2, TimeProvider.System, loggers));
+        await using var host = await TestHost.StartAsync(store, limit: loggers => limit = new ConnectionLimit("busy", 2, _time, loggers));
         using var first = await host.ConnectAsync();
         using var second = await host.ConnectAsync();
         var answers = (Task<TestReply>[])[first.ExchangeAsync("GET /v1/kv/a HTTP/1.1"), second.ExchangeAsync("GET /v1/kv/a HTTP/1.1")];
         await entered.WaitAsync();
         await entered.WaitAsync();
-        await Task.Delay(LongerThanGrace);
+        _time.Advance(ConnectionLimit.NextRequestGrace);
         for (var i = 0; i < 5; i++)
         {
             using var third = await host.ConnectAsync();
@@ -55,12 +55,18 @@ public sealed class ConnectionLimitTests
     public async Task LeakedConnections_MakeRoom_AndThoseInUseStay()
     {
         ConnectionLimit? limit = null;
-        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("leaky", 3, TimeProvider.System, loggers));
+        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("leaky", 3, _time, loggers));
         using var used = await host.ConnectAsync();
         Assert.Equal(200, (await used.ExchangeAsync(Status)).Status);
         using var leaked = await host.ConnectAsync();
+        await Until.TrueAsync("the server has two connections", () => limit!.Count == 2);
+        _time.Advance(TimeSpan.FromMilliseconds(1));
         using var leakedToo = await host.ConnectAsync();
-        await Task.Delay(LongerThanGrace);
+        await Until.TrueAsync("the server has three connections", () => limit!.Count == 3);
+        _time.Advance(ConnectionLimit.FirstRequestGrace);
+
+        // The older one is closed, even if the clock moves by more than their difference while they are compared.
+        _time.AutoAdvanceAmount = TimeSpan.FromMilliseconds(2);
 
         using var next = await host.ConnectAsync();
         Assert.Equal(200, (await next.ExchangeAsync(Status)).Status);
@@ -77,33 +83,34 @@ public sealed class ConnectionLimitTests
     {
         const int capacity = 3;
         ConnectionLimit? limit = null;
-        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("half", capacity, TimeProvider.System, loggers));
+        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("half", capacity, _time, loggers));
         var halves = new List<RawClient>();
-        var (most, watch) = (0, System.Diagnostics.Stopwatch.StartNew());
-        while (limit!.ClosedIdle < 2)
+        var most = 0;
+        await Until.TrueAsync("two connections have made room", async () =>
         {
-            Assert.True(watch.Elapsed < TimeSpan.FromMinutes(1), "They do not make room.");
             var half = await host.ConnectAsync();
             halves.Add(half);
             await half.SendAsync("GET / HT");
-            most = Math.Max(most, limit.Count);
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
-        }
+            most = Math.Max(most, limit!.Count);
+            _time.Advance(ConnectionLimit.FirstRequestGrace / 4);
+            return limit.ClosedIdle >= 2 && most >= capacity;
+        });
 
         Assert.InRange(most, capacity, capacity + 1);
         halves.ForEach(static half => half.Dispose());
-        limit.Dispose();
+        limit!.Dispose();
     }
 
     [Fact]
     public async Task IdleConnections_MakeRoom_WhenTheProcessNeedsDescriptors_ThoughNobodyConnects()
     {
         ConnectionLimit? limit = null;
-        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("needed", 100, TimeProvider.System, loggers));
+        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("needed", 100, _time, loggers));
         using var used = await host.ConnectAsync();
         Assert.Equal(200, (await used.ExchangeAsync(Status)).Status);
         using var leaked = await host.ConnectAsync();
-        await Task.Delay(LongerThanGrace);
+        await Until.TrueAsync("the server has both connections", () => limit!.Count == 2);
+        _time.Advance(ConnectionLimit.FirstRequestGrace);
 
         limit!.MakeRoom();
         Assert.True(await leaked.IsClosedAsync());
@@ -118,7 +125,7 @@ public sealed class ConnectionLimitTests
     {
         ConnectionLimit? limit = null;
         await using var host =
-            await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, new FakeTimeProvider(), loggers) { HighestDescriptor = 1 });
+            await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, _time, loggers) { HighestDescriptor = 1 });
         var served = new List<IDisposable>();
         for (var i = 0; i < ConnectionLimit.AlwaysServed; i++)
         {

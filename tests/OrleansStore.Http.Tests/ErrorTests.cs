@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Tests.Support;
 using OrleansStore.Service;
@@ -13,7 +14,8 @@ public sealed class ErrorTests : IAsyncLifetime
     private readonly ScriptedStore _store = new();
     private TestHost _host = null!;
 
-    public async Task InitializeAsync() => _host = await TestHost.StartAsync(_store, new HttpFacadeOptions { RetryDelay = TimeSpan.FromSeconds(3) });
+    public async Task InitializeAsync() =>
+        _host = await TestHost.StartAsync(_store, new HttpFacadeOptions { RetryDelay = TimeSpan.FromSeconds(3) }, time: new FakeTimeProvider());
 
     public async Task DisposeAsync() => await _host.DisposeAsync();
 
@@ -231,7 +233,7 @@ public sealed class ErrorTests : IAsyncLifetime
         await _host.GetAsync("/v1/kv/a", headers);
         await _host.SendAsync("DELETE", "/v1/kv/a", null, headers);
         Assert.Equal(2, seen.Count);
-        Assert.All(seen, t => Assert.InRange(t.TotalMilliseconds, Math.Max(1, milliseconds - 1000), milliseconds));
+        Assert.All(seen, t => Assert.Equal(milliseconds, t.TotalMilliseconds));
 
         Task<T> Seen<T>(RequestContext context, T answer)
         {

@@ -20,7 +20,7 @@ public sealed partial class FuzzTests
     public async Task Facade_StandsTheCorpus()
     {
         await using var host = await TestHost.StartAsync(
-            options: new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromMilliseconds(200), DrainTimeout = TimeSpan.FromMilliseconds(50) });
+            new MemoryStore(), new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromMilliseconds(200), DrainTimeout = TimeSpan.FromMilliseconds(50) });
         var lines = await File.ReadAllLinesAsync(Path.Combine(AppContext.BaseDirectory, "Corpus", "requests.txt"));
         var answered = 0;
         foreach (var line in lines)
@@ -45,6 +45,8 @@ public sealed partial class FuzzTests
 
     private static async Task RunAsync(ulong seed, int connections)
     {
+        // The event is raised for the whole process, so the tasks that earlier tests have left are finalized first.
+        MemoryAfterCollection();
         var unobserved = 0;
         void Count(object? sender, UnobservedTaskExceptionEventArgs e) => Interlocked.Increment(ref unobserved);
         TaskScheduler.UnobservedTaskException += Count;
@@ -57,7 +59,9 @@ public sealed partial class FuzzTests
                 DefaultTimeout = TimeSpan.FromMilliseconds(200),
                 DrainTimeout = TimeSpan.FromMilliseconds(50),
             };
-            await using var host = await TestHost.StartAsync(options: options);
+
+            // The fake answers within the short timeout, and has no log that would grow.
+            await using var host = await TestHost.StartAsync(new MemoryStore(), options);
             await CallAsync(host, seed, connections / 10);
             var before = MemoryAfterCollection();
             var statuses = await CallAsync(host, seed + 1, connections);
@@ -120,7 +124,7 @@ public sealed partial class FuzzTests
                 Assert.True(await ReadToEndAsync(stream, answer, TimeSpan.FromMinutes(1)), $"Hangs: {Encoding.Latin1.GetString(bytes)}");
             }
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or SocketException)
         {
             // The server ended the connection while we were sending.
         }
@@ -164,15 +168,11 @@ public sealed partial class FuzzTests
     private static async Task AssertQuietAsync(TestHost host)
     {
         Assert.DoesNotContain(host.Complaints, c => c.StartsWith("Error", StringComparison.Ordinal) || c.StartsWith("Critical", StringComparison.Ordinal));
-        for (var i = 0; i < 200 && host.Connections > 1; i++)
-        {
-            await Task.Delay(50);
-        }
 
         // Only the client that asks for the metrics is left.
         await host.AwaitMetricAsync("orleansstore_http_in_flight{datacenter=\"dc1\"} 1");
         await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 0");
-        Assert.Equal(1, host.Connections);
+        await Until.TrueAsync("one connection is left", () => host.Connections == 1);
     }
 
     private static long MemoryAfterCollection()

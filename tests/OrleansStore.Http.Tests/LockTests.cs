@@ -66,27 +66,22 @@ public sealed class LockTests : IAsyncLifetime
         Assert.Equal((201, "2"), (taken.Status, taken.Member("fence")));
     }
 
-    // The store of these tests never expires a queue entry, so only the facade can have removed it.
+    // The queue entry lasts for an hour, so only the facade can have removed it.
     [Fact]
     public async Task Waiter_LeavesTheQueue_WhenItHangsUp()
     {
         await TakeAsync("job");
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         using (var caller = await _host.ConnectAsync())
         {
-            await caller.SendAsync("POST /v1/locks/job HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 14\r\n\r\n{\"wait\":\"60s\"}");
+            await caller.SendAsync("POST /v1/locks/job HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 25\r\n\r\n{\"wait\":\"60s\",\"ttl\":\"1h\"}");
             await AwaitWaitersAsync("1");
         }
 
         await AwaitWaitersAsync("0");
 
-        async Task AwaitWaitersAsync(string count)
-        {
-            while ((await _host.GetAsync("/v1/locks/job")).Member("waiters") != count)
-            {
-                await Task.Delay(10, limit.Token);
-            }
-        }
+        // The wait must end before that of the request, which also removes the entry.
+        Task AwaitWaitersAsync(string count) =>
+            Until.TrueAsync($"{count} callers wait", async () => (await _host.GetAsync("/v1/locks/job")).Member("waiters") == count, seconds: 45);
     }
 
     [Theory]

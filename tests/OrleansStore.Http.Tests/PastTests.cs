@@ -10,7 +10,7 @@ public sealed class PastTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _host = await TestHost.StartAsync(new MemoryStore(buckets: 1));
+        _host = await TestHost.StartAsync(buckets: 1);
         await _host.PutAsync("a", "1");
         await _host.PutAsync("a", "2");
         await _host.PutAsync("b", "1");
@@ -49,7 +49,7 @@ public sealed class PastTests : IAsyncLifetime
     [Fact]
     public async Task List_ShowsATime_OrWhatWasDeletedSince()
     {
-        var now = Uri.EscapeDataString(DateTimeOffset.UtcNow.AddSeconds(1).ToString("O"));
+        var now = Uri.EscapeDataString(DateTimeOffset.UtcNow.ToString("O"));
         var deleted = (await _host.GetAsync("/v1/kv?at=2020-01-01T00:00:00Z&deleted=true&values=true")).Json["items"]!.AsArray();
         Assert.Equal(("b", "MQ=="), ((string)Assert.Single(deleted)!["key"]!, (string)deleted[0]!["value"]!));
         Assert.Empty((await _host.GetAsync("/v1/kv?at=2020-01-01T00:00:00Z")).Json["items"]!.AsArray());

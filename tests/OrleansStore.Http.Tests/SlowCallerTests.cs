@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Budgets;
+using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests;
@@ -19,9 +20,6 @@ namespace OrleansStore.Http.Tests;
 public sealed class SlowCallerTests
 {
     private const int Mebibyte = 1024 * 1024;
-
-    // Longer than callers are given before they count as slow.
-    private static readonly TimeSpan LongerThanGrace = BodyBudget.Grace + TimeSpan.FromMilliseconds(300);
 
     private static readonly HttpFacadeOptions LittleRoom =
         new() { MaxValueBytes = 30_000, MaxJsonBodyBytes = 65_536, MaxBufferedBodyBytes = 65_536, DrainTimeout = TimeSpan.FromMilliseconds(100) };
@@ -47,20 +45,30 @@ public sealed class SlowCallerTests
     [Fact]
     public async Task SlowestBody_MakesRoomForOthers()
     {
-        await using var host = await TestHost.StartAsync(options: LittleRoom);
+        var time = new FakeTimeProvider();
+        var shared = new SharedLimits(LittleRoom, time);
+        await using var host = await TestHost.StartAsync(options: LittleRoom with { Shared = shared }, time: time);
         using var slow = await host.ConnectAsync();
         using var slower = await host.ConnectAsync();
-        await slow.SendAsync($"PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 29_000)}");
-        await slower.SendAsync(
-            $"PUT /v1/kv/slower HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 17_000)}");
-        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 60000");
-        await Task.Delay(LongerThanGrace);
+
+        // Only the last byte is missing, so each body reserves its whole length, in whatever pieces it arrives.
+        var rest = $"HTTP/1.1\r\nHost: x\r\nContent-Length: 30000\r\n\r\n{new string('x', 29_999)}";
+        await slower.SendAsync($"PUT /v1/kv/slower {rest}");
+        await Until.TrueAsync("the first body is awaited", () => shared.Bodies is { Arriving: 1, Used: 30_000 });
+        time.Advance(BodyBudget.Grace);
+        await slow.SendAsync($"PUT /v1/kv/slow {rest}");
+        await Until.TrueAsync("both bodies are awaited", () => shared.Bodies is { Arriving: 2, Used: 60_000 });
 
         Assert.Equal(201, (await host.PutAsync("a", new string('x', 30_000))).Status);
-        var refused = (await slower.ReadAsync()).AssertProblem(503, "throttled");
-        Assert.Equal("close", refused.Header("Connection"));
-        await slow.SendAsync(new string('x', 1_000));
+        await slow.SendAsync("x");
         Assert.Equal(201, (await slow.ReadAsync()).Status);
+        var refused = slower.ReadAsync();
+        await Until.TrueAsync("the server gives up the rest of the body", () =>
+        {
+            time.Advance(LittleRoom.DrainTimeout);
+            return refused.IsCompleted;
+        });
+        Assert.Equal("close", (await refused).AssertProblem(503, "throttled").Header("Connection"));
         Assert.Equal(404, (await host.GetAsync("/v1/kv/slower")).Status);
         await host.AwaitMetricAsync("orleansstore_http_body_given_up_total{datacenter=\"dc1\"} 1");
         await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 0");
@@ -82,7 +90,8 @@ public sealed class SlowCallerTests
     public async Task PageThatIsTakenSlowly_EndsEarly_WhereOthersNeedTheRoom_AndItsCursorGoesOn()
     {
         var options = new HttpFacadeOptions { MaxBufferedAnswerBytes = 32 * Mebibyte };
-        await using var host = await TestHost.StartAsync(options: options);
+        var time = new SkippingClock();
+        await using var host = await TestHost.StartAsync(options: options, time: time);
         var value = new string('v', Mebibyte - 1000);
         for (var i = 0; i < 9; i++)
         {
@@ -98,7 +107,7 @@ public sealed class SlowCallerTests
         using var other = await host.ConnectAsync(otherOutput);
         await other.SendAsync("GET /v1/kv?prefix=big&values=true&limit=6 HTTP/1.1\r\nHost: x\r\n\r\n");
         await other.AwaitAnswerAsync();
-        await Task.Delay(AnswerBudget.Grace + TimeSpan.FromMilliseconds(300));
+        time.Advance(AnswerBudget.Grace);
         Assert.Equal(8, (await host.GetAsync("/v1/kv?prefix=big&values=true")).Json["items"]!.AsArray().Count);
         await host.AwaitMetricAsync("orleansstore_http_answer_shortened_total{datacenter=\"dc1\"} 1");
 

@@ -17,7 +17,7 @@ namespace OrleansStore.Http.Tests;
 [Trait("Category", "Integration")]
 public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("tls");
+    private readonly TestFolder _folder = new();
     private readonly TestAuthority _root = new();
     private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
     private readonly ConcurrentQueue<string> _warnings = new();
@@ -113,7 +113,7 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
 
         void Publish(string name)
         {
-            var (folder, (chain, key)) = (_folder.CreateSubdirectory(name).FullName, _root.Issue(name));
+            var (folder, (chain, key)) = (Directory.CreateDirectory(_folder.Child(name)).FullName, _root.Issue(name));
             File.WriteAllText(Path.Combine(folder, "tls.crt"), chain);
             File.WriteAllText(Path.Combine(folder, "tls.key"), key);
             Directory.CreateSymbolicLink(PathOf("data"), name);
@@ -328,7 +328,7 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
     {
         await (_host?.DisposeAsync() ?? ValueTask.CompletedTask);
         _tls?.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     public void Dispose() => _root.Dispose();
@@ -344,7 +344,7 @@ public sealed class TlsTests : IAsyncLifetime, ILoggerFactory, ILogger
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         _warnings.Enqueue(formatter(state, exception));
 
-    private string PathOf(string name) => Path.Combine(_folder.FullName, name);
+    private string PathOf(string name) => _folder.Child(name);
 
     private void Write((string Chain, string Key) pair)
     {

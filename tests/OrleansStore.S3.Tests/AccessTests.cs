@@ -3,13 +3,12 @@ using Amazon.S3;
 using OrleansStore.Client;
 using OrleansStore.S3.Tests.Support;
 using OrleansStore.Service.Access.Tables;
-using static OrleansStore.S3.Tests.Support.S3Store;
+using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class AccessTests(S3Store store)
+public sealed class AccessTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     [Fact]
     public async Task UserKey_HasTheRightsOfItsUser_UntilItIsRevoked()
@@ -76,7 +75,7 @@ public sealed class AccessTests(S3Store store)
     [InlineData(AccessMode.On, HttpStatusCode.OK)]
     public async Task UnsignedRequest_HasTheRightsOfAnonymous_OnlyInModeOn(AccessMode mode, HttpStatusCode status)
     {
-        using var own = new S3Store { Mode = mode };
+        using var own = new S3Fixture { Mode = mode };
         await own.InitializeAsync();
         try
         {
@@ -107,7 +106,7 @@ public sealed class AccessTests(S3Store store)
 
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
-    private static async Task<IssuedCredential> IssueAsync(S3Store store, string user, string prefix, CredentialOptions? options = null)
+    private static async Task<IssuedCredential> IssueAsync(S3Fixture store, string user, string prefix, CredentialOptions? options = null)
     {
         var access = store.Administrator.Access;
         await access.PutRoleAsync(new(user) { Rules = [new("default", Utf8(prefix), KeyRights.Write)] });

@@ -6,12 +6,12 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.S3.Signatures;
 using OrleansStore.S3.Targets;
 using OrleansStore.S3.Tests.Support;
-using static OrleansStore.S3.Tests.Support.S3Store;
+using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
 
-[Collection(SharedStore.Name), Trait("Category", "Integration")]
-public sealed class AddressingTests(S3Store store)
+[Trait("Category", "Integration")]
+public sealed class AddressingTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     [Theory]
     [InlineData("photos.s3.test", "photos")]

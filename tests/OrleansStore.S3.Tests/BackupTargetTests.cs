@@ -5,7 +5,7 @@ namespace OrleansStore.S3.Tests;
 
 /// <summary>A server process writes its backups to the S3 front of another store.</summary>
 [Trait("Category", "Slow")]
-public sealed class BackupTargetTests(S3Store remote) : IClassFixture<S3Store>
+public sealed class BackupTargetTests(S3Fixture remote) : IClassFixture<S3Fixture>
 {
     [Fact]
     public async Task Backups_AreWrittenVerifiedAndPruned_AndAMissingBucketIsAnError()
@@ -16,7 +16,7 @@ public sealed class BackupTargetTests(S3Store remote) : IClassFixture<S3Store>
             folder.Path,
             $"--datacenter dc1 --http 127.0.0.1:0 --peers dc1=127.0.0.1:{FreePorts.Take()} --buckets 2 --backup-s3-endpoint {remote.Endpoint} "
                 + $"--backup-target main=s3://{bucket}/nightly,wrong=s3://no-such-bucket",
-            ("AWS_ACCESS_KEY_ID", S3Store.KeyId), ("AWS_SECRET_ACCESS_KEY", S3Store.Secret), ("AWS_EC2_METADATA_DISABLED", "true"));
+            ("AWS_ACCESS_KEY_ID", S3Fixture.KeyId), ("AWS_SECRET_ACCESS_KEY", S3Fixture.Secret), ("AWS_EC2_METADATA_DISABLED", "true"));
         using var store = new HttpStore(new StoreClientOptions { Endpoints = [.. await server.ReadyAsync(1)], Timeout = TimeSpan.FromMinutes(1) });
         var backups = store.Backups;
         await store.PutAsync("a", "1");

@@ -7,8 +7,7 @@ using OrleansStore.S3.Tests.Support;
 namespace OrleansStore.S3.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class ListingTests(S3Store store)
+public sealed class ListingTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     private static readonly string[] Keys = ["/top", "a-b", "a-c-d", "a.b", "a/", "a/1", "a/2", "a/x/3", "a0", "ab/3", "b/1", "b/2"];
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using System.Text.RegularExpressions;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Util;
@@ -7,13 +8,12 @@ using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.S3.Tests.Support;
-using static OrleansStore.S3.Tests.Support.S3Store;
+using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class ObjectTests(S3Store store)
+public sealed class ObjectTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     private AmazonS3Client S3 => store.S3;
 
@@ -191,10 +191,11 @@ public sealed class ObjectTests(S3Store store)
     public async Task Metrics_CountRequestsByOperation()
     {
         await store.CreateBucketAsync("k");
-        using var request = new HttpRequestMessage(HttpMethod.Get, store.HttpEndpoint + "/metrics");
-        request.Headers.Authorization = new("Bearer", store.RootToken);
-        using var response = await store.Http.SendAsync(request);
-        Assert.Matches("orleansstore_s3_requests_total{[^}]*operation=\"CreateBucket\"", await response.Content.ReadAsStringAsync());
+        using var http = new StoreClient(store.Addresses[0]) { Token = store.RootToken };
+
+        // A request is counted after its response has been sent.
+        await Until.TrueAsync("the request is counted", async () =>
+            Regex.IsMatch((await http.SendAsync("GET", "/metrics")).Body, "orleansstore_s3_requests_total{[^}]*operation=\"CreateBucket\""));
     }
 
     private Task<string> PresignAsync(HttpVerb verb, string bucket, string key) =>

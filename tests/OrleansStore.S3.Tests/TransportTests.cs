@@ -9,13 +9,12 @@ using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Hosting;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Tests.Support;
-using static OrleansStore.S3.Tests.Support.S3Store;
+using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class TransportTests(S3Store store)
+public sealed class TransportTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     [Fact]
     public async Task Front_ServesTls_WithTheCertificateOfTheHttpApi()

@@ -3,13 +3,12 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Transfer;
 using OrleansStore.S3.Tests.Support;
-using static OrleansStore.S3.Tests.Support.S3Store;
+using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
 
 [Trait("Category", "Integration")]
-[Collection(SharedStore.Name)]
-public sealed class UploadTests(S3Store store)
+public sealed class UploadTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     private const int PartBytes = 5 << 20;
 

@@ -24,6 +24,18 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
     /// <summary>The number of bodies that were evicted in favor of faster ones.</summary>
     public long Evicted => Volatile.Read(ref _evicted);
 
+    /// <summary>The number of bodies whose next bytes are awaited.</summary>
+    public int Arriving
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _arriving.Count;
+            }
+        }
+    }
+
     /// <summary>Reserves bytes from the budget.</summary>
     /// <param name="taker">The body that needs them.</param>
     /// <param name="bytes">The number of bytes.</param>

@@ -20,7 +20,10 @@ internal sealed class ConnectionEntry(ConnectionContext connection, TimeProvider
     public TimeSpan? Leaving => _leavingSince is { } since ? time.GetElapsedTime(since) : null;
 
     /// <summary>For how long it has had no request; zero while it has one.</summary>
-    public TimeSpan Idle => Volatile.Read(ref _requests) > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _idleSince));
+    public TimeSpan Idle => Volatile.Read(ref _requests) > 0 ? TimeSpan.Zero : time.GetElapsedTime(IdleSince);
+
+    /// <summary>The timestamp at which it became idle. Compare connections by this, because the clock moves between two reads of <see cref="Idle"/>.</summary>
+    public long IdleSince => Volatile.Read(ref _idleSince);
 
     /// <summary>
     /// The file descriptor number, or 0 if it is unknown. The system assigns the lowest free number, so it indicates how many descriptors the whole process

@@ -235,7 +235,7 @@ public sealed partial class ConnectionLimit : IDisposable
         var idle = _entries
             .Where(static each => each.Leaving is null && each.Idle >= (each.HasServed ? NextRequestGrace : FirstRequestGrace))
             .OrderBy(static each => each.HasServed)
-            .ThenByDescending(static each => each.Idle)
+            .ThenBy(static each => each.IdleSince)
             .Take(most - _leaving)
             .ToList();
         idle.ForEach(static each => each.Leave());

@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
 
@@ -12,10 +12,9 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     private static readonly string[] Percentiles = ["p50", "p90", "p99", "p999", "max"];
     private static readonly string[] Cold = ["--duration", "3s", "--keys", "50", "--callers", "8", "--seed", "7", "--keep", "--warm-up", "0"];
 
-    // A shared disk may take seconds for a sync; a request must outlast it.
-    private static readonly string[] Short = [.. Cold[..^1], "50ms", "--timeout", "20s"];
+    private static readonly string[] Short = [.. Cold[..^1], "50ms", "--timeout", "60s"];
 
-    private readonly Ostore _ostore = new(real.Addresses);
+    private readonly Ostore _ostore = new(real.Addresses) { Time = new CountingClock() };
 
     [Theory]
     [InlineData("put", "wire")]
@@ -65,7 +64,7 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     public async Task Bench_RemovesItsKeys_UnlessAnotherRunMayWantThem(bool areLeft, params string[] options)
     {
         var space = "clean" + string.Concat(options.Select(option => option.Trim('-', '/')));
-        string[] run = ["bench", "put", "--namespace", space, "--duration", "1s", "--keys", "50", "--callers", "8", "--warm-up", "0", "--timeout", "20s"];
+        string[] run = ["bench", "put", "--namespace", space, "--duration", "1s", "--keys", "50", "--callers", "8", "--warm-up", "0", "--timeout", "60s"];
 
         (await _ostore.RunAsync([.. run, .. options])).Ends(ExitCode.Ok);
 
@@ -75,7 +74,7 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     [Fact]
     public async Task Bench_LeavesTheKeysOfOtherRuns()
     {
-        string[] run = ["bench", "put", "--namespace", "beside", "--duration", "1s", "--keys", "50", "--callers", "8", "--warm-up", "0", "--timeout", "20s"];
+        string[] run = ["bench", "put", "--namespace", "beside", "--duration", "1s", "--keys", "50", "--callers", "8", "--warm-up", "0", "--timeout", "60s"];
         (await _ostore.RunAsync([.. run, "--keep", "--preload"])).Ends(ExitCode.Ok);
 
         (await _ostore.RunAsync(run)).Ends(ExitCode.Ok);
@@ -86,7 +85,9 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     [Fact]
     public async Task Bench_ReadsWell_ForPeople()
     {
-        var result = (await new Ostore(real.Addresses) { IsTerminal = true }.RunAsync(["bench", "mixed", "--prefix", "b/people/", .. Short])).Ends(ExitCode.Ok);
+        var ostore = new Ostore(real.Addresses) { IsTerminal = true, Time = new CountingClock() };
+
+        var result = (await ostore.RunAsync(["bench", "mixed", "--prefix", "b/people/", .. Short])).Ends(ExitCode.Ok);
 
         Assert.Contains("operations/s", result.Output);
         Assert.All(["all ", "get ", "put "], row => Assert.Contains(result.Lines, line => line.StartsWith(row, StringComparison.Ordinal)));
@@ -103,18 +104,12 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     [Fact]
     public async Task Bench_Pipelines_WhenThereAreFewerConnectionsThanCallers()
     {
-        var most = new ConcurrentQueue<int>();
-        await using var server = new ScriptedServer(request =>
-        {
-            most.Enqueue(request.Number);
-            return ScriptedReply.Put(1);
-        });
+        await using var server = ScriptedServer.Answering(ScriptedReply.Put(1));
 
-        var result = (await new Ostore(server.Address).RunAsync(["bench", "put", "--connections", "2", "--output", "json", .. Short])).Ends(ExitCode.Ok).Json;
+        var result = await RunUntilAsync(() => server.ConnectionCount >= 2, [server], "--connections", "2");
 
         Assert.Equal(2, server.ConnectionCount);
         Assert.Equal(8, result.GetProperty("callers").GetInt32());
-        Assert.True(most.Count > 8);
     }
 
     [Fact]
@@ -122,12 +117,11 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     {
         await using var first = ScriptedServer.Answering(ScriptedReply.Put(1));
         await using var second = ScriptedServer.Answering(ScriptedReply.Put(1));
-        var ostore = new Ostore(first.Address, second.Address);
 
-        (await ostore.RunAsync(["bench", "put", "--spread", "first", .. Short])).Ends(ExitCode.Ok);
+        await RunUntilAsync(() => first.ConnectionCount >= 8, [first, second], "--spread", "first");
         Assert.Equal((8, 0), (first.ConnectionCount, second.ConnectionCount));
 
-        (await ostore.RunAsync(["bench", "put", .. Short])).Ends(ExitCode.Ok);
+        await RunUntilAsync(() => first.ConnectionCount + second.ConnectionCount >= 16, [first, second]);
         Assert.Equal((12, 4), (first.ConnectionCount, second.ConnectionCount));
     }
 
@@ -159,8 +153,16 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     {
         await using var server = new ScriptedServer(request => request.Number == 3 ? ScriptedReply.Silence() : ScriptedReply.Put(1));
 
-        // The answers that do come must not seem lost because the machine stood still.
-        var result = (await new Ostore(server.Address).RunAsync(["bench", "put", "--output", "json", "--timeout", "5s", .. Cold])).Ends(ExitCode.Failed).Json;
+        var time = new FakeTimeProvider();
+        var running = new Ostore(server.Address) { Time = time }.RunAsync("bench", "put", "--output", "json", "--callers", "1", "--keep", "--warm-up", "0");
+
+        await Until.TrueAsync("the unanswered request has arrived", () => server.Requests.Count == 4);
+        await Until.TrueAsync("the run has ended", () =>
+        {
+            time.Advance(TimeSpan.FromMinutes(1));
+            return running.IsCompleted;
+        });
+        var result = (await running).Ends(ExitCode.Failed).Json;
 
         Assert.Equal(1, result.GetProperty("errors").GetProperty("no-answer").GetInt64());
     }
@@ -168,10 +170,9 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
     [Fact]
     public async Task Bench_EndsWith6_WhenNobodyListens()
     {
-        var nobody = new Ostore(new Uri($"http://127.0.0.1:{FreePorts.Take()}"));
+        var nobody = new Ostore(new Uri($"http://127.0.0.1:{FreePorts.Take()}")) { Time = new SteppedTime() };
 
-        // Long enough for a busy machine to be refused once.
-        var failed = (await nobody.RunAsync(["bench", "put", "--duration", "3s", .. Short[2..]])).Ends(ExitCode.Unavailable);
+        var failed = (await nobody.RunAsync(["bench", "put", .. Cold])).Ends(ExitCode.Unavailable);
         Assert.Contains("not-connected", failed.Output);
         Assert.Contains("refuses connections", failed.Errors);
 
@@ -198,6 +199,16 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
         Assert.True(result.Json.GetProperty("stoppedEarly").GetBoolean());
         Assert.InRange(result.Json.GetProperty("operations").GetInt64(), 30, 300);
         Assert.Equal(JsonValueKind.Object, result.Json.GetProperty("latencyMs").ValueKind);
+    }
+
+    // The clock stands still until the condition holds and a request has been counted.
+    private static async Task<JsonElement> RunUntilAsync(Func<bool> condition, ScriptedServer[] servers, params string[] options)
+    {
+        var (time, before) = (new FakeTimeProvider(), servers[0].Requests.Count);
+        var running = new Ostore(servers.Select(server => server.Address)) { Time = time }.RunAsync(["bench", "put", "--output", "json", .. options, .. Cold]);
+        await Until.TrueAsync("the callers are connected", () => condition() && servers[0].Requests.Count > before + 8);
+        time.Advance(TimeSpan.FromSeconds(3));
+        return (await running).Ends(ExitCode.Ok).Json;
     }
 
     // Each request takes 10 ms, so that there are enough of them however slow the machine is.

@@ -6,9 +6,9 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
-/// <summary>Backups of a whole store. The tests have a store of their own, because an export holds the keyspaces of all tests that share it.</summary>
+/// <summary>Backups of a whole store.</summary>
 [Trait("Category", "Integration")]
-public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<ReplicatedStoreFixture>, IClassFixture<ReplicatedStoreFixture>
+public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<ReplicatedStoreFixture>
 {
     private readonly Ostore _ostore = new(own.Addresses);
 

@@ -1,8 +1,4 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Cli.Tests.Support;
-using OrleansStore.Datacenters.Links;
-using OrleansStore.Datacenters.Time;
-using OrleansStore.Embedded;
 
 namespace OrleansStore.Cli.Tests.Verify;
 
@@ -11,9 +7,9 @@ namespace OrleansStore.Cli.Tests.Verify;
 /// tell.
 /// </summary>
 [Trait("Category", "Slow")]
-public sealed class HolderVerifyTests
+public sealed class HolderVerifyTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
-    private static readonly string[] Short = ["verify", "--duration", "3s", "--clients", "4", "--keys", "24", "--rate", "200", "--seed", "7"];
+    private static readonly string[] Short = ["verify", "--duration", WorkloadClock.Duration, "--clients", "4", "--keys", "24", "--rate", "200", "--seed", "7"];
 
     [Fact]
     public async Task LocksAndLeasesThatEnd_Pass()
@@ -55,23 +51,12 @@ public sealed class HolderVerifyTests
         Assert.Contains("a lock, a lease or a transaction broke its guarantees", result.Output);
     }
 
-    private static async Task<CliResult> VerifyRealAsync(Lie lie, params string[] arguments)
-    {
-        using var folder = new TestFolder();
-        var options = new EmbeddedOptions
-        {
-            Datacenter = "dc1",
-            Peers = new Dictionary<string, PeerEndpoint> { ["dc1"] = new("127.0.0.1", FreePorts.Take()) },
-            DataDirectory = folder.Path,
-            BucketCount = 4,
-        };
-        await using var engine = await EmbeddedDatacenter.StartAsync(options, NullLoggerFactory.Instance, new SteadyTimeProvider(new BootTimeProvider()));
-        return await VerifyAsync(new LyingStore(lie, lie == Lie.HalfATransaction ? 10 : 200, real: engine.Store), arguments);
-    }
+    private Task<CliResult> VerifyRealAsync(Lie lie, params string[] arguments) =>
+        VerifyAsync(new LyingStore(lie, lie == Lie.HalfATransaction ? 10 : 200, real: real.Store), arguments);
 
     private static async Task<CliResult> VerifyAsync(LyingStore store, params string[] arguments)
     {
         await using var web = await LyingStore.ServeAsync(store);
-        return await new Ostore().RunAsync([.. Short, .. arguments, "--endpoints", web.Urls.First()]);
+        return await new Ostore { Time = new WorkloadClock(store) }.RunAsync([.. Short, .. arguments, "--endpoints", web.Urls.First()]);
     }
 }

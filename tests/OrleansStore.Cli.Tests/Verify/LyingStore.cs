@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using OrleansStore.Http;
 using OrleansStore.Service;
 using OrleansStore.Service.Status;
@@ -23,6 +24,10 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
     private int _chances;
     private int _second;
     private int _told;
+    private int _writes;
+
+    /// <summary>Raised at each write once there have been enough writes and lies for a verdict.</summary>
+    public event Action? Exercised;
 
     public string Datacenter => _store.Datacenter;
 
@@ -37,6 +42,14 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
     /// <summary>How often it lied.</summary>
     public int Told => Volatile.Read(ref _told);
 
+    // A single wrong answer can be hidden by a concurrent write.
+    private int RequiredLies => lie switch
+    {
+        Lie.LostWrite or Lie.StaleRead or Lie.FlippedByte => Math.Min(most, 10),
+        Lie.ForeignId or Lie.NoRoom or Lie.HalfATransaction => 1,
+        _ => 0,
+    };
+
     /// <summary>Serves it on a port of its own until the application is disposed.</summary>
     public static async Task<WebApplication> ServeAsync(LyingStore store)
     {
@@ -47,14 +60,30 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
             server.Listen(IPAddress.Loopback, 0);
         });
         var web = builder.Build();
+
+        // Like an earlier release, it has no watches and files. The facade would report them as unavailable, and the client would keep retrying.
+        web.MapWhen(http => http.Request.Path.Value!.Split('/') is [_, _, "watch" or "files" or "uploads", ..], missing => missing.Run(http =>
+        {
+            (http.Response.StatusCode, http.Response.ContentType) = (404, "application/problem+json");
+            return http.Response.WriteAsync("""{"status":404,"code":"not-found","detail":"There is no such route."}""");
+        }));
         web.MapOrleansStore(store, new HttpFacadeOptions(), TimeProvider.System);
         await web.StartAsync();
+
+        // The first answer takes the longest, and some runs allow only a second for it.
+        using var client = new StoreClient(new Uri(web.Urls.First()));
+        Assert.True(await client.IsReadyAsync());
         return web;
     }
 
     public async ValueTask<StoreReply<WriteResult>> WriteAsync(
         Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {
+        if (Interlocked.Increment(ref _writes) >= 200 && Told >= RequiredLies)
+        {
+            Exercised?.Invoke();
+        }
+
         OnWrite();
         await BeforeWrite();
         if (lie == Lie.LostWrite && transaction is { Guards.IsEmpty: true, Operations: [{ Kind: OperationKind.Put } put] } && IsTime())

@@ -9,7 +9,7 @@ namespace OrleansStore.Cli.Tests.Verify;
 [Trait("Category", "Integration")]
 public sealed class VerifyTests
 {
-    private static readonly string[] Short = ["verify", "--duration", "3s", "--clients", "12", "--keys", "24", "--rate", "500", "--seed", "7"];
+    private static readonly string[] Short = ["verify", "--duration", WorkloadClock.Duration, "--clients", "12", "--keys", "24", "--rate", "500", "--seed", "7"];
 
     [Fact]
     public async Task RightStore_Passes_AndEverythingLeftOutIsSaid()
@@ -120,7 +120,9 @@ public sealed class VerifyTests
     [Fact]
     public async Task Verify_EndsWith6_WhenNobodyIsThere()
     {
-        var failed = (await new Ostore().RunAsync("verify", "--endpoints", $"http://127.0.0.1:{FreePorts.Take()}", "--recovery", "200ms"))
+        var ostore = new Ostore { Time = new SteppedTime() };
+
+        var failed = (await ostore.RunAsync("verify", "--endpoints", $"http://127.0.0.1:{FreePorts.Take()}", "--recovery", "200ms"))
             .Ends(ExitCode.Unavailable);
 
         Assert.Empty(failed.Bytes);
@@ -130,9 +132,10 @@ public sealed class VerifyTests
     [Fact]
     public async Task Verify_ShowsItsProgress_OnATerminal()
     {
-        await using var web = await LyingStore.ServeAsync(new LyingStore(Lie.None, 1));
+        var store = new LyingStore(Lie.None, 1);
+        await using var web = await LyingStore.ServeAsync(store);
 
-        var result = (await new Ostore { IsTerminal = true }.RunAsync([.. Short, "--endpoints", web.Urls.First()])).Ends(ExitCode.Ok);
+        var result = (await Of(store, isTerminal: true).RunAsync([.. Short, "--endpoints", web.Urls.First()])).Ends(ExitCode.Ok);
 
         Assert.Contains("operations", result.Errors);
     }
@@ -193,7 +196,7 @@ public sealed class VerifyTests
         };
         await using var web = await LyingStore.ServeAsync(store);
 
-        var failed = (await new Ostore().RunAsync([.. Short, "--endpoints", web.Urls.First(), "--report", Path.Combine(place, "verify.html")]))
+        var failed = (await Of(store).RunAsync([.. Short, "--endpoints", web.Urls.First(), "--report", Path.Combine(place, "verify.html")]))
             .Ends(ExitCode.Failed);
 
         Assert.Contains("Linearizable, and no acknowledged write lost.", failed.Output);
@@ -206,7 +209,7 @@ public sealed class VerifyTests
         var store = new LyingStore(Lie.None, 1);
         await using var web = await LyingStore.ServeAsync(store);
 
-        (await new Ostore().RunAsync([.. Short, "--endpoints", web.Urls.First()])).Ends(ExitCode.Ok);
+        (await Of(store).RunAsync([.. Short, "--endpoints", web.Urls.First()])).Ends(ExitCode.Ok);
 
         Assert.Empty((await new Ostore().RunAsync("scan", "--endpoints", web.Urls.First())).Ends(ExitCode.Ok).Output);
     }
@@ -269,10 +272,12 @@ public sealed class VerifyTests
         Assert.Contains(part, refused.Errors, StringComparison.Ordinal);
     }
 
+    private static Ostore Of(LyingStore store, bool isTerminal = false) => new() { Time = new WorkloadClock(store), IsTerminal = isTerminal };
+
     private static async Task<(CliResult Result, int Told)> VerifyAsync(Lie lie, int oneOutOf, string[] arguments, int most = int.MaxValue)
     {
         var store = new LyingStore(lie, oneOutOf, most);
         await using var web = await LyingStore.ServeAsync(store);
-        return (await new Ostore().RunAsync([.. arguments, "--endpoints", web.Urls.First()]), store.Told);
+        return (await Of(store).RunAsync([.. arguments, "--endpoints", web.Urls.First()]), store.Told);
     }
 }

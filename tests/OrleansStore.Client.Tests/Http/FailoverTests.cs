@@ -215,6 +215,20 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task ConcurrentWrites_DoNotWaitForEachOther()
+    {
+        var answer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var server = ScriptedServer.Answering(ScriptedReply.Put(1) with { After = answer.Task });
+        using var store = Scripted.Connect(server);
+
+        var puts = Enumerable.Range(0, 64).Select(_ => store.PutAsync().AsTask()).ToList();
+        await Until.TrueAsync("all writes have arrived", () => server.Requests.Count == puts.Count);
+        answer.SetResult();
+
+        Assert.All(await Task.WhenAll(puts), outcome => outcome.ThrowIfNotApplied());
+    }
+
+    [Fact]
     public async Task Connections_AreUsedAgain()
     {
         await using var server = ScriptedServer.Answering(

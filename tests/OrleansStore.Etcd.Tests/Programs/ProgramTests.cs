@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using OrleansStore.Etcd.Tests.Support;
+using OrleansStore.TestKit.Processes;
 
 namespace OrleansStore.Etcd.Tests.Programs;
 

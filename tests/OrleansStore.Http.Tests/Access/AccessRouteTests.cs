@@ -2,8 +2,8 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class AccessRouteTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class AccessRouteTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     private static readonly (string, string) CreateOnly = ("If-None-Match", "*");
 
@@ -32,7 +32,7 @@ public sealed class AccessRouteTests(SecuredStore store)
         const string path = "/v1/access/users/bob%40example.com";
         Assert.Equal(201, (await SendAsync("PUT", path, null, CreateOnly)).Status);
         var created = await SendAsync("POST", "/v1/access/credentials", """{"user":"bob@example.com","ttl":"1h","description":"laptop"}""");
-        var token = SecuredStore.Bearer(created.Member("token")!);
+        var token = AccessFixture.Bearer(created.Member("token")!);
 
         await SendAsync("POST", $"{path}/grant", """{"roles":["admin","empty"]}""");
         var asAdministrator = await store.Host.GetAsync("/v1/access/credentials?user=bob%40example.com", token);

@@ -3,8 +3,8 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests.Access;
 
 /// <summary>The batch routes on a real store of two buckets.</summary>
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class BatchRouteTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class BatchRouteTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task Puts_TakeOneRevisionInEachBucket_AndARepeatChangesNothing()

@@ -1,7 +1,7 @@
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class BucketRouteTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class BucketRouteTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task BucketOfAWrite_IsAcceptedInItsKeyspace_AndInNoOther()
@@ -12,7 +12,7 @@ public sealed class BucketRouteTests(SecuredStore store)
 
         Assert.Equal("numbered", (await store.AdministerAsync("GET", $"{Keyspace}/buckets/{bucket}")).Member("keyspace"));
         await store.AdministerAsync("POST", $"{Keyspace}/buckets/{bucket}/snapshot");
-        await store.AdministerAsync("POST", $"{Keyspace}/buckets/{bucket}/transfer?to={store.Name}");
+        await store.AdministerAsync("POST", $"{Keyspace}/buckets/{bucket}/transfer?to={store.Names[0]}");
         (await store.Host.GetAsync($"/v1/buckets/{bucket}", store.Root)).AssertProblem(404, "not-found");
         (await store.Host.GetAsync($"{Keyspace}/buckets/{1L << 32}", store.Root)).AssertProblem(404, "not-found");
     }

@@ -10,10 +10,10 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class ClientCertificateTests(SecuredStore store) : IDisposable
+[Trait("Category", "Integration")]
+public sealed class ClientCertificateTests(AccessFixture store) : IDisposable, IClassFixture<AccessFixture>
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("certificates");
+    private readonly TestFolder _folder = new();
     private readonly TestAuthority _authority = new();
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class ClientCertificateTests(SecuredStore store) : IDisposable
     public void Dispose()
     {
         _authority.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     private static async Task<string> CallAsync(HttpClient client, string? authorization = null)
@@ -84,7 +84,7 @@ public sealed class ClientCertificateTests(SecuredStore store) : IDisposable
 
     private string Write(string name, string text)
     {
-        var path = Path.Combine(_folder.FullName, name);
+        var path = _folder.Child(name);
         File.WriteAllText(path, text);
         return path;
     }

@@ -8,24 +8,24 @@ using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class FailureLimitTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class FailureLimitTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task LimitedAddress_Gets429ForBadTokens_ButKeepsItsValidOnes()
     {
         // The limit expires by the facade's clock, which this test does not advance.
         await using var host = await TestHost.StartAsync(store.Store, new() { MaxAuthenticationFailures = 2 }, time: new FakeTimeProvider());
-        Assert.Equal(401, (await host.GetAsync("/v1/kv/a", SecuredStore.Bearer("wrong"))).Status);
+        Assert.Equal(401, (await host.GetAsync("/v1/kv/a", AccessFixture.Bearer("wrong"))).Status);
         await LimitAsync(host);
 
         var user = await store.CreateUserAsync();
-        var limited = await host.GetAsync("/v1/kv/a", SecuredStore.Bearer(AccessTokens.Create()));
+        var limited = await host.GetAsync("/v1/kv/a", AccessFixture.Bearer(AccessTokens.Create()));
 
         Assert.Equal("1", limited.AssertProblem(429, "too-many-failures").Header("Retry-After"));
         Assert.Equal(201, (await host.PutAsync("limited", "1", user.Header)).Status);
         Assert.Equal(401, (await host.GetAsync("/v1/kv/a")).Status);
-        Assert.Equal(200, (await host.GetAsync("/health/ready", SecuredStore.Bearer("wrong"))).Status);
+        Assert.Equal(200, (await host.GetAsync("/health/ready", AccessFixture.Bearer("wrong"))).Status);
         Assert.Matches(
             "orleansstore_http_authentication_failures_total{.*credential=\"token\".*result=\"limited\".*} [1-9]",
             (await host.GetAsync("/metrics", store.Root)).Text);
@@ -35,7 +35,7 @@ public sealed class FailureLimitTests(SecuredStore store)
     [Fact]
     public async Task NewToken_FromALimitedAddress_GetsItsUser_InModeOff()
     {
-        var open = new SecuredStore { Mode = AccessMode.Off };
+        using var open = new AccessFixture { Mode = AccessMode.Off };
         await open.InitializeAsync();
         try
         {
@@ -50,7 +50,7 @@ public sealed class FailureLimitTests(SecuredStore store)
             var write = new Transaction([], [AccessRecords.Put(credential), Operation.Put(AccessRecords.VersionKey, default)]);
             await access.Records.WriteAsync(write, TimeSpan.FromSeconds(30), default);
 
-            Assert.Equal("late", (await host.GetAsync("/v1/access/whoami", SecuredStore.Bearer(token))).Member("user"));
+            Assert.Equal("late", (await host.GetAsync("/v1/access/whoami", AccessFixture.Bearer(token))).Member("user"));
         }
         finally
         {
@@ -91,7 +91,7 @@ public sealed class FailureLimitTests(SecuredStore store)
 
     private static async Task LimitAsync(TestHost host)
     {
-        for (var i = 0; (await host.GetAsync("/v1/access/whoami", SecuredStore.Bearer("wrong"))).Status != 429; i++)
+        for (var i = 0; (await host.GetAsync("/v1/access/whoami", AccessFixture.Bearer("wrong"))).Status != 429; i++)
         {
             Assert.True(i < 100, "The address was never limited.");
         }

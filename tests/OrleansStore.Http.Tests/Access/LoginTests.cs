@@ -2,8 +2,8 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class LoginTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class LoginTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     private static readonly (string, string) Console = ("OrleansStore-Console", "1");
 
@@ -49,7 +49,7 @@ public sealed class LoginTests(SecuredStore store)
         var cookie = await LoginAsync(user.Header);
 
         Assert.Equal(user.Name, (await Host.GetAsync("/v1/access/whoami", cookie, ("Authorization", "Basic YTpi"))).Member("user"));
-        Assert.Equal(401, (await Host.GetAsync("/v1/access/whoami", cookie, SecuredStore.Bearer("wrong"))).Status);
+        Assert.Equal(401, (await Host.GetAsync("/v1/access/whoami", cookie, AccessFixture.Bearer("wrong"))).Status);
         Assert.Equal(401, (await Host.GetAsync("/v1/access/whoami", cookie, ("Authorization", "Bearer"))).Status);
         Assert.Equal(401, (await Host.GetAsync("/v1/access/whoami", ("Cookie", $"OrleansStore-Login={user.Token}"))).Status);
         await store.RevokeAsync(user);

@@ -3,16 +3,18 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests.Access;
 
 [Trait("Category", "Integration")]
-public sealed class ModeRouteTests : IAsyncLifetime
+public sealed class ModeRouteTests : IAsyncLifetime, IDisposable
 {
     private const string Mode = "/v1/access/mode";
     private const string Status = "/v1/access/status";
 
-    private readonly SecuredStore _store = new() { Mode = AccessMode.Off, Name = "audited" };
+    private readonly AccessFixture _store = new() { Mode = AccessMode.Off, Names = ["audited"] };
 
     public Task InitializeAsync() => _store.InitializeAsync();
 
     public Task DisposeAsync() => _store.DisposeAsync();
+
+    public void Dispose() => _store.Dispose();
 
     [Fact]
     public async Task Audit_ReportsWhatOnThenRefuses()

@@ -9,8 +9,8 @@ using OrleansStore.Service.Pipeline;
 namespace OrleansStore.Http.Tests.Access;
 
 /// <summary>A datacenter that has started without a majority, and so has no table of users.</summary>
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class NoMajorityTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class NoMajorityTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task Token_IsUnverifiedWithoutALongWait_OnceARefreshHasFailed()
@@ -35,10 +35,10 @@ public sealed class NoMajorityTests(SecuredStore store)
         await using var host = await TestHost.StartAsync(service, new() { MaxAuthenticationFailures = 2 }, time: new FakeTimeProvider());
         for (var i = 0; i < 4; i++)
         {
-            (await host.GetAsync("/v1/access/whoami", SecuredStore.Bearer(AccessTokens.Create()))).AssertProblem(503, "access-stale");
+            (await host.GetAsync("/v1/access/whoami", AccessFixture.Bearer(AccessTokens.Create()))).AssertProblem(503, "access-stale");
         }
 
-        Assert.Equal(401, (await host.GetAsync("/v1/access/whoami", SecuredStore.Bearer("wrong"))).Status);
+        Assert.Equal(401, (await host.GetAsync("/v1/access/whoami", AccessFixture.Bearer("wrong"))).Status);
     }
 
     private static AccessControl Create(IAccessRecordStore records)

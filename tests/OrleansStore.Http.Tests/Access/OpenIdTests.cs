@@ -10,8 +10,8 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Slow")]
-public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
+[Trait("Category", "Slow")]
+public sealed class OpenIdTests(AccessFixture store) : IAsyncLifetime, IClassFixture<AccessFixture>
 {
     private readonly FakeTimeProvider _time = new();
     private readonly string _subject = $"auth0|{Guid.NewGuid()}";
@@ -46,7 +46,7 @@ public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
 
         Assert.Equal(User.Name, (await CallAsync(token)).Member("user"));
         Assert.Equal(User.Name, (await CallAsync(Sign(("iss", $"{Issuer.Url}/")))).Member("user"));
-        Assert.InRange((await Host.PutAsync("openid", "1", SecuredStore.Bearer(token))).Status, 200, 201);
+        Assert.InRange((await Host.PutAsync("openid", "1", AccessFixture.Bearer(token))).Status, 200, 201);
         await store.RevokeAsync(User);
         await AssertRefusedAsync(token, "No user has the OpenID subject");
     }
@@ -186,7 +186,7 @@ public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
         Assert.Equal(200, (await CallAsync(Sign())).Status);
         var token = Sign(("exp", Now + 2));
 
-        var poll = await Host.GetAsync("/v1/watch?prefix=none/&wait=60s", SecuredStore.Bearer(token));
+        var poll = await Host.GetAsync("/v1/watch?prefix=none/&wait=60s", AccessFixture.Bearer(token));
 
         poll.AssertProblem(401, "unauthenticated");
         await AssertRefusedAsync(token, "expired");
@@ -202,7 +202,7 @@ public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
 
         Issuer.Keys[0] = ("second", ECDsa.Create(ECCurve.NamedCurves.nistP256));
         _time.Advance(IssuerKeys.MinInterval);
-        Assert.Equal(200, (await server.Host.GetAsync("/v1/access/whoami", SecuredStore.Bearer(Sign()))).Status);
+        Assert.Equal(200, (await server.Host.GetAsync("/v1/access/whoami", AccessFixture.Bearer(Sign()))).Status);
         var plain = server.PlainRequests;
 
         Assert.Equal(ErrorCode.Unauthenticated, (await Assert.ThrowsAsync<StoreException>(async () => await client.GetAsync("a"))).Code);
@@ -236,17 +236,11 @@ public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
         return Issuer.Sign(claims);
     }
 
-    private Task<TestReply> CallAsync(string token) => Host.GetAsync("/v1/access/whoami", SecuredStore.Bearer(token));
+    private Task<TestReply> CallAsync(string token) => Host.GetAsync("/v1/access/whoami", AccessFixture.Bearer(token));
 
     private async Task AssertRefusedAsync(string token, string reason) =>
         Assert.Contains(reason, (await CallAsync(token)).AssertProblem(401, "unauthenticated").Member("detail"), StringComparison.Ordinal);
 
-    private async Task AwaitStatusAsync(string token, int status)
-    {
-        for (var i = 0; (await CallAsync(token)).Status != status; i++)
-        {
-            Assert.True(i < 1000, $"The status never became {status}.");
-            await Task.Delay(10);
-        }
-    }
+    private async Task AwaitStatusAsync(string token, int status) =>
+        await Until.TrueAsync($"the status is {status}", async () => (await CallAsync(token)).Status == status);
 }

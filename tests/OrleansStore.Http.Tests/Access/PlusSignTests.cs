@@ -1,8 +1,8 @@
 namespace OrleansStore.Http.Tests.Access;
 
 /// <summary>Python and JavaScript write a space in a query as a plus sign. In the targets, @ stands for a prefix of the test's own.</summary>
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class PlusSignTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class PlusSignTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     private readonly string _own = $"plus{Guid.NewGuid():N}/";
 

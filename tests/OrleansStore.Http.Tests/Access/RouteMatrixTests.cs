@@ -5,8 +5,8 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests.Access;
 
 /// <summary>Calls every route, with every method, as every kind of caller. A route without an entry in the table fails.</summary>
-[Collection(SecuredStoreTests.Name), Trait("Category", "Slow")]
-public sealed class RouteMatrixTests(SecuredStore store)
+[Trait("Category", "Slow")]
+public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     // This id names no user, so the lease is open to all who may grant one.
     private const string Lease = "00000000000000000000000000000001";
@@ -161,7 +161,7 @@ public sealed class RouteMatrixTests(SecuredStore store)
         (Who Who, (string, string)[] Headers)[] callers =
         [
             (Who.Anonymous, []),
-            (Who.WrongToken, [SecuredStore.Bearer(AccessTokens.Create())]),
+            (Who.WrongToken, [AccessFixture.Bearer(AccessTokens.Create())]),
             (Who.Reader, await UserAsync(
                 """{"rules":[{"prefix":"app/","rights":["read"]},{"keyspace":"consul","prefix":"_services/app/","rights":["read"]}]}""")),
             (Who.OtherWriter, await UserAsync(
@@ -205,7 +205,7 @@ public sealed class RouteMatrixTests(SecuredStore store)
         foreach (var (method, path) in calls)
         {
             var reply = await store.Host.SendAsync(
-                method, path, method is "PUT" or "POST" ? "{" : null, SecuredStore.Bearer("wrong"), ("OrleansStore-Timeout", "x"), ("If-Match", "x"));
+                method, path, method is "PUT" or "POST" ? "{" : null, AccessFixture.Bearer("wrong"), ("OrleansStore-Timeout", "x"), ("If-Match", "x"));
 
             Assert.Equal((method, path, 401), (method, path, reply.Status));
         }

@@ -5,8 +5,8 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Access;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class TokenTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class TokenTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task Refusal_HasAChallenge_AndIsAuditedWithTheAddress_ButNotTheToken()
@@ -14,7 +14,7 @@ public sealed class TokenTests(SecuredStore store)
         var token = AccessTokens.Create();
 
         var none = (await store.Host.GetAsync("/v1/kv/a")).AssertProblem(401, "unauthenticated");
-        var wrong = (await store.Host.GetAsync("/v1/kv/a", SecuredStore.Bearer(token))).AssertProblem(401, "unauthenticated");
+        var wrong = (await store.Host.GetAsync("/v1/kv/a", AccessFixture.Bearer(token))).AssertProblem(401, "unauthenticated");
 
         Assert.Equal("Bearer realm=\"OrleansStore\"", none.Header("WWW-Authenticate"));
         Assert.Equal("Bearer realm=\"OrleansStore\", error=\"invalid_token\"", wrong.Header("WWW-Authenticate"));
@@ -114,7 +114,7 @@ public sealed class TokenTests(SecuredStore store)
     [Fact]
     public async Task ModeOff_ServesForeignCredentials_ButProtectsTheAdministration()
     {
-        var open = new SecuredStore { Mode = AccessMode.Off, Name = "open" };
+        using var open = new AccessFixture { Mode = AccessMode.Off, Names = ["open"] };
         await open.InitializeAsync();
         try
         {
@@ -123,8 +123,8 @@ public sealed class TokenTests(SecuredStore store)
                 http.User = new ClaimsPrincipal(new ClaimsIdentity(http.Request.Headers.Authorization == "Bearer own" ? "application" : null));
                 return next(http);
             }));
-            Assert.Equal(201, (await host.PutAsync("a", "1", SecuredStore.Bearer("own"))).Status);
-            (await host.SendAsync("PUT", "/v1/access/users/a?unknown", "{", SecuredStore.Bearer("own"))).AssertProblem(401, "unauthenticated");
+            Assert.Equal(201, (await host.PutAsync("a", "1", AccessFixture.Bearer("own"))).Status);
+            (await host.SendAsync("PUT", "/v1/access/users/a?unknown", "{", AccessFixture.Bearer("own"))).AssertProblem(401, "unauthenticated");
             Assert.DoesNotContain("authentication_failures_total{", (await host.GetAsync("/metrics")).Text, StringComparison.Ordinal);
             foreach (var header in (string[])["Basic YTpi", "Bearer a.b.c", $"Bearer {AccessTokens.Create()}", "Basic YTpi"])
             {

@@ -1,7 +1,7 @@
 namespace OrleansStore.Http.Tests.Files;
 
-[Collection(FileStoreTests.Name), Trait("Category", "Integration")]
-public sealed class FileDescriptionTests(FileStore store)
+[Trait("Category", "Integration")]
+public sealed class FileDescriptionTests(FileStore store) : IClassFixture<FileStore>
 {
     [Theory]
     [InlineData("info")]

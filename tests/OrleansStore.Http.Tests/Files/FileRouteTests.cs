@@ -4,8 +4,8 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests.Files;
 
 /// <summary>The translation between HTTP and the requests for the names of files.</summary>
-[Collection(FileStoreTests.Name), Trait("Category", "Integration")]
-public sealed class FileRouteTests(FileStore store)
+[Trait("Category", "Integration")]
+public sealed class FileRouteTests(FileStore store) : IClassFixture<FileStore>
 {
     // The check value of CRC-32C.
     private const string Digits = "123456789";

@@ -8,16 +8,14 @@ using OrleansStore.Service.Routing;
 namespace OrleansStore.Http.Tests.Files;
 
 /// <summary>A real store of one datacenter with small blocks, whose reads of blocks can be made to fail.</summary>
-public sealed class FileStore : IAsyncLifetime, IBlockStore
+public sealed class FileStore : AccessFixture, IBlockStore
 {
     internal const int BlockBytes = 128 * 1024;
 
     private IBlockStore _blocks = null!;
     private int _openReads;
 
-    internal SecuredStore Secured { get; } = new() { Mode = AccessMode.Off, Name = "files" };
-
-    internal TestHost Host => Secured.Host;
+    public FileStore() => (Names, Mode) = (["files"], AccessMode.Off);
 
     /// <summary>Blocks of this length are damaged.</summary>
     internal int DamagedLength { get; set; }
@@ -32,25 +30,14 @@ public sealed class FileStore : IAsyncLifetime, IBlockStore
         return bytes;
     }
 
-    internal static async Task UntilAsync(Func<bool> condition)
+    public override async Task InitializeAsync()
     {
-        for (var i = 0; !condition(); i++)
-        {
-            Assert.True(i < 3000, "The condition did not come true.");
-            await Task.Delay(10);
-        }
-    }
-
-    public async Task InitializeAsync()
-    {
-        await Secured.InitializeAsync();
-        var router = ((StoreRouter)Secured.Store).DefaultKeyspace;
+        await base.InitializeAsync();
+        var router = ((StoreRouter)Store).DefaultKeyspace;
         var runtime = FileRuntime.Of(router);
         _blocks = runtime.Blocks;
         router.Environment.Files = runtime with { Blocks = this, Options = runtime.Options with { BlockBytes = BlockBytes } };
     }
-
-    public Task DisposeAsync() => Secured.DisposeAsync();
 
     /// <summary>Writes a file, which must succeed.</summary>
     internal async Task<TestReply> PutAsync(string path, byte[] bytes)
@@ -88,11 +75,4 @@ public sealed class FileStore : IAsyncLifetime, IBlockStore
             Interlocked.Decrement(ref _openReads);
         }
     }
-}
-
-/// <summary>The tests that share one <see cref="FileStore"/>.</summary>
-[CollectionDefinition(Name)]
-public sealed class FileStoreTests : ICollectionFixture<FileStore>
-{
-    public const string Name = "File store";
 }

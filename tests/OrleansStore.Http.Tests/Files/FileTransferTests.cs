@@ -1,11 +1,14 @@
+using System.IO.Pipelines;
 using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Files;
 
 /// <summary>The streaming of bodies in both directions, with callers that are slow or go away.</summary>
-[Collection(FileStoreTests.Name), Trait("Category", "Integration")]
-public sealed class FileTransferTests(FileStore store)
+[Trait("Category", "Integration")]
+public sealed class FileTransferTests(FileStore store) : IClassFixture<FileStore>
 {
     private const int Block = FileStore.BlockBytes;
     private const int Size = (2 * Block) + 1000;
@@ -88,7 +91,7 @@ public sealed class FileTransferTests(FileStore store)
         Assert.Null(atTheStart.AssertProblem(500, "file-damaged").Header("Content-Range"));
         Assert.IsType<HttpRequestException>(later);
         Assert.Contains(Host.Complaints, static line => line.Contains("cut off with FileDamaged", StringComparison.Ordinal));
-        await FileStore.UntilAsync(() => store.OpenReads == 0);
+        await Until.TrueAsync("all reads have ended", () => store.OpenReads == 0);
     }
 
     [Theory]
@@ -98,7 +101,7 @@ public sealed class FileTransferTests(FileStore store)
     [InlineData("Transfer-Encoding: chunked", "403e8\r\n", "\r\nzz\r\n")]
     public async Task BodyThatBreaksOff_ChangesNothing(string framing, string before, string after)
     {
-        await using var host = await TestHost.StartAsync(store.Secured.Store);
+        await using var host = await TestHost.StartAsync(store.Store);
         await store.PutAsync("broken", "old"u8.ToArray());
         using (var client = await host.ConnectAsync())
         {
@@ -109,7 +112,7 @@ public sealed class FileTransferTests(FileStore store)
             await client.EndsAsync();
         }
 
-        await FileStore.UntilAsync(() => host.Connections == 0);
+        await Until.TrueAsync("the connection is closed", () => host.Connections == 0);
         Assert.Equal("old", (await Host.GetAsync("/v1/files/broken")).Text);
         Assert.Empty(host.Complaints);
     }
@@ -117,16 +120,13 @@ public sealed class FileTransferTests(FileStore store)
     [Fact]
     public async Task StalledBody_HoldsNoSlot_AndEndsAtItsDeadline()
     {
-        await using var host = await TestHost.StartAsync(store.Secured.Store, new() { MaxConcurrentRequests = 1 });
+        await using var host = await TestHost.StartAsync(store.Store, new() { MaxConcurrentRequests = 1 });
         using var client = await host.ConnectAsync();
         await client.SendAsync("PUT /v1/files/stalled HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
         Assert.Equal(100, (await client.ReadAsync()).Status);
 
         // The server sends 100 Continue just before it gives up the slot.
-        for (var i = 0; (await host.GetAsync("/v1/files/stalled")).Status != 404; i++)
-        {
-            Assert.True(i < 1000, "The stalled upload keeps its slot.");
-        }
+        await Until.TrueAsync("the stalled upload has left its slot", async () => (await host.GetAsync("/v1/files/stalled")).Status == 404);
 
         using var hasty = await Host.ConnectAsync();
         var late = await hasty.ExchangeAsync("PUT /v1/files/stalled HTTP/1.1\nOrleansStore-Timeout: 50\nContent-Length: 2", "1");
@@ -135,18 +135,26 @@ public sealed class FileTransferTests(FileStore store)
         Assert.Equal(201, (await client.ReadAsync()).Status);
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public async Task Deadline_CountsFromTheLastProgress()
     {
-        using var client = await Host.ConnectAsync();
-        await client.SendAsync("PUT /v1/files/trickle HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 2000\r\nContent-Length: 25\r\n\r\n");
-        for (var i = 0; i < 25; i++)
+        // A write to this pipe ends when the server has read it.
+        var (time, body) = (new FakeTimeProvider(), new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1)));
+        await using var host = await TestHost.StartAsync(store.Store, time: time, use: app => app.Use((http, next) =>
         {
-            await Task.Delay(100);
-            await client.SendAsync("x");
+            http.Request.Body = body.Reader.AsStream();
+            return next(http);
+        }));
+
+        var upload = host.SendAsync("PUT", "/v1/files/trickle", new string('x', 25), ("OrleansStore-Timeout", "60000"));
+        for (var i = 0; i < 25 && !upload.IsCompleted; i++)
+        {
+            time.Advance(TimeSpan.FromSeconds(10));
+            await Task.WhenAny(upload, body.Writer.WriteAsync("x"u8.ToArray()).AsTask());
         }
 
-        Assert.Equal(201, (await client.ReadAsync()).Status);
+        await body.Writer.CompleteAsync();
+        Assert.Equal(201, (await upload).Status);
     }
 
     [Fact]
@@ -178,7 +186,7 @@ public sealed class FileTransferTests(FileStore store)
     [Fact]
     public async Task SlowReader_HoldsNoSlot_AndFreesItsBuffersWhenItGoes()
     {
-        await using var host = await TestHost.StartAsync(store.Secured.Store, new() { MaxConcurrentRequests = 1 });
+        await using var host = await TestHost.StartAsync(store.Store, new() { MaxConcurrentRequests = 1 });
         await store.PutAsync("slow", FileStore.RandomBytes(6 * Block));
         using (var client = await host.ConnectAsync(new PausedOutput()))
         {
@@ -189,6 +197,6 @@ public sealed class FileTransferTests(FileStore store)
         }
 
         await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"files\"} 0");
-        await FileStore.UntilAsync(() => store.OpenReads == 0);
+        await Until.TrueAsync("all reads have ended", () => store.OpenReads == 0);
     }
 }

@@ -3,8 +3,8 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests.Files;
 
 /// <summary>Uploads in parts, and the steps on files in transactions.</summary>
-[Collection(FileStoreTests.Name), Trait("Category", "Integration")]
-public sealed class UploadRouteTests(FileStore store)
+[Trait("Category", "Integration")]
+public sealed class UploadRouteTests(FileStore store) : IClassFixture<FileStore>
 {
     private TestHost Host => store.Host;
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -37,16 +36,6 @@ internal sealed class MultiplexHost : IAsyncDisposable
         return host;
     }
 
-    public static async Task UntilAsync(string condition, Func<Task<bool>> check)
-    {
-        for (var watch = Stopwatch.StartNew(); !await check(); await Task.Delay(2))
-        {
-            Assert.True(watch.Elapsed < TimeSpan.FromMinutes(1), $"It is still not true that {condition}.");
-        }
-    }
-
-    public static Task UntilAsync(string condition, Func<bool> check) => UntilAsync(condition, () => Task.FromResult(check()));
-
     public HttpStore Connect(Action<StoreClientOptions>? configure = null, TimeProvider? time = null)
     {
         var limit = TimeSpan.FromMinutes(1);
@@ -63,7 +52,7 @@ internal sealed class MultiplexHost : IAsyncDisposable
         return store;
     }
 
-    public Task AwaitMultiplexedAsync(HttpStore store) => UntilAsync("a read is multiplexed", async () =>
+    public Task AwaitMultiplexedAsync(HttpStore store) => Until.TrueAsync("a read is multiplexed", async () =>
     {
         var before = PlainRequests;
         await store.GetAsync("warm");

@@ -9,8 +9,8 @@ using OrleansStore.Http.Tests.Access;
 namespace OrleansStore.Http.Tests.Multiplexing;
 
 /// <summary>Each request on a multiplexed connection is authenticated and authorized on its own.</summary>
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class MultiplexedAccessTests(SecuredStore secured)
+[Trait("Category", "Integration")]
+public sealed class MultiplexedAccessTests(AccessFixture secured) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task Request_IsRefused_WithoutTheRight_AndAfterItsTokenIsRevoked()

@@ -95,7 +95,7 @@ public sealed class MultiplexedClientTests
         await cancel.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => slow);
-        await MultiplexHost.UntilAsync("the store's request is cancelled", () => inStore.IsCancellationRequested);
+        await Until.TrueAsync("the store's request is cancelled", () => inStore.IsCancellationRequested);
         Assert.Null(await store.GetAsync("other"));
         Assert.Equal(plain, server.PlainRequests);
         Assert.Empty(server.Host.Complaints);
@@ -131,9 +131,9 @@ public sealed class MultiplexedClientTests
         var plain = server.PlainRequests;
 
         var put = store.PutAsync("a", "1").AsTask();
-        await MultiplexHost.UntilAsync("the first attempt has arrived", () => !ids.IsEmpty);
+        await Until.TrueAsync("the first attempt has arrived", () => !ids.IsEmpty);
         time.Advance(TimeSpan.FromSeconds(30));
-        await MultiplexHost.UntilAsync("the backoff has passed", () =>
+        await Until.TrueAsync("the backoff has passed", () =>
         {
             time.Advance(TimeSpan.FromMilliseconds(ids.Count == 1 ? 1 : 0));
             return put.IsCompleted;
@@ -176,7 +176,7 @@ public sealed class MultiplexedClientTests
         await arrived.Task;
 
         var stopping = server.Host.App.StopAsync();
-        await MultiplexHost.UntilAsync("reads go to the other server", async () => await store.GetAsync("b") is null && other.PlainRequests > 0);
+        await Until.TrueAsync("reads go to the other server", async () => await store.GetAsync("b") is null && other.PlainRequests > 0);
         release.SetResult(Applied);
 
         Assert.Equal(Applied.Revision, (await put).ThrowIfNotApplied().Revision);
@@ -211,7 +211,7 @@ public sealed class MultiplexedClientTests
         var plain = server.PlainRequests;
 
         time.Advance(TimeSpan.FromSeconds(31));
-        await MultiplexHost.UntilAsync("a second connection is open", async () => await store.GetAsync("a") is null && server.Upgrades == 2);
+        await Until.TrueAsync("a second connection is open", async () => await store.GetAsync("a") is null && server.Upgrades == 2);
 
         Assert.Equal(plain, server.PlainRequests);
     }
@@ -235,7 +235,7 @@ public sealed class MultiplexedClientTests
         call.Start();
         await store.PutAsync("a", "1").ThrowIfNotApplied();
 
-        await MultiplexHost.UntilAsync("the server's span has ended", () => spans.Any(span => span.DisplayName == "PUT /v1/kv/{key}"));
+        await Until.TrueAsync("the server's span has ended", () => spans.Any(span => span.DisplayName == "PUT /v1/kv/{key}"));
         Assert.Equal(plain, server.PlainRequests);
     }
 
@@ -263,7 +263,7 @@ public sealed class MultiplexedClientTests
             await store.PutAsync("a", "1").ThrowIfNotApplied();
         }
 
-        await MultiplexHost.UntilAsync("the upgrade was tried", () => server.Upgrades >= upgrades);
+        await Until.TrueAsync("the upgrade was tried", () => server.Upgrades >= upgrades);
         Assert.Equal((40, upgrades), (server.PlainRequests, server.Upgrades));
     }
 }

@@ -98,7 +98,7 @@ public sealed class ServerConnectionTests
         Assert.Equal((FrameKind.Declined, Frame.MaxRequests + 1u), await peer.ReadAsync());
         Assert.Equal(Frame.MaxRequests, waiting);
         peer.Dispose();
-        await MultiplexHost.UntilAsync("all requests have ended", () => Volatile.Read(ref waiting) == 0 && server.Host.Connections == 0);
+        await Until.TrueAsync("all requests have ended", () => Volatile.Read(ref waiting) == 0 && server.Host.Connections == 0);
         Assert.Empty(server.Host.Complaints);
     }
 
@@ -145,7 +145,7 @@ public sealed class ServerConnectionTests
         await server.Host.AwaitMetricAsync("""orleansstore_http_answer_bytes{datacenter="overtaken"} 0""");
     }
 
-    private static Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> check) => MultiplexHost.UntilAsync("the server has acted", () =>
+    private static Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> check) => Until.TrueAsync("the server has acted", () =>
     {
         time.Advance(ServerConnection.IdleInterval);
         return check();

@@ -1,15 +1,17 @@
 using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Discovery;
 using OrleansStore.Discovery.Checks;
 using OrleansStore.Discovery.Model;
 using static OrleansStore.Http.Tests.Services.TestListener;
 
 namespace OrleansStore.Http.Tests.Services;
 
-/// <summary>Checks may call 127.0.0.2. Every address that a test names belongs to one of its own listeners.</summary>
-[Collection(RegistryTestGroup.Name), Trait("Category", "Integration")]
-public sealed class ProbeTests(RegistryFixture fixture)
+/// <summary>Checks may call 127.0.0.1. Every address that a test names belongs to one of its own listeners.</summary>
+[Trait("Category", "Integration")]
+public sealed class ProbeTests(RegistryFixture fixture) : IClassFixture<RegistryFixture>
 {
-    private const string Allowed = "127.0.0.2";
+    private const string Allowed = "127.0.0.1";
 
     [Theory]
     [InlineData(200, "Passing")]
@@ -18,7 +20,7 @@ public sealed class ProbeTests(RegistryFixture fixture)
     [InlineData(500, "Critical")]
     public async Task HttpStatus_DecidesTheResult(int code, string expected)
     {
-        await using var server = new TestListener(Allowed, ResponseOf(code));
+        await using var server = new TestListener(ResponseOf(code));
 
         Assert.Equal(expected, (await ProbeAsync(Check(server.Url))).Status.ToString());
     }
@@ -26,7 +28,7 @@ public sealed class ProbeTests(RegistryFixture fixture)
     [Fact]
     public async Task Request_HasTheMethodAndHeaders_AndTheOutputNoSecrets()
     {
-        await using var server = new TestListener(Allowed, ResponseOf(200, new string('x', 20_000)));
+        await using var server = new TestListener(ResponseOf(200, new string('x', 20_000)));
         var check = Check($"http://user:secret@{server.Endpoint}/up?key=secret") with { Method = "POST" };
 
         var (status, output) = await ProbeAsync(check with { Headers = check.Headers.Add("Host", ["orders.example"]) });
@@ -41,7 +43,7 @@ public sealed class ProbeTests(RegistryFixture fixture)
     [Fact]
     public async Task SilentServer_IsCritical()
     {
-        await using var server = new TestListener(Allowed, "");
+        await using var server = new TestListener("");
 
         var (status, output) = await ProbeAsync(Check(server.Url) with { Timeout = TimeSpan.FromMilliseconds(50) });
 
@@ -51,17 +53,18 @@ public sealed class ProbeTests(RegistryFixture fixture)
     [Fact]
     public async Task BodyThatIsMalformed_DoesNotChangeTheResult()
     {
-        await using var server = new TestListener(Allowed, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nnot a chunk\r\n");
+        await using var server = new TestListener("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nnot a chunk\r\n");
 
         Assert.Equal(CheckStatus.Passing, (await ProbeAsync(Check(server.Url))).Status);
     }
 
-    [Fact]
+    // This listens on 127.0.0.3, which no test of the default run may do.
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task Redirect_IsFollowed_OnlyIntoAllowedNetworks()
     {
-        await using var inside = new TestListener(Allowed, ResponseOf(200));
-        await using var outside = new TestListener("127.0.0.3", ResponseOf(200));
-        await using var server = new TestListener(Allowed, ResponseOf(302, headers: $"Location: {inside.Url}\r\n"));
+        await using var inside = new TestListener(ResponseOf(200));
+        await using var outside = new TestListener(ResponseOf(200), "127.0.0.3");
+        await using var server = new TestListener(ResponseOf(302, headers: $"Location: {inside.Url}\r\n"));
         Assert.Equal(CheckStatus.Passing, (await ProbeAsync(Check(server.Url))).Status);
         Assert.Equal(CheckStatus.Critical, (await ProbeAsync(Check(server.Url) with { DisableRedirects = true })).Status);
 
@@ -73,29 +76,32 @@ public sealed class ProbeTests(RegistryFixture fixture)
     }
 
     [Theory]
-    [InlineData("127.0.0.3", "127.0.0.3")]
-    [InlineData("127.0.0.3", "[::ffff:127.0.0.3]")]
-    [InlineData("127.0.0.1", "localhost")]
-    public async Task AddressOutsideTheNetworks_GetsNoConnection(string address, string host)
+    [InlineData("127.0.0.1")]
+    [InlineData("[::ffff:127.0.0.1]")]
+    [InlineData("localhost")]
+    public async Task AddressOutsideTheNetworks_GetsNoConnection(string host)
     {
-        await using var server = new TestListener(address, ResponseOf(200));
+        await using var server = new TestListener(ResponseOf(200));
         var target = $"{host}:{server.Endpoint.Port}";
 
         foreach (var check in (HealthCheck[])[Check($"http://{target}/"), Check(target) with { Kind = CheckKind.Tcp }])
         {
-            Assert.Contains("not in a network that checks may call", (await ProbeAsync(check)).Output);
+            Assert.Contains("not in a network that checks may call", (await ProbeAsync(check, network: "127.0.0.2")).Output);
             Assert.Equal(0, server.Connections);
         }
 
-        Assert.Equal(CheckStatus.Passing, (await ProbeAsync(Check($"http://{target}/"), network: address)).Status);
+        Assert.Equal(CheckStatus.Passing, (await ProbeAsync(Check($"http://{target}/"))).Status);
     }
 
     [Fact]
     public async Task Registration_IsRefused_WhenItsCheckCanNeverRun()
     {
-        await using var server = new TestListener("127.0.0.3", ResponseOf(200));
+        await using var server = new TestListener(ResponseOf(200));
+        await using var elsewhere = new ServiceRegistry(
+            fixture.Store, new() { CheckNetworks = [IPNetwork.Parse("127.0.0.2/32")] }, TimeProvider.System, NullLoggerFactory.Instance);
 
-        var outside = await Assert.ThrowsAsync<StoreException>(() => fixture.RegisterAsync(RegistryFixture.UniqueName(), Check(server.Url)));
+        var outside = await Assert.ThrowsAsync<StoreException>(
+            () => elsewhere.RegisterAsync(new(new("node", Allowed)) { Checks = [Check(server.Url)] }, RegistryFixture.Context, default));
         var off = Assert.Throws<StoreException>(() => new AllowedNetworks([]).Validate(Check(server.Url)));
 
         Assert.All([outside, off], static refusal => Assert.Contains("--check-networks", refusal.Message));
@@ -116,17 +122,14 @@ public sealed class ProbeTests(RegistryFixture fixture)
     public async Task Runner_WritesOnlyChanges_AndHoldsItsLockOnlyWhileThereAreChecks()
     {
         var name = RegistryFixture.UniqueName();
-        await using var server = new TestListener(Allowed, ResponseOf(200, "1"));
-        await using var other = new TestListener(Allowed, "");
+        await using var server = new TestListener(ResponseOf(200, "1"));
+        await using var other = new TestListener("");
         await fixture.RegisterAsync(name, Check(server.Url), Check($"{other.Endpoint}") with { Id = "tcp", Kind = CheckKind.Tcp });
         var passing = await fixture.AwaitAsync(name, static entries => entries[0].Status == CheckStatus.Passing);
 
         server.Response = ResponseOf(200, "2");
-        for (var (seen, i) = (server.Connections, 0); server.Connections < seen + 2; i++)
-        {
-            Assert.True(i < 3000, "The check is not probed again.");
-            await Task.Delay(20);
-        }
+        var seen = server.Connections;
+        await Until.TrueAsync("the check is probed again", () => server.Connections >= seen + 2);
 
         Assert.Equal(passing.Index, (await fixture.GetAsync(name)).Index);
         server.Response = ResponseOf(503);
@@ -138,11 +141,7 @@ public sealed class ProbeTests(RegistryFixture fixture)
             await fixture.Registry.DeregisterNodeAsync(node.Node.Name, RegistryFixture.Context, default);
         }
 
-        for (var i = 0; (await fixture.Host.GetAsync("/v1/keyspaces/consul/locks")).Json["items"]!.AsArray().Count > 0; i++)
-        {
-            Assert.True(i < 3000, "The lock is still held.");
-            await Task.Delay(20);
-        }
+        await Until.TrueAsync("the lock is free", async () => (await fixture.Host.GetAsync("/v1/keyspaces/consul/locks")).Json["items"]!.AsArray().Count == 0);
     }
 
     private static HealthCheck Check(string target) =>

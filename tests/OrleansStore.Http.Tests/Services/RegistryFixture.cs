@@ -3,47 +3,41 @@ using System.Security.Claims;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Discovery;
 using OrleansStore.Discovery.Model;
-using OrleansStore.Http.Tests.Access;
 using OrleansStore.Http.Tests.Support;
 using OrleansStore.Service;
 
 namespace OrleansStore.Http.Tests.Services;
 
-/// <summary>A real store without access control, with a registry whose checks may call 127.0.0.2.</summary>
-public sealed class RegistryFixture : IAsyncLifetime
+/// <summary>A real store without access control, with a registry whose checks may call 127.0.0.1.</summary>
+public sealed class RegistryFixture : StoreFixture
 {
     internal static readonly RequestContext Context = new(TimeSpan.FromSeconds(60), new ClaimsPrincipal(new ClaimsIdentity()));
 
-    private readonly SecuredStore _store = new() { Mode = AccessMode.Off };
-
-    internal IStoreService Store => _store.Store;
+    public RegistryFixture() => (Names, BucketCount, ServesHttp) = (["secured"], 2, false);
 
     internal ServiceRegistry Registry { get; private set; } = null!;
 
     internal TestHost Host { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
-        await _store.InitializeAsync();
-
-        // The registry of the first facade allows no network, and would compete for the checks.
-        await _store.Host.App.StopAsync();
-        Registry = new(Store, new() { CheckNetworks = [IPNetwork.Parse("127.0.0.2/32")] }, TimeProvider.System, NullLoggerFactory.Instance);
+        await base.InitializeAsync();
+        Registry = new(Store, new() { CheckNetworks = [IPNetwork.Parse("127.0.0.1/32")] }, TimeProvider.System, NullLoggerFactory.Instance);
         Host = await TestHost.StartAsync(Store, new() { Registry = Registry, DefaultTimeout = Context.Timeout });
     }
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         await Host.DisposeAsync();
         await Registry.DisposeAsync();
-        await _store.DisposeAsync();
+        await base.DisposeAsync();
     }
 
     internal static string UniqueName() => $"s{Guid.NewGuid():N}";
 
     /// <summary>Registers the instance <c>1</c> of a service on a node of the same name.</summary>
     internal Task RegisterAsync(string name, params HealthCheck[] checks) => Registry.RegisterAsync(
-        new(new RegistryNode(name, "127.0.0.2") { IsImplicit = true })
+        new(new RegistryNode(name, "127.0.0.1") { IsImplicit = true })
         {
             Instance = new("1", name),
             Checks = [.. checks.Select(static check => check with { InstanceId = "1" })],
@@ -71,11 +65,4 @@ public sealed class RegistryFixture : IAsyncLifetime
 
         return answer;
     }
-}
-
-/// <summary>The tests that share one <see cref="RegistryFixture"/>.</summary>
-[CollectionDefinition(Name)]
-public sealed class RegistryTestGroup : ICollectionFixture<RegistryFixture>
-{
-    public const string Name = "Service registry";
 }

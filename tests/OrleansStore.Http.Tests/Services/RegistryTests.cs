@@ -5,8 +5,8 @@ using static OrleansStore.Http.Tests.Services.RegistryFixture;
 
 namespace OrleansStore.Http.Tests.Services;
 
-[Collection(RegistryTestGroup.Name), Trait("Category", "Integration")]
-public sealed class RegistryTests(RegistryFixture fixture)
+[Trait("Category", "Integration")]
+public sealed class RegistryTests(RegistryFixture fixture) : IClassFixture<RegistryFixture>
 {
     private static readonly HealthCheck Passing = new("c", CheckKind.Ttl) { TimeToLive = TimeSpan.FromHours(1), Status = CheckStatus.Passing };
 
@@ -56,7 +56,7 @@ public sealed class RegistryTests(RegistryFixture fixture)
     {
         await fixture.RegisterAsync(_name);
         var waiting = fixture.GetAsync(_name, (await fixture.GetAsync(_name)).Index);
-        await Registry.SetMaintenanceAsync(new(_name, "127.0.0.2"), instanceId: null, enable: true, "reboot", Context, default);
+        await Registry.SetMaintenanceAsync(new(_name, "127.0.0.1"), instanceId: null, enable: true, "reboot", Context, default);
         Assert.Equal(CheckStatus.Critical, Assert.Single((await waiting).Value).Status);
         await fixture.RegisterAsync(_name);
         Assert.Equal("reboot", Assert.Single(Assert.Single((await fixture.GetAsync(_name)).Value).Checks).Notes);
@@ -132,9 +132,9 @@ public sealed class RegistryTests(RegistryFixture fixture)
     [InlineData("a/1", """{"port":1,"ttl":"2d"}""", "time to live")]
     [InlineData("a/1", """{"port":1,"interval":"1s"}""", "need an http or tcp check")]
     [InlineData("a/1", """{"port":1,"deregisterAfter":"1m"}""", "needs a ttl")]
-    [InlineData("a/1", """{"port":1,"http":"ftp://127.0.0.2/"}""", "http://")]
-    [InlineData("a/1", """{"port":1,"tcp":"127.0.0.2"}""", "host:port")]
-    [InlineData("a/1", """{"port":1,"tcp":"127.0.0.2:1","timeout":"2m"}""", "timeout")]
+    [InlineData("a/1", """{"port":1,"http":"ftp://127.0.0.1/"}""", "http://")]
+    [InlineData("a/1", """{"port":1,"tcp":"127.0.0.1"}""", "host:port")]
+    [InlineData("a/1", """{"port":1,"tcp":"127.0.0.1:1","timeout":"2m"}""", "timeout")]
     [InlineData("a/1", """{"port":1,"check":"x"}""", "check")]
     [InlineData("a%2Fb/1", """{"port":1}""", "slash")]
     [InlineData("a/%0A", """{"port":1}""", "control characters")]

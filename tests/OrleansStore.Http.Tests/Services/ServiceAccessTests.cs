@@ -2,8 +2,8 @@ using OrleansStore.Http.Tests.Access;
 
 namespace OrleansStore.Http.Tests.Services;
 
-[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
-public sealed class ServiceAccessTests(SecuredStore store)
+[Trait("Category", "Integration")]
+public sealed class ServiceAccessTests(AccessFixture store) : IClassFixture<AccessFixture>
 {
     [Fact]
     public async Task Rule_CoversOneService_InListsAndWhileAQueryWaits()

@@ -13,7 +13,7 @@ internal sealed class TestListener : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _serving;
 
-    public TestListener(string address, string response)
+    public TestListener(string response, string address = "127.0.0.1")
     {
         (_listener, Response) = (new TcpListener(IPAddress.Parse(address), 0), response);
         _listener.Start();

@@ -9,10 +9,11 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service;
+using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Http.Tests.Support;
 
-/// <summary>A facade on a real server, on a port of its own.</summary>
+/// <summary>A facade on a real server, on a port of its own. Unless a test gives it a store, it starts an empty one in memory.</summary>
 internal sealed class TestHost : IAsyncDisposable
 {
     private readonly RecordingLogs _logs;
@@ -21,6 +22,8 @@ internal sealed class TestHost : IAsyncDisposable
 
     // The connections that are to be slow, by the port of their client.
     private readonly ConcurrentDictionary<int, PausedOutput> _paused;
+
+    private StoreFixture? _ownStore;
 
     private TestHost(WebApplication app, RecordingLogs logs, int[] connections, ConcurrentDictionary<int, PausedOutput> paused)
     {
@@ -44,13 +47,24 @@ internal sealed class TestHost : IAsyncDisposable
 
     public static async Task<TestHost> StartAsync(
         IStoreService? store = null, HttpFacadeOptions? options = null, Action<WebApplicationBuilder>? configure = null, Action<WebApplication>? use = null,
-        Func<ILoggerFactory, ConnectionLimit>? limit = null, TimeProvider? time = null)
+        Func<ILoggerFactory, ConnectionLimit>? limit = null, TimeProvider? time = null, int buckets = 4)
     {
+        var own = store is null ? new StoreFixture { BucketCount = buckets, ServesHttp = false } : null;
+        await (own?.InitializeAsync() ?? Task.CompletedTask);
+        store ??= own!.Store;
+        options ??= new();
+        if (store is StoreRouter && options.DefaultTimeout == new HttpFacadeOptions().DefaultTimeout)
+        {
+            options = options with { DefaultTimeout = StoreFixture.RequestTimeout };
+        }
+
         var logs = new RecordingLogs();
         var connections = new int[1];
         var paused = new ConcurrentDictionary<int, PausedOutput>();
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders().AddProvider(logs).SetMinimumLevel(LogLevel.Warning);
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore();
+        builder.Services.AddRoutingCore();
+        builder.Logging.AddProvider(logs).SetMinimumLevel(LogLevel.Warning);
         builder.WebHost.ConfigureKestrel(server =>
         {
             if (limit is null)
@@ -84,9 +98,9 @@ internal sealed class TestHost : IAsyncDisposable
         configure?.Invoke(builder);
         var app = builder.Build();
         use?.Invoke(app);
-        app.MapOrleansStore(store ?? new MemoryStore(), options ?? new HttpFacadeOptions(), time ?? TimeProvider.System);
+        app.MapOrleansStore(store, options, time ?? TimeProvider.System);
         await app.StartAsync();
-        var host = new TestHost(app, logs, connections, paused);
+        var host = new TestHost(app, logs, connections, paused) { _ownStore = own };
         host.Client = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false })
         {
             BaseAddress = host.Address,
@@ -131,17 +145,9 @@ internal sealed class TestHost : IAsyncDisposable
     /// <remarks>Hosts in this process that share a datacenter name also share their metrics. Use a unique name, or a collection that runs alone.</remarks>
     public async Task<TestReply> AwaitMetricAsync(string line)
     {
-        for (var i = 0; ; i++)
-        {
-            var reply = await GetAsync("/metrics");
-            if (reply.Text.Split('\n').Contains(line))
-            {
-                return reply;
-            }
-
-            Assert.True(i < 1000, $"There is no {line} in {reply.Text}");
-            await Task.Delay(20);
-        }
+        TestReply reply = null!;
+        await Until.TrueAsync($"the metrics have {line}", async () => (reply = await GetAsync("/metrics")).Text.Split('\n').Contains(line));
+        return reply;
     }
 
     public async ValueTask DisposeAsync()
@@ -151,6 +157,8 @@ internal sealed class TestHost : IAsyncDisposable
         // Disposing alone would not tell the facade that the application has stopped.
         await App.StopAsync();
         await App.DisposeAsync();
+        await (_ownStore?.DisposeAsync() ?? Task.CompletedTask);
+        _ownStore?.Dispose();
     }
 
     private sealed class RecordingLogs : ILoggerProvider, ILogger

@@ -3,14 +3,13 @@ using OrleansStore.S3.Tests.Support;
 namespace OrleansStore.S3.Tests.Clients;
 
 [Trait("Category", "Slow")]
-[Collection(SharedStore.Name)]
-public sealed class AcceptanceTests(S3Store store)
+public sealed class AcceptanceTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     [BotoFact(needsScript: true)]
     public async Task EveryCaseOfTheAcceptanceScript_Holds()
     {
         var (code, output) = await Shell.RunAsync(
-            $"python3 \"$SCRIPT\" {store.Endpoint} {S3Store.KeyId} {S3Store.Secret}", ("SCRIPT", BotoFactAttribute.Script));
+            $"python3 \"$SCRIPT\" {store.Endpoint} {S3Fixture.KeyId} {S3Fixture.Secret}", ("SCRIPT", BotoFactAttribute.Script));
 
         Assert.True(code == 0, output);
     }

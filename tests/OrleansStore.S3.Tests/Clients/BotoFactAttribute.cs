@@ -18,16 +18,6 @@ public sealed class BotoFactAttribute : FactAttribute
             : HasBoto.Value ? null
             : "This test needs boto3 1.36 or later.");
 
-    internal static string Script { get; } = Locate();
-
-    private static string Locate()
-    {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (root is not null && !File.Exists(Path.Combine(root.FullName, "OrleansStore.sln")))
-        {
-            root = root.Parent;
-        }
-
-        return Environment.GetEnvironmentVariable("S3CHECK") ?? Path.Combine(root?.Parent?.FullName ?? ".", "shared", "checks", "s3check.py");
-    }
+    internal static string Script { get; } =
+        Environment.GetEnvironmentVariable("S3CHECK") ?? Path.Combine(Path.GetDirectoryName(Repository.Root) ?? ".", "shared", "checks", "s3check.py");
 }

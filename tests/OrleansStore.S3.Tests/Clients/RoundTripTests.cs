@@ -71,12 +71,12 @@ public sealed class RoundTripTests
     [LinuxFact]
     public Task DotNetSdk() => RunAsync(async (endpoint, bucket) =>
     {
-        using var s3 = S3Store.Connect(endpoint, S3Store.KeyId, S3Store.Secret, retries: 2);
+        using var s3 = S3Fixture.Connect(endpoint, S3Fixture.KeyId, S3Fixture.Secret, retries: 2);
         for (var size = 1; size < 40_000_000; size *= 2)
         {
-            await s3.PutObjectAsync(new() { BucketName = bucket, Key = $"{size}", InputStream = new MemoryStream(S3Store.Bytes(size)) });
+            await s3.PutObjectAsync(new() { BucketName = bucket, Key = $"{size}", InputStream = new MemoryStream(S3Fixture.Bytes(size)) });
             using var response = await s3.GetObjectAsync(bucket, $"{size}");
-            Assert.Equal(SHA256.HashData(S3Store.Bytes(size)), await SHA256.HashDataAsync(response.ResponseStream));
+            Assert.Equal(SHA256.HashData(S3Fixture.Bytes(size)), await SHA256.HashDataAsync(response.ResponseStream));
         }
     });
 
@@ -86,8 +86,8 @@ public sealed class RoundTripTests
             $"{Tree}\n{script}\ndiff -r up down",
             ("BUCKET", bucket),
             ("AWS_ENDPOINT_URL", endpoint),
-            ("AWS_ACCESS_KEY_ID", S3Store.KeyId),
-            ("AWS_SECRET_ACCESS_KEY", S3Store.Secret),
+            ("AWS_ACCESS_KEY_ID", S3Fixture.KeyId),
+            ("AWS_SECRET_ACCESS_KEY", S3Fixture.Secret),
             ("AWS_DEFAULT_REGION", "us-east-1"));
         Assert.True(code == 0, output);
     });
@@ -100,7 +100,7 @@ public sealed class RoundTripTests
         await Task.WhenAll(first.ReadyAsync(1), second.ReadyAsync(1), third.ReadyAsync(1));
         var endpoint = $"http://127.0.0.1:{port + 9}";
         Assert.Contains($"s3: dc0 {endpoint}", first.Output, StringComparison.Ordinal);
-        using var s3 = S3Store.Connect(endpoint, S3Store.KeyId, S3Store.Secret, retries: 2);
+        using var s3 = S3Fixture.Connect(endpoint, S3Fixture.KeyId, S3Fixture.Secret, retries: 2);
         await Task.WhenAll(s3.PutBucketAsync("healthy"), s3.PutBucketAsync("killed"));
         await roundTrip(endpoint, "healthy");
 
@@ -119,7 +119,7 @@ public sealed class RoundTripTests
                 folder.Path,
                 $"--datacenter dc{number} --remotes {remotes} --gateway-port {port + number} --silo-port {port + 3 + number} "
                     + $"--http 127.0.0.1:{port + 6 + number} --s3 127.0.0.1:{port + 9 + number} --buckets 8",
-                ("ORLEANSSTORE__S3KEY", $"{S3Store.KeyId}:{S3Store.Secret}"));
+                ("ORLEANSSTORE__S3KEY", $"{S3Fixture.KeyId}:{S3Fixture.Secret}"));
         }
     }
 }

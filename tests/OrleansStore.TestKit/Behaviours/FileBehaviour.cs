@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using OrleansStore.Client;
 using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.TestKit.Behaviours;

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Client;
 
 namespace OrleansStore.TestKit.Behaviours;
 

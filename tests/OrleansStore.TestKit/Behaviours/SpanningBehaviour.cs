@@ -1,3 +1,5 @@
+using OrleansStore.Client;
+
 namespace OrleansStore.TestKit.Behaviours;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using OrleansStore.Client;
+
 namespace OrleansStore.TestKit.Behaviours;
 
 /// <content>A near cache in front of the store.</content>

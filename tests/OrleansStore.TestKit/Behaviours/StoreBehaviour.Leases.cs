@@ -1,3 +1,4 @@
+using OrleansStore.Client;
 using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.TestKit.Behaviours;
@@ -5,7 +6,7 @@ namespace OrleansStore.TestKit.Behaviours;
 /// <content>Leases.</content>
 public abstract partial class StoreBehaviour
 {
-    private static readonly TimeSpan LeaseTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LeaseTime = TimeSpan.FromHours(1);
 
     // Timers cannot wait for more than 49 days.
     [ContractFact]

@@ -1,3 +1,4 @@
+using OrleansStore.Client;
 using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.TestKit.Behaviours;
@@ -214,7 +215,8 @@ public abstract partial class StoreBehaviour
         }
     }
 
-    [ContractFact]
+    // LockRenewalTests has the same in virtual time, which a store of several datacenters cannot skip.
+    [ContractFact, Trait("Category", "Slow")]
     public async Task Lock_OutlivesItsTime_WhileItsProcessLives()
     {
         await using var held = await Store.AcquireLockAsync(LockName, new LockOptions { TimeToLive = TimeSpan.FromSeconds(6) });

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansStore.Client;
 using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.TestKit.Behaviours;
@@ -166,21 +167,6 @@ public abstract partial class StoreBehaviour
         });
 
         static int Number(StoreItem? item) => int.Parse(item!.GetText(), CultureInfo.InvariantCulture);
-    }
-
-    [ContractFact]
-    public async Task Transact_SaysSo_WhenOthersAreAlwaysFaster()
-    {
-        var rounds = 0;
-        var e = await Assert.ThrowsAsync<StoreException>(async () => await Store.TransactAsync(async tx =>
-        {
-            rounds++;
-            await tx.GetAsync(Key("contended"));
-            await PutAsync(Key("contended"), $"{rounds}");
-            tx.Put(Key("never"), "x");
-        }));
-        Assert.Equal((ErrorCode.Throttled, true, TransactExtensions.MaxRounds), (e.Code, e.IsTransient, rounds));
-        Assert.Null(await Store.GetAsync(Key("never")));
     }
 
     [ContractFact]

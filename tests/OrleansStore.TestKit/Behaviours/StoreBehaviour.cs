@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Client;
 using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.TestKit.Behaviours;
@@ -87,11 +88,7 @@ public abstract partial class StoreBehaviour
     {
         await PutAsync(Key("a"), "x");
 
-        for (var i = 0; await Store.GetAsync(Key("a"), ReadOptions.Eventual) is null; i++)
-        {
-            Assert.True(i < 500, "The replica at hand does not catch up.");
-            await Task.Delay(10);
-        }
+        await Until.TrueAsync("the local replica has the record", async () => await Store.GetAsync(Key("a"), ReadOptions.Eventual) is not null);
     }
 
     [ContractFact]
@@ -432,11 +429,8 @@ public abstract partial class StoreBehaviour
         var options = ScanOptions.OfPrefix($"{_id}late") with { Consistency = consistency };
 
         // The replica at hand may hear of the write later than the caller did.
-        List<StoreItem> items;
-        for (items = []; items.Count == 0; items = await ListAsync(options))
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
-        }
+        List<StoreItem> items = [];
+        await Until.TrueAsync("the scan has the record", async () => (items = await ListAsync(options)).Count > 0);
 
         Assert.Equal("value", Assert.Single(items).GetText());
     }

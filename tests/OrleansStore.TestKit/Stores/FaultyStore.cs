@@ -1,3 +1,5 @@
+using OrleansStore.Client;
+
 namespace OrleansStore.TestKit.Stores;
 
 /// <summary>A store that passes calls on, and spoils what a test says.</summary>

@@ -72,7 +72,7 @@ internal sealed class HostedDatacenter(EmbeddedDatacenter engine, TimeProvider t
         await engine.DisposeAsync();
     }
 
-    private async Task StopServersAsync()
+    public async Task StopServersAsync()
     {
         while (_servers.TryPop(out var server))
         {

@@ -8,6 +8,7 @@ using OrleansStore.Service;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
+using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.TestKit.Stores;
 

@@ -1,10 +1,12 @@
 using System.Security.Claims;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Client;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 using OrleansStore.Service;
 using OrleansStore.Service.Memory;
 using OrleansStore.Testing.Memory;
+using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.TestKit.Stores;
 

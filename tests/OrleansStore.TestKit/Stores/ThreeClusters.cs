@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Grains;
 using OrleansStore.Grains.Abstractions;
