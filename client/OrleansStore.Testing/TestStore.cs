@@ -9,6 +9,7 @@ using OrleansStore.Datacenters.Links;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Testing.Hosting;
 using OrleansStore.Testing.Memory;
 
@@ -71,6 +72,9 @@ public sealed class TestStore : IAsyncDisposable
             server.MapOrleansStore(datacenter.Store, new HttpFacadeOptions { Engine = "embedded", AllowsMultiplexing = true }, clock);
             await server.StartAsync(cancellationToken);
             await WaitUntilReadyAsync(datacenter, cancellationToken);
+
+            // After a start, replicas wait out the leader lease that an earlier process may have granted. This store had no earlier process.
+            clock.SkipTimestamps(new SiloOptions().Raft.LeaseDuration);
             return new TestStore(datacenter, server, connections, clock);
         }
         catch

@@ -9,7 +9,7 @@ public sealed class PipeTests
     private const string Page = """{"items":[{"key":"a","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":"c"}""";
 
     [LinuxTheory]
-    [InlineData("export")]
+    [InlineData("export --keyspace default")]
     [InlineData("scan")]
     [InlineData("status --watch --interval 50ms")]
     [InlineData("get a")]

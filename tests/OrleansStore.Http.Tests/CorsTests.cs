@@ -30,7 +30,7 @@ public sealed class CorsTests
 
     [Theory]
     [InlineData("/v1/kv/missing", 404)]
-    [InlineData("/v1/watch", 503)]
+    [InlineData("/v1/watch?wait=1ms", 200)]
     [InlineData("/health/live", 200)]
     public async Task EveryAnswer_NamesTheAllowedOrigin(string path, int status)
     {

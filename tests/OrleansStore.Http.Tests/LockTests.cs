@@ -207,17 +207,13 @@ public sealed class LockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task FencedWrite_OfAnotherBucket_IsRefused()
+    public async Task FencedWrite_IsApplied_InEveryBucket()
     {
         var token = await TakeAsync("{job}");
-        var refused = 0;
         for (var i = 0; i < 20; i++)
         {
-            var reply = await _host.SendAsync("PUT", $"/v1/kv/k{i}?lock={token}", "1");
-            refused += reply.Status == 400 && reply.Member("code") == "cross-bucket" ? 1 : 0;
+            Assert.Equal(201, (await _host.SendAsync("PUT", $"/v1/kv/k{i}?lock={token}", "1")).Status);
         }
-
-        Assert.InRange(refused, 1, 20);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class OperationsTests
     [Fact]
     public async Task Status_TellsDatacentersLinksAndBuckets()
     {
-        await using var host = await TestHost.StartAsync();
+        await using var host = await TestHost.StartAsync(new MemoryStore());
         var status = (await host.GetAsync("/v1/status")).Json.AsObject();
         Assert.Equal(["datacenter", "storeId", "epoch", "ready", "reasons", "datacenters", "links", "engine", "buckets"], status.Select(m => m.Key));
         Assert.Equal(("dc1", "00000000000000000000000000000007", 3), (status["datacenter"]!.ToString(), status["storeId"]!.ToString(), (int)status["epoch"]!));

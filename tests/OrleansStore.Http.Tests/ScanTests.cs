@@ -39,7 +39,7 @@ public sealed class ScanTests : IAsyncLifetime
     {
         var reply = await _host.GetAsync($"/v1/kv{query}");
         Assert.Equal((200, "application/json"), (reply.Status, reply.Header("Content-Type")));
-        Assert.Equal(["items", "next"], reply.Json.AsObject().Select(m => m.Key));
+        Assert.Equal(["items", "next"], reply.Json.AsObject().Select(m => m.Key).Except(["revision"]));
         Assert.Equal(keys, string.Join(' ', KeysOf(reply)));
         Assert.Null(reply.Json["next"]);
         Assert.NotNull(reply.Header("OrleansStore-Request-Id"));

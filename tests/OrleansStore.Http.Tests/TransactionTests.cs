@@ -86,12 +86,13 @@ public sealed class TransactionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Keys_MustShareABucket()
+    public async Task Keys_MayLieInSeveralBuckets()
     {
         var reply = await PostAsync(
             """{"then":[{"put":{"key":"a","value":""}},{"put":{"key":"b","value":""}},{"put":{"key":"c","value":""}},{"put":{"key":"d","value":""}}"""
             + """,{"put":{"key":"e","value":""}}]}""");
-        reply.AssertProblem(400, "cross-bucket");
+        Assert.Equal(200, reply.Status);
+        Assert.Equal(5, (await _host.GetAsync("/v1/kv")).Json["items"]!.AsArray().Count);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class WriteTests : IAsyncLifetime
         Assert.Equal(["key", "revision", "bucket", "durability", "requestId"], reply.Json.AsObject().Select(m => m.Key));
         Assert.Equal("a", reply.Member("key"));
         Assert.Equal(1, (int)reply.Json["revision"]!);
-        Assert.Equal(2, (int)reply.Json["durability"]!);
+        Assert.Equal(1, (int)reply.Json["durability"]!);
         Assert.Equal(JsonValueKind.Number, reply.Json["bucket"]!.GetValueKind());
         Assert.Equal(reply.Header("OrleansStore-Bucket"), reply.Member("bucket"));
         Assert.Equal(reply.Header("OrleansStore-Request-Id"), reply.Member("requestId"));

@@ -6,19 +6,21 @@ internal sealed class SkippingClock : TimeProvider
     private readonly Lock _lock = new();
     private readonly HashSet<Timer> _timers = [];
     private long _skippedTicks;
+    private long _dateTicks;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp() => System.GetElapsedTime(0).Ticks + Interlocked.Read(ref _skippedTicks);
 
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(Interlocked.Read(ref _skippedTicks));
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(Interlocked.Read(ref _dateTicks));
 
     /// <summary>Moves the clock forward. The timers that fall due fire on the thread pool, including the timeouts of requests in flight.</summary>
-    public void Advance(TimeSpan duration)
+    public void Advance(TimeSpan duration, bool movesDate = true)
     {
         lock (_lock)
         {
             Interlocked.Add(ref _skippedTicks, duration.Ticks);
+            Interlocked.Add(ref _dateTicks, movesDate ? duration.Ticks : 0);
             foreach (var timer in _timers)
             {
                 timer.Arm();

@@ -5,7 +5,7 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Metrics;
 
-[Trait("Category", "Unit")]
+[Collection(nameof(AloneCollection)), Trait("Category", "Unit")]
 public sealed class MetricTests : IDisposable
 {
     // Collectors see every meter of the process: a datacenter of its own keeps those of other tests out.

@@ -5,6 +5,7 @@ using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 using OrleansStore.Service;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Testing.Memory;
 using RequestContext = OrleansStore.Service.RequestContext;
 
@@ -19,6 +20,9 @@ public class StoreFixture : IAsyncLifetime, IDisposable
 
     // A busy machine must not look like a failure. A datacenter that stops closes its sockets, which its peers notice at once.
     private static readonly LinkOptions Links = new() { SilenceTimeout = RequestTimeout, BulkStallTimeout = RequestTimeout, HandshakeTimeout = RequestTimeout };
+
+    // The real heap also holds the data of other tests, which must not make this store refuse writes.
+    private static readonly MemoryReading Memory = MemoryReading.Unlimited with { Usage = new(1 << 20, 1L << 32) };
 
     // The hash of the root token and the audit log are real files.
     private readonly TestFolder _folder = new();
@@ -57,6 +61,11 @@ public class StoreFixture : IAsyncLifetime, IDisposable
         var peers = Names.ToDictionary(name => name, _ => new PeerEndpoint("127.0.0.1", FreePorts.Take()));
         Datacenters = await Task.WhenAll(Names.Select(name => StartDatacenterAsync(name, peers)));
         await Task.WhenAll(Datacenters.Select(datacenter => datacenter.ReadyAsync()));
+        if (Names.Count == 1)
+        {
+            // After a start, replicas wait out the leader lease of an earlier process. Links would take the skipped time for a long round trip.
+            Clock.Advance(new SiloOptions().Raft.LeaseDuration, movesDate: false);
+        }
     }
 
     public virtual Task DisposeAsync() => Task.WhenAll(Datacenters.Select(datacenter => datacenter.DisposeAsync().AsTask()));
@@ -114,9 +123,7 @@ public class StoreFixture : IAsyncLifetime, IDisposable
             BucketCount = BucketCount,
             Links = Links,
             Access = Mode is { } mode ? new() { Mode = mode, RootTokenFile = _folder.Child("root"), AuditLogFile = AuditLogOf(name) } : new(),
-
-            // The heap also holds the data of other tests, which must not make this store refuse writes.
-            AdaptEnvironment = environment => environment with { Files = new MemoryFileSystem(), ReadMemory = () => MemoryReading.Unlimited },
+            AdaptEnvironment = environment => environment with { Files = new MemoryFileSystem(), ReadMemory = () => Memory },
         };
         var datacenter = new HostedDatacenter(await EmbeddedDatacenter.StartAsync(options, NullLoggerFactory.Instance, Clock), Clock);
         if (ServesHttp)
