@@ -14,7 +14,7 @@ tests:
           - exp_labels: {job: orleansstore, instance: a, severity: critical}
             exp_annotations:
               summary: "Prometheus cannot reach a."
-              runbook: infra/docs/operate/monitoring.md#orleansstoredown
+              runbook: infra/docs/operate/runbook.md#orleansstoredown
 
   - interval: 1m
     input_series:
@@ -27,7 +27,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: no-majority, severity: critical}
             exp_annotations:
               summary: "dc1 cannot serve some or all keys: no-majority."
-              runbook: infra/docs/operate/monitoring.md#orleansstorenomajority
+              runbook: infra/docs/operate/runbook.md#orleansstorenomajority
 
   - interval: 1m
     input_series:
@@ -41,7 +41,7 @@ tests:
           - exp_labels: {datacenter: dc1, front: s3, severity: critical}
             exp_annotations:
               summary: "More than 5 % of the s3 requests to dc1 fail."
-              runbook: infra/docs/operate/monitoring.md#orleansstorefrontfailing
+              runbook: infra/docs/operate/runbook.md#orleansstorefrontfailing
 
   - interval: 1m
     input_series:
@@ -55,7 +55,7 @@ tests:
           - exp_labels: {datacenter: dc1, front: etcd, severity: critical}
             exp_annotations:
               summary: "More than 5 % of the etcd requests to dc1 fail."
-              runbook: infra/docs/operate/monitoring.md#orleansstorefrontfailing
+              runbook: infra/docs/operate/runbook.md#orleansstorefrontfailing
 
   - interval: 1m
     input_series:
@@ -69,7 +69,7 @@ tests:
           - exp_labels: {datacenter: dc1, front: consul, severity: critical}
             exp_annotations:
               summary: "More than 5 % of the consul requests to dc1 fail."
-              runbook: infra/docs/operate/monitoring.md#orleansstorefrontfailing
+              runbook: infra/docs/operate/runbook.md#orleansstorefrontfailing
 
   - interval: 1m
     input_series:
@@ -82,7 +82,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: records-damaged, severity: critical}
             exp_annotations:
               summary: "The log or a snapshot of dc1 is damaged."
-              runbook: infra/docs/operate/monitoring.md#orleansstorerecordsdamaged
+              runbook: infra/docs/operate/runbook.md#orleansstorerecordsdamaged
 
   - interval: 1m
     input_series:
@@ -95,7 +95,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: replicas-failed, severity: critical}
             exp_annotations:
               summary: "Replicas of dc1 have stopped."
-              runbook: infra/docs/operate/monitoring.md#orleansstorereplicasfailed
+              runbook: infra/docs/operate/runbook.md#orleansstorereplicasfailed
 
   - interval: 1m
     input_series:
@@ -108,7 +108,7 @@ tests:
           - exp_labels: {datacenter: dc1, disk: a, severity: warning}
             exp_annotations:
               summary: "Disk a of dc1 cannot be written."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreblockdiskfailed
+              runbook: infra/docs/operate/runbook.md#orleansstoreblockdiskfailed
 
   - interval: 1m
     input_series:
@@ -121,7 +121,7 @@ tests:
           - exp_labels: {datacenter: dc1, disk: a, severity: warning}
             exp_annotations:
               summary: "Disk a of dc1 has damaged or lost copies of blocks."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebadcopies
+              runbook: infra/docs/operate/runbook.md#orleansstorebadcopies
 
   - interval: 1m
     input_series:
@@ -134,7 +134,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: encryption-stalled, severity: warning}
             exp_annotations:
               summary: "dc1 cannot reload its master key or rewrite its data."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreencryptionstalled
+              runbook: infra/docs/operate/runbook.md#orleansstoreencryptionstalled
 
   - interval: 1m
     input_series:
@@ -147,7 +147,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: protection-differs, severity: warning}
             exp_annotations:
               summary: "dc1 reports a gap in the protection of the store: protection-differs."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreprotectionmissing
+              runbook: infra/docs/operate/runbook.md#orleansstoreprotectionmissing
 
   - interval: 1m
     input_series:
@@ -160,7 +160,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: certificate-unusable, severity: warning}
             exp_annotations:
               summary: "dc1 cannot use its certificate files."
-              runbook: infra/docs/operate/monitoring.md#orleansstorecertificateunusable
+              runbook: infra/docs/operate/runbook.md#orleansstorecertificateunusable
 
   - interval: 1m
     input_series:
@@ -173,7 +173,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: warning}
             exp_annotations:
               summary: "dc1 has not been ready for 10 minutes."
-              runbook: infra/docs/operate/monitoring.md#orleansstorenotready
+              runbook: infra/docs/operate/runbook.md#orleansstorenotready
 
   - interval: 1m
     input_series:
@@ -186,7 +186,7 @@ tests:
           - exp_labels: {datacenter: dc1, peer: dc2, severity: warning}
             exp_annotations:
               summary: "dc1 has no link to dc2."
-              runbook: infra/docs/operate/monitoring.md#orleansstorelinkdown
+              runbook: infra/docs/operate/runbook.md#orleansstorelinkdown
 
   - interval: 1m
     input_series:
@@ -199,7 +199,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: clock-off, severity: warning}
             exp_annotations:
               summary: "The clock of dc1 differs from those of the others."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreclockoff
+              runbook: infra/docs/operate/runbook.md#orleansstoreclockoff
 
   - interval: 1m
     input_series:
@@ -214,7 +214,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: critical}
             exp_annotations:
               summary: "More than 5 % of the requests to dc1 fail."
-              runbook: infra/docs/operate/monitoring.md#orleansstorerequestsfailing
+              runbook: infra/docs/operate/runbook.md#orleansstorerequestsfailing
 
   - interval: 1m
     input_series:
@@ -229,7 +229,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: warning}
             exp_annotations:
               summary: "Syncs of the log in dc1 take more than 250 ms."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreslowdisk
+              runbook: infra/docs/operate/runbook.md#orleansstoreslowdisk
 
   - interval: 1m
     input_series:
@@ -243,7 +243,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: warning}
             exp_annotations:
               summary: "The free disk space of dc1 is below three times its reserve."
-              runbook: infra/docs/operate/monitoring.md#orleansstorediskfilling
+              runbook: infra/docs/operate/runbook.md#orleansstorediskfilling
 
   - interval: 1m
     input_series:
@@ -256,7 +256,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: critical}
             exp_annotations:
               summary: "dc1 refuses writes for lack of disk space."
-              runbook: infra/docs/operate/monitoring.md#orleansstorediskfull
+              runbook: infra/docs/operate/runbook.md#orleansstorediskfull
 
   - interval: 1m
     input_series:
@@ -269,7 +269,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: warning}
             exp_annotations:
               summary: "dc1 uses more than 55 % of its memory."
-              runbook: infra/docs/operate/monitoring.md#orleansstorememoryfilling
+              runbook: infra/docs/operate/runbook.md#orleansstorememoryfilling
 
   - interval: 1m
     input_series:
@@ -282,7 +282,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: critical}
             exp_annotations:
               summary: "dc1 refuses writes for lack of memory."
-              runbook: infra/docs/operate/monitoring.md#orleansstorememoryfull
+              runbook: infra/docs/operate/runbook.md#orleansstorememoryfull
 
   - interval: 1m
     input_series:
@@ -296,7 +296,7 @@ tests:
           - exp_labels: {datacenter: dc1, severity: warning}
             exp_annotations:
               summary: "A certificate of dc1 expires within a week."
-              runbook: infra/docs/operate/monitoring.md#orleansstorecertificateexpiring
+              runbook: infra/docs/operate/runbook.md#orleansstorecertificateexpiring
 
   - interval: 1m
     input_series:
@@ -309,7 +309,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: disk-unavailable, severity: warning}
             exp_annotations:
               summary: "dc1 cannot use a disk for files."
-              runbook: infra/docs/operate/monitoring.md#orleansstorediskunavailable
+              runbook: infra/docs/operate/runbook.md#orleansstorediskunavailable
 
   - interval: 1m
     input_series:
@@ -322,7 +322,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: inodes-low, severity: warning}
             exp_annotations:
               summary: "dc1 is running out of inodes."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreinodeslow
+              runbook: infra/docs/operate/runbook.md#orleansstoreinodeslow
 
   - interval: 1m
     input_series:
@@ -335,7 +335,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: files-degraded, severity: warning}
             exp_annotations:
               summary: "dc1 reports blocks with too few copies."
-              runbook: infra/docs/operate/monitoring.md#orleansstorefilesdegraded
+              runbook: infra/docs/operate/runbook.md#orleansstorefilesdegraded
 
   - interval: 1m
     input_series:
@@ -348,7 +348,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: files-damaged, severity: critical}
             exp_annotations:
               summary: "dc1 reports blocks without a good copy."
-              runbook: infra/docs/operate/monitoring.md#orleansstorefilesdamaged
+              runbook: infra/docs/operate/runbook.md#orleansstorefilesdamaged
 
   - interval: 1m
     input_series:
@@ -361,7 +361,7 @@ tests:
           - exp_labels: {datacenter: dc1, code: audit-log-failing, severity: warning}
             exp_annotations:
               summary: "dc1 cannot write its audit log."
-              runbook: infra/docs/operate/monitoring.md#orleansstoreauditlogfailing
+              runbook: infra/docs/operate/runbook.md#orleansstoreauditlogfailing
 
   - interval: 1m
     input_series:
@@ -375,7 +375,7 @@ tests:
           - exp_labels: {target: main, severity: warning}
             exp_annotations:
               summary: "The backup target main has missed two scheduled backups."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebackupoverdue
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupoverdue
 
   - interval: 1m
     input_series:
@@ -388,7 +388,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: "The store has no backup schedule, and no backup from the last two days."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebackupmissing
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupmissing
 
   - interval: 1m
     input_series:
@@ -401,7 +401,7 @@ tests:
           - exp_labels: {datacenter: dc1, target: main, severity: warning}
             exp_annotations:
               summary: "Backups of dc1 to main are failing."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebackupfailing
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupfailing
 
   - interval: 1m
     input_series:
@@ -414,7 +414,7 @@ tests:
           - exp_labels: {datacenter: dc1, target: main, severity: warning}
             exp_annotations:
               summary: "An operation of dc1 on the backup target main has failed."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebackupoperationfailed
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupoperationfailed
 
   - interval: 1m
     input_series:
@@ -427,7 +427,7 @@ tests:
           - exp_labels: {target: main, severity: warning}
             exp_annotations:
               summary: "A backup in main has failed verification."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebackupdamaged
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupdamaged
 
   - interval: 1m
     input_series:
@@ -441,4 +441,4 @@ tests:
           - exp_labels: {target: main, severity: warning}
             exp_annotations:
               summary: "No backup in main has passed verification in two weeks."
-              runbook: infra/docs/operate/monitoring.md#orleansstorebackupunverified
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupunverified

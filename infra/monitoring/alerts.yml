@@ -1,4 +1,4 @@
-# Each alert has a section in infra/docs/operate/monitoring.md.
+# Each alert has a section in infra/docs/operate/runbook.md.
 groups:
   - name: orleansstore
     rules:
@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Prometheus cannot reach {{ $labels.instance }}."
-          runbook: infra/docs/operate/monitoring.md#orleansstoredown
+          runbook: infra/docs/operate/runbook.md#orleansstoredown
 
       - alert: OrleansStoreNoMajority
         expr: orleansstore_datacenter_reasons{code=~"no-majority|buckets-without-majority|buckets-lost"} > 0
@@ -16,7 +16,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.datacenter }} cannot serve some or all keys: {{ $labels.code }}."
-          runbook: infra/docs/operate/monitoring.md#orleansstorenomajority
+          runbook: infra/docs/operate/runbook.md#orleansstorenomajority
 
       - alert: OrleansStoreNotReady
         expr: orleansstore_datacenter_ready == 0
@@ -24,7 +24,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} has not been ready for 10 minutes."
-          runbook: infra/docs/operate/monitoring.md#orleansstorenotready
+          runbook: infra/docs/operate/runbook.md#orleansstorenotready
 
       - alert: OrleansStoreLinkDown
         expr: orleansstore_links_state != 2
@@ -32,7 +32,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} has no link to {{ $labels.peer }}."
-          runbook: infra/docs/operate/monitoring.md#orleansstorelinkdown
+          runbook: infra/docs/operate/runbook.md#orleansstorelinkdown
 
       - alert: OrleansStoreClockOff
         expr: orleansstore_datacenter_reasons{code="clock-off"} > 0
@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.datacenter }} differs from those of the others."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreclockoff
+          runbook: infra/docs/operate/runbook.md#orleansstoreclockoff
 
       - alert: OrleansStoreRequestsFailing
         expr: |
@@ -50,7 +50,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "More than 5 % of the requests to {{ $labels.datacenter }} fail."
-          runbook: infra/docs/operate/monitoring.md#orleansstorerequestsfailing
+          runbook: infra/docs/operate/runbook.md#orleansstorerequestsfailing
 
       - alert: OrleansStoreFrontFailing
         expr: |
@@ -67,7 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "More than 5 % of the {{ $labels.front }} requests to {{ $labels.datacenter }} fail."
-          runbook: infra/docs/operate/monitoring.md#orleansstorefrontfailing
+          runbook: infra/docs/operate/runbook.md#orleansstorefrontfailing
 
       - alert: OrleansStoreRecordsDamaged
         expr: orleansstore_datacenter_reasons{code="records-damaged"} > 0
@@ -75,7 +75,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The log or a snapshot of {{ $labels.datacenter }} is damaged."
-          runbook: infra/docs/operate/monitoring.md#orleansstorerecordsdamaged
+          runbook: infra/docs/operate/runbook.md#orleansstorerecordsdamaged
 
       - alert: OrleansStoreReplicasFailed
         expr: orleansstore_datacenter_reasons{code="replicas-failed"} > 0
@@ -83,7 +83,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Replicas of {{ $labels.datacenter }} have stopped."
-          runbook: infra/docs/operate/monitoring.md#orleansstorereplicasfailed
+          runbook: infra/docs/operate/runbook.md#orleansstorereplicasfailed
 
       - alert: OrleansStoreBlockDiskFailed
         expr: orleansstore_blocks_disk_failed > 0
@@ -91,7 +91,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Disk {{ $labels.disk }} of {{ $labels.datacenter }} cannot be written."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreblockdiskfailed
+          runbook: infra/docs/operate/runbook.md#orleansstoreblockdiskfailed
 
       - alert: OrleansStoreBadCopies
         expr: |
@@ -102,7 +102,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Disk {{ $labels.disk }} of {{ $labels.datacenter }} has damaged or lost copies of blocks."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebadcopies
+          runbook: infra/docs/operate/runbook.md#orleansstorebadcopies
 
       - alert: OrleansStoreEncryptionStalled
         expr: orleansstore_datacenter_reasons{code="encryption-stalled"} > 0
@@ -110,7 +110,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} cannot reload its master key or rewrite its data."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreencryptionstalled
+          runbook: infra/docs/operate/runbook.md#orleansstoreencryptionstalled
 
       - alert: OrleansStoreProtectionMissing
         expr: orleansstore_datacenter_reasons{code=~"protection-differs|client-certificate-optional|access-insecure"} > 0
@@ -118,7 +118,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} reports a gap in the protection of the store: {{ $labels.code }}."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreprotectionmissing
+          runbook: infra/docs/operate/runbook.md#orleansstoreprotectionmissing
 
       - alert: OrleansStoreCertificateUnusable
         expr: orleansstore_datacenter_reasons{code="certificate-unusable"} > 0
@@ -126,7 +126,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} cannot use its certificate files."
-          runbook: infra/docs/operate/monitoring.md#orleansstorecertificateunusable
+          runbook: infra/docs/operate/runbook.md#orleansstorecertificateunusable
 
       - alert: OrleansStoreSlowDisk
         expr: histogram_quantile(0.99, sum by (datacenter, le) (rate(orleansstore_storage_sync_duration_seconds_bucket[5m]))) > 0.25
@@ -134,7 +134,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Syncs of the log in {{ $labels.datacenter }} take more than 250 ms."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreslowdisk
+          runbook: infra/docs/operate/runbook.md#orleansstoreslowdisk
 
       - alert: OrleansStoreDiskFilling
         expr: orleansstore_storage_free_bytes < 3 * orleansstore_storage_reserve_bytes
@@ -142,7 +142,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The free disk space of {{ $labels.datacenter }} is below three times its reserve."
-          runbook: infra/docs/operate/monitoring.md#orleansstorediskfilling
+          runbook: infra/docs/operate/runbook.md#orleansstorediskfilling
 
       - alert: OrleansStoreDiskFull
         expr: orleansstore_storage_space > 1
@@ -150,7 +150,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.datacenter }} refuses writes for lack of disk space."
-          runbook: infra/docs/operate/monitoring.md#orleansstorediskfull
+          runbook: infra/docs/operate/runbook.md#orleansstorediskfull
 
       - alert: OrleansStoreMemoryFilling
         expr: orleansstore_memory_state == 2
@@ -158,7 +158,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} uses more than 55 % of its memory."
-          runbook: infra/docs/operate/monitoring.md#orleansstorememoryfilling
+          runbook: infra/docs/operate/runbook.md#orleansstorememoryfilling
 
       - alert: OrleansStoreMemoryFull
         expr: orleansstore_memory_state > 2
@@ -166,7 +166,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.datacenter }} refuses writes for lack of memory."
-          runbook: infra/docs/operate/monitoring.md#orleansstorememoryfull
+          runbook: infra/docs/operate/runbook.md#orleansstorememoryfull
 
       - alert: OrleansStoreCertificateExpiring
         expr: |
@@ -176,7 +176,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate of {{ $labels.datacenter }} expires within a week."
-          runbook: infra/docs/operate/monitoring.md#orleansstorecertificateexpiring
+          runbook: infra/docs/operate/runbook.md#orleansstorecertificateexpiring
 
       - alert: OrleansStoreDiskUnavailable
         expr: orleansstore_datacenter_reasons{code="disk-unavailable"} > 0
@@ -184,7 +184,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} cannot use a disk for files."
-          runbook: infra/docs/operate/monitoring.md#orleansstorediskunavailable
+          runbook: infra/docs/operate/runbook.md#orleansstorediskunavailable
 
       - alert: OrleansStoreInodesLow
         expr: orleansstore_datacenter_reasons{code="inodes-low"} > 0
@@ -192,7 +192,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} is running out of inodes."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreinodeslow
+          runbook: infra/docs/operate/runbook.md#orleansstoreinodeslow
 
       - alert: OrleansStoreFilesDegraded
         expr: orleansstore_datacenter_reasons{code="files-degraded"} > 0
@@ -200,7 +200,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} reports blocks with too few copies."
-          runbook: infra/docs/operate/monitoring.md#orleansstorefilesdegraded
+          runbook: infra/docs/operate/runbook.md#orleansstorefilesdegraded
 
       - alert: OrleansStoreFilesDamaged
         expr: orleansstore_datacenter_reasons{code="files-damaged"} > 0
@@ -208,7 +208,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.datacenter }} reports blocks without a good copy."
-          runbook: infra/docs/operate/monitoring.md#orleansstorefilesdamaged
+          runbook: infra/docs/operate/runbook.md#orleansstorefilesdamaged
 
       - alert: OrleansStoreAuditLogFailing
         expr: orleansstore_datacenter_reasons{code="audit-log-failing"} > 0
@@ -216,7 +216,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.datacenter }} cannot write its audit log."
-          runbook: infra/docs/operate/monitoring.md#orleansstoreauditlogfailing
+          runbook: infra/docs/operate/runbook.md#orleansstoreauditlogfailing
 
       - alert: OrleansStoreBackupOverdue
         expr: min by (target) (orleansstore_backup_age_seconds) > 2 * max by (target) (orleansstore_backup_interval_seconds)
@@ -224,7 +224,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The backup target {{ $labels.target }} has missed two scheduled backups."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebackupoverdue
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupoverdue
 
       - alert: OrleansStoreBackupMissing
         expr: min(orleansstore_backup_age_seconds) > 2 * 86400 unless max(orleansstore_backup_interval_seconds)
@@ -232,7 +232,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The store has no backup schedule, and no backup from the last two days."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebackupmissing
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupmissing
 
       - alert: OrleansStoreBackupFailing
         expr: orleansstore_backup_failing > 0
@@ -240,14 +240,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Backups of {{ $labels.datacenter }} to {{ $labels.target }} are failing."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebackupfailing
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupfailing
 
       - alert: OrleansStoreBackupOperationFailed
         expr: increase(orleansstore_backup_failures_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "An operation of {{ $labels.datacenter }} on the backup target {{ $labels.target }} has failed."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebackupoperationfailed
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupoperationfailed
 
       - alert: OrleansStoreBackupDamaged
         expr: max by (target) (orleansstore_backup_damaged) > 0
@@ -255,7 +255,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A backup in {{ $labels.target }} has failed verification."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebackupdamaged
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupdamaged
 
       - alert: OrleansStoreBackupUnverified
         expr: min by (target) (orleansstore_backup_verified_age_seconds) > 14 * 86400 + max by (target) (orleansstore_backup_interval_seconds)
@@ -263,4 +263,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "No backup in {{ $labels.target }} has passed verification in two weeks."
-          runbook: infra/docs/operate/monitoring.md#orleansstorebackupunverified
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupunverified

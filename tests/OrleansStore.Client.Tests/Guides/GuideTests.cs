@@ -14,7 +14,7 @@ public sealed class GuideTests
     [InlineData("infra/docs/guides/transactions.md")]
     [InlineData("infra/docs/guides/keyspaces.md")]
     [InlineData("infra/docs/operate/security.md")]
-    [InlineData("infra/docs/operate/tracing.md")]
+    [InlineData("infra/docs/operate/monitoring.md")]
     [InlineData("infra/docs/guides/files.md")]
     [InlineData("infra/docs/operate/disks.md")]
     [InlineData("infra/docs/operate/backup.md")]
