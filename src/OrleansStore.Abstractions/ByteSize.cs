@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace OrleansStore;
@@ -5,12 +6,14 @@ namespace OrleansStore;
 /// <summary>Parses the sizes in settings and arguments.</summary>
 internal static class ByteSize
 {
+    private static readonly SearchValues<char> NumberCharacters = SearchValues.Create("0123456789.");
+
     /// <summary>Reads a size such as <c>65536</c>, <c>512M</c> or <c>1.5 GiB</c>, in any case, and rounds it to whole bytes.</summary>
     /// <remarks>kB, MB, GB and TB are powers of 1,000. K, M, G, T, KiB, MiB, GiB and TiB are powers of 1,024.</remarks>
     /// <returns>False also if the size exceeds <see cref="long.MaxValue"/>, or lies between zero and one byte.</returns>
     public static bool TryParse(string text, out long bytes)
     {
-        var unitStart = text.AsSpan().LastIndexOfAny("0123456789.") + 1;
+        var unitStart = text.AsSpan().LastIndexOfAny(NumberCharacters) + 1;
         var factor = FactorOf(text[unitStart..].Trim());
         var isValid = decimal.TryParse(text.AsSpan(0, unitStart).TrimStart(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             && factor > 0 && number <= (decimal)long.MaxValue / factor && (number == 0 || number * factor >= 1);

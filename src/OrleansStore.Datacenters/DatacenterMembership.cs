@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Identity;
-using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Service.Replicas;

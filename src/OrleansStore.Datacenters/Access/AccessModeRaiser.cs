@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Service.Access.Audit;
 using OrleansStore.Service.Access.Modes;

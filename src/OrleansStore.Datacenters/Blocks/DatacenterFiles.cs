@@ -8,7 +8,6 @@ using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Work;
 

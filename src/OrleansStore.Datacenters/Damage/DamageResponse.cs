@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using OrleansStore.Datacenters.DataDirectories;
-using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Work;

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 

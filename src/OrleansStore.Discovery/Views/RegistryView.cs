@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Discovery.State;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Keyspaces;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Disks;
 using OrleansStore.Service.Work;
 

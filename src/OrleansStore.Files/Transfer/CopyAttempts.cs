@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Files.Channels;
 using OrleansStore.Files.Copies;
 using OrleansStore.Service.Work;
 

@@ -1,5 +1,4 @@
 using OrleansStore.Files.Blocks;
-using OrleansStore.Files.Channels;
 using OrleansStore.Files.Copies;
 using OrleansStore.Service.Work;
 

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service.Access.Audit;
 using OrleansStore.Service.Access.Modes;
 using OrleansStore.Service.Access.Tables;

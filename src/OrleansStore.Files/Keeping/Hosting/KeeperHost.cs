@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Files.Keeping.Keepers;
 using OrleansStore.Files.Keeping.Plans;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Access.Tables;

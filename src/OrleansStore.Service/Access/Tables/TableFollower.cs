@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace OrleansStore.Service.Access.Tables;
 
 /// <summary>Keeps the table of a process current. It reads the version of the stored table, and loads the table if the version has changed.</summary>

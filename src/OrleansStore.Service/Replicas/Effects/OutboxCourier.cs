@@ -1,7 +1,6 @@
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Service.Engine;
-using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
 

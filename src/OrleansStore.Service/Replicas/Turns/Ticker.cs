@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Work;
 

@@ -1,7 +1,6 @@
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Positions;
-using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Upkeep;
