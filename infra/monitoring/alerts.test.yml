@@ -442,3 +442,16 @@ tests:
             exp_annotations:
               summary: "No backup in main has passed verification in two weeks."
               runbook: infra/docs/operate/runbook.md#orleansstorebackupunverified
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_worker_consecutive_failures{datacenter="dc1",worker="record-scrub"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreWorkerFailing, eval_time: 20m}
+      - alertname: OrleansStoreWorkerFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, worker: record-scrub, severity: warning}
+            exp_annotations:
+              summary: "The background worker record-scrub of dc1 keeps failing."
+              runbook: infra/docs/operate/runbook.md#orleansstoreworkerfailing

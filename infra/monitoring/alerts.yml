@@ -104,6 +104,14 @@ groups:
           summary: "Disk {{ $labels.disk }} of {{ $labels.datacenter }} has damaged or lost copies of blocks."
           runbook: infra/docs/operate/runbook.md#orleansstorebadcopies
 
+      - alert: OrleansStoreWorkerFailing
+        expr: orleansstore_worker_consecutive_failures > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The background worker {{ $labels.worker }} of {{ $labels.datacenter }} keeps failing."
+          runbook: infra/docs/operate/runbook.md#orleansstoreworkerfailing
+
       - alert: OrleansStoreEncryptionStalled
         expr: orleansstore_datacenter_reasons{code="encryption-stalled"} > 0
         for: 15m

@@ -13,7 +13,8 @@ public sealed partial class MonitoringTests
     [Fact]
     public void EveryAlert_HasATestAndASectionInTheRunbook()
     {
-        var (tests, runbook) = (File.ReadAllText(Path.Combine(Folder, "alerts.test.yml")), File.ReadAllLines(Repository.PathOf("infra/docs/operate/runbook.md")));
+        var tests = File.ReadAllText(Path.Combine(Folder, "alerts.test.yml"));
+        var runbook = File.ReadAllLines(Repository.PathOf("infra/docs/operate/runbook.md"));
         var alerts = AlertName().Matches(Rules).Select(match => match.Groups[1].Value).ToList();
 
         Assert.Equal(alerts, runbook.Where(line => line.StartsWith("### ", StringComparison.Ordinal)).Select(line => line[4..]));

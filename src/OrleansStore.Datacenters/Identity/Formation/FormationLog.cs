@@ -13,7 +13,7 @@ internal static partial class FormationLog
 
     [LoggerMessage(6104, LogLevel.Error,
         "{Own} was restored from an older copy or is damaged: {Reason}. It does not serve the store now, and will rejoin as soon as the other datacenters " +
-        "can accept it. They cannot if most of them were restored too. In that case import an export, or stop all datacenters and either run " +
+        "can accept it. They cannot if most of them were restored too. In that case restore a backup, or stop all datacenters and either run " +
         "`ostore database accept` on every database or remove history.bin from every data folder (see infra/docs/operate/postgres.md)")]
     public static partial void LogOutdated(this ILogger logger, string own, string reason);
 
