@@ -59,7 +59,6 @@ fail() {
 # The suite of a world.
 project_of() {
   case $1 in
-    whole-datacenters | mixed-releases) echo tests/OrleansStore.Embedded.Tests ;;
     register) echo tests/OrleansStore.Consensus.Tests ;;
     *) echo "$project" ;;
   esac
@@ -75,8 +74,6 @@ hunt() {
   local test settings=slow.runsettings
   case $1 in
     two-activations) test=Store_StaysLinearizable_WhenManySeedsOfTwoActivationsAreTried ;;
-    whole-datacenters) test=WholeDatacenterTests.Store_KeepsItsPromises_WhenManySeedsAreTried ;;
-    mixed-releases) test=UpgradeTests.NoReplica_MeetsWhatItsProgramDoesNotKnow_WhenManySeedsAreTried ;;
     register) test=Register_HasOneValueInEachEpoch_WhenManySeedsAreTried ;;
     *) test=Store_KeepsItsPromises_WhenEverythingFails settings=default.runsettings ;;
   esac

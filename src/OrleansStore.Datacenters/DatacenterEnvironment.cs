@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Peers;
+using OrleansStore.Storage;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
 
@@ -31,14 +33,24 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>Replaces the measurement of the memory, so that a test can cause a shortage.</summary>
     public Func<MemoryReading>? ReadMemory { get; init; }
 
+    /// <summary>Replaces the measurement of the machine's memory in a simulated run.</summary>
+    public Func<bool>? IsMachineMemoryShort { get; init; }
+
+    /// <summary>Lets a simulated run come between the buckets and the links, to lose, repeat and reorder messages.</summary>
+    public Func<IPeerLinks, IPeerLinks> InterceptLinks { get; init; } = static links => links;
+
+    /// <summary>Lets a simulated run come between the buckets and the data folder, to see every write and its completion.</summary>
+    public Func<ILogCompletions, Func<ILogCompletions, Task<IReplicaStorage>>, Task<IReplicaStorage>> InterceptStorage { get; init; } =
+        static (completions, open) => open(completions);
+
     /// <summary>The release of this program and the feature levels that it supports. Tests substitute older releases.</summary>
     public ProgramRelease Program { get; init; } = ProgramRelease.Current;
 
     /// <summary>Runs the turns of buckets.</summary>
     public TaskScheduler TurnScheduler => Scheduler ?? TaskScheduler.Default;
 
-    /// <summary>Returns whether the machine or container is short of memory. Always false in a simulated run.</summary>
-    public bool IsMemoryShort() => Scheduler is null && _memory.IsShort();
+    /// <summary>Returns whether the machine or container is short of memory.</summary>
+    public bool IsMemoryShort() => IsMachineMemoryShort?.Invoke() ?? (Scheduler is null && _memory.IsShort());
 
     /// <summary>Creates a function that measures the available memory. In a simulated run, memory is unlimited.</summary>
     /// <param name="limitBytes">The memory limit of the process, or null for the limit that the runtime detects.</param>

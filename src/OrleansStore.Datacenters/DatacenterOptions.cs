@@ -78,6 +78,9 @@ public sealed class DatacenterOptions
     /// <summary>Decides what callers may do. By default, everything is allowed.</summary>
     internal IAuthorizer Authorizer { get; init; } = new AllowAllAuthorizer();
 
+    /// <summary>The number of replicas of each bucket in a new store. Only simulated runs change it.</summary>
+    internal int ReplicationFactor { get; init; } = 3;
+
     /// <summary>The addresses that the settings give for datacenters, by name. They are only reported and compared; the transport has its own.</summary>
     internal IReadOnlyDictionary<string, IReadOnlyList<PeerEndpoint>> Addresses { get; set; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();
 

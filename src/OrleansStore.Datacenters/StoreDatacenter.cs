@@ -65,7 +65,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
                 Local = uplink.Local.Id,
                 Placement = PlacementMap.Create(topology),
                 Members = new MemberDirectory(uplink),
-                Links = uplink.Links,
+                Links = environment.InterceptLinks(uplink.Links),
                 Gate = gate,
                 ListReplicasAsync = uplink.ListReplicasAsync,
                 CallTag = callTag,
@@ -310,6 +310,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         return Topology.Create(new TopologyDraft
         {
             Datacenters = [.. datacenters],
+            ReplicationFactor = options.ReplicationFactor,
             BucketCount = options.BucketCount ?? stored?.Topology.BucketCount.Value ?? Placement.BucketCount.Default.Value,
             PrimaryDatacenter = datacenters.SingleOrDefault(datacenter => datacenter.Name == primary)?.Id ?? DatacenterId.None,
         });

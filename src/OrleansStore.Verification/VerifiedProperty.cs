@@ -73,4 +73,16 @@ public enum VerifiedProperty
 
     /// <summary>A keyspace contains the writes acknowledged in it, and serves no requests after it is deleted.</summary>
     Keyspaces = 22,
+
+    /// <summary>Files are linearizable and return the bytes that were written, and the disks hold exactly the copies that the records name.</summary>
+    Files = 23,
+
+    /// <summary>A successful backup restores to the state of one instant, which is not earlier than its start.</summary>
+    Backups = 24,
+
+    /// <summary>The disks of a datacenter with a master key hold no plaintext.</summary>
+    Encryption = 25,
+
+    /// <summary>A request without the necessary right never succeeds.</summary>
+    Access = 26,
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Backup.Cuts;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Peers;
 
@@ -16,6 +17,7 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
     private readonly HashSet<(DatacenterId From, DatacenterId To)> _bulkDead = [];
     private readonly HashSet<(DatacenterId From, DatacenterId To)> _blocksDead = [];
     private readonly Dictionary<(DatacenterId From, DatacenterId To), long> _blockRates = [];
+    private readonly Dictionary<DatacenterId, long> _rates = [];
     private readonly List<MemoryWire> _wires = [];
 
     internal VirtualWorld World => world;
@@ -24,6 +26,9 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
 
     /// <summary>Bytes that have arrived anywhere.</summary>
     public long DeliveredBytes { get; internal set; }
+
+    /// <summary>Whether some line carries nothing.</summary>
+    public bool IsAnyCut => _dead.Count > 0;
 
     /// <summary>Starts to listen for a datacenter.</summary>
     public IPeerTransport Listen(DatacenterId datacenter, VirtualProcess process)
@@ -62,23 +67,31 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
     public void Kill(DatacenterId datacenter)
     {
         _listeners.Remove(datacenter);
-        foreach (var wire in _wires.Where(wire => wire.Touches(datacenter)).ToList())
-        {
-            wire.AbortWriting();
-            _wires.Remove(wire);
-        }
+        Reset(datacenter);
     }
+
+    /// <summary>Resets all connections of a datacenter.</summary>
+    public void Reset(DatacenterId datacenter) => _wires.FindAll(wire => wire.Touches(datacenter)).ForEach(static wire => wire.AbortWriting());
+
+    /// <summary>Limits the bytes per second of each connection to and from a datacenter. Null removes the limit.</summary>
+    public void Congest(DatacenterId datacenter, long? bytesPerSecond) => _rates[datacenter] = bytesPerSecond ?? long.MaxValue;
 
     internal bool IsDead(DatacenterId from, DatacenterId to, LinkClass linkClass) =>
         _dead.Contains((from, to)) || (linkClass == LinkClass.Bulk && _bulkDead.Contains((from, to)))
         || (linkClass == LinkClass.Blocks && _blocksDead.Contains((from, to)));
 
-    internal TimeSpan TravelTime(DatacenterId from, DatacenterId to, LinkClass linkClass, long bytes) =>
-        linkClass == LinkClass.Blocks && _blockRates.TryGetValue((from, to), out var rate) ? latency + TimeSpan.FromSeconds((double)bytes / rate) : latency;
+    internal TimeSpan SendingTime(DatacenterId from, DatacenterId to, LinkClass linkClass, long bytes)
+    {
+        var rate = Math.Min(_rates.GetValueOrDefault(from, long.MaxValue), _rates.GetValueOrDefault(to, long.MaxValue));
+        rate = linkClass == LinkClass.Blocks ? Math.Min(rate, _blockRates.GetValueOrDefault((from, to), rate)) : rate;
+        return new TimeSpan(bytes * TimeSpan.TicksPerSecond / rate);
+    }
 
     internal MemoryPeerTransport? Find(DatacenterId datacenter) => _listeners.GetValueOrDefault(datacenter);
 
     internal void Remove(DatacenterId datacenter) => _listeners.Remove(datacenter);
 
     internal void Add(MemoryWire wire) => _wires.Add(wire);
+
+    internal void Remove(MemoryWire wire) => _wires.Remove(wire);
 }

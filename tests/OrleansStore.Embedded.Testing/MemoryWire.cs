@@ -5,17 +5,24 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Embedded.Testing;
 
-/// <summary>One direction of a connection: a pipe at the sender, a pump that takes its time, a pipe at the receiver.</summary>
+/// <summary>One direction of a connection: a pipe at the sender, segments in flight, and a pipe at the receiver.</summary>
+/// <remarks>As in TCP, segments arrive in order, and the sender continues without waiting for them until its window is full.</remarks>
 internal sealed class MemoryWire
 {
     private const int BufferBytes = 64 << 10;
+    private const int WindowBytes = 64 << 10;
 
     private readonly MemoryPeerNetwork _network;
     private readonly (DatacenterId From, DatacenterId To, LinkClass LinkClass) _line;
     private readonly Pipe _sending;
     private readonly Pipe _receiving;
-    private TaskCompletionSource _healed = NewSignal();
+    private readonly Queue<(TimeSpan Arrival, byte[] Bytes, bool IsLast)> _inFlight = new();
+    private TaskCompletionSource? _windowOpened;
+    private TimeSpan _busyUntil;
+    private long _bytesInFlight;
+    private bool _isReceiverFull;
     private bool _isAborted;
+    private bool _isClosed;
 
     public MemoryWire(MemoryPeerNetwork network, DatacenterId from, DatacenterId to, LinkClass linkClass, VirtualProcess sender, VirtualProcess receiver)
     {
@@ -25,83 +32,128 @@ internal sealed class MemoryWire
         _sending = new Pipe(Options(outside, new TaskPipeScheduler(sender.Scheduler)));
         _receiving = new Pipe(Options(new TaskPipeScheduler(receiver.Scheduler), outside));
         network.Add(this);
-        _ = network.World.Outside.Start(PumpAsync);
+        _ = network.World.Outside.Start(SendAsync);
     }
 
     public PipeReader Reader => _receiving.Reader;
 
     public PipeWriter Writer => _sending.Writer;
 
+    private VirtualWorld World => _network.World;
+
     public bool Touches(DatacenterId datacenter) => _line.From == datacenter || _line.To == datacenter;
 
     /// <summary>The line may be alive again.</summary>
-    public void Wake() => _healed.TrySetResult();
+    public void Wake() => World.After(TimeSpan.Zero, Deliver);
 
     /// <summary>The sender gives the connection up: the receiver gets a reset, when the line carries it.</summary>
     public void AbortWriting()
     {
-        _isAborted = true;
-        _sending.Writer.CancelPendingFlush();
-        _sending.Reader.CancelPendingRead();
+        if (!_isAborted)
+        {
+            _isAborted = true;
+            _sending.Writer.CancelPendingFlush();
+            StopSending();
+            Transmit([], isLast: true);
+        }
     }
 
     /// <summary>The receiver gives the connection up: its own reads end at once.</summary>
-    public void AbortReading() => _receiving.Writer.Complete(new IOException("the connection was aborted"));
+    public void AbortReading() => Close(new IOException("the connection was aborted"));
 
     private static PipeOptions Options(PipeScheduler reader, PipeScheduler writer) =>
         new(MemoryPool<byte>.Shared, reader, writer, BufferBytes, BufferBytes / 2, useSynchronizationContext: false);
 
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    private async Task PumpAsync()
+    private async Task SendAsync()
     {
-        Exception? error = null;
-        try
+        for (var isLast = false; !isLast;)
         {
-            while (!_isAborted)
+            var read = await _sending.Reader.ReadAsync().Stay();
+            if (_isAborted || _isClosed)
             {
-                var read = await Stay(_sending.Reader.ReadAsync());
-                await Task.Delay(_network.TravelTime(_line.From, _line.To, _line.LinkClass, read.Buffer.Length), _network.World.Outside.Time);
-                await AliveAsync();
-                if (_isAborted)
-                {
-                    break;
-                }
-
-                var bytes = read.Buffer.ToArray();
-
-                // Blocks are large, and each frame begins with its checksum.
-                _network.World.Observe(_line.LinkClass == LinkClass.Blocks ? bytes.AsSpan(0, Math.Min(bytes.Length, 64)) : bytes);
-                _receiving.Writer.Write(bytes);
-                _network.DeliveredBytes += read.Buffer.Length;
-                _sending.Reader.AdvanceTo(read.Buffer.End);
-                await Stay(_receiving.Writer.FlushAsync());
-                if (read.IsCompleted)
-                {
-                    break;
-                }
+                break;
             }
 
-            error = _isAborted ? new IOException("the peer reset the connection") : null;
-            await AliveAsync();
-        }
-        catch (InvalidOperationException)
-        {
-            // The receiver has given the connection up.
+            isLast = read.IsCompleted;
+            Transmit(read.Buffer.ToArray(), isLast);
+            if (_bytesInFlight >= WindowBytes)
+            {
+                _windowOpened = new TaskCompletionSource();
+                await _windowOpened.Task;
+            }
+
+            _sending.Reader.AdvanceTo(read.Buffer.End);
         }
 
-        await _receiving.Writer.CompleteAsync(error);
         await _sending.Reader.CompleteAsync();
     }
 
-    private async Task AliveAsync()
+    private void Transmit(byte[] bytes, bool isLast)
     {
-        while (_network.IsDead(_line.From, _line.To, _line.LinkClass))
+        _busyUntil = (_busyUntil > World.Time ? _busyUntil : World.Time) + _network.SendingTime(_line.From, _line.To, _line.LinkClass, bytes.Length);
+        var arrival = _busyUntil + _network.Latency;
+        _inFlight.Enqueue((arrival, bytes, isLast));
+        _bytesInFlight += bytes.Length;
+        World.After(arrival - World.Time, Deliver);
+    }
+
+    private void Deliver()
+    {
+        while (!_isClosed && (!_isReceiverFull || _isAborted) && !_network.IsDead(_line.From, _line.To, _line.LinkClass)
+            && _inFlight.TryPeek(out var segment) && segment.Arrival <= World.Time)
         {
-            await _healed.Task;
-            _healed = NewSignal();
+            _inFlight.Dequeue();
+            if (_isAborted)
+            {
+                Close(new IOException("the peer reset the connection"));
+                return;
+            }
+
+            Receive(segment.Bytes);
+            if (segment.IsLast)
+            {
+                Close(error: null);
+            }
         }
     }
 
-    private static async ValueTask<T> Stay<T>(ValueTask<T> task) => task.IsCompleted ? task.Result : await task.AsTask();
+    private void Receive(byte[] bytes)
+    {
+        // The contents are not observed, because keys and tokens do not follow from the seed.
+        World.Observe((ulong)bytes.Length);
+        _network.DeliveredBytes += bytes.Length;
+        _bytesInFlight -= bytes.Length;
+        if (_bytesInFlight < WindowBytes)
+        {
+            _windowOpened?.TrySetResult();
+        }
+
+        _receiving.Writer.Write(bytes);
+        if (_receiving.Writer.FlushAsync().AsTask() is { IsCompleted: false } flushing)
+        {
+            _isReceiverFull = true;
+            _ = World.Outside.Start(async () =>
+            {
+                await flushing;
+                _isReceiverFull = false;
+                Deliver();
+            });
+        }
+    }
+
+    private void Close(Exception? error)
+    {
+        _isClosed = true;
+        _receiving.Writer.Complete(error);
+        _network.Remove(this);
+        StopSending();
+    }
+
+    private void StopSending()
+    {
+        _inFlight.Clear();
+        _busyUntil = TimeSpan.Zero;
+        _sending.Reader.CancelPendingRead();
+        _windowOpened?.TrySetResult();
+    }
 }

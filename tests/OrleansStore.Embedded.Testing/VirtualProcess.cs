@@ -13,7 +13,8 @@ public sealed class VirtualProcess
     private readonly VirtualWorld _world;
     private readonly Queue<Task> _held = new();
     private readonly ProcessScheduler _scheduler;
-    private bool _isDead;
+    private readonly Queue<Action> _heldTimers = new();
+    private readonly TaskCompletionSource _death = new();
 
     internal VirtualProcess(VirtualWorld world, uint number, string name, TimeSpan skew)
     {
@@ -32,6 +33,18 @@ public sealed class VirtualProcess
     /// <summary>Whether it stands still, or is dead.</summary>
     public bool IsPaused { get; private set; }
 
+    /// <summary>Whether it was killed.</summary>
+    public bool IsDead => Death.IsCompleted;
+
+    /// <summary>Completes when it is killed.</summary>
+    public Task Death => _death.Task;
+
+    /// <summary>By how much both its clocks run too fast. Set it before the process runs.</summary>
+    public int DriftPerMille { get; set; }
+
+    /// <summary>How often a time service takes the drift out of its wall clock.</summary>
+    public TimeSpan WallSyncInterval { get; set; } = TimeSpan.FromSeconds(30);
+
     internal uint Number { get; }
 
     /// <summary>Runs the process's tasks.</summary>
@@ -46,13 +59,19 @@ public sealed class VirtualProcess
     /// <summary>Starts work in this process.</summary>
     public Task Start(Func<Task> work) => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler).Unwrap();
 
-    /// <summary>Stops the process: its tasks wait, its clock goes on.</summary>
+    /// <summary>Starts work with a result in this process.</summary>
+    public Task<T> Start<T>(Func<Task<T>> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler).Unwrap();
+
+    /// <summary>Stops the process: its tasks and timers wait, its clock goes on.</summary>
     public void Pause() => IsPaused = true;
 
     /// <summary>Ends the process: nothing of it ever runs again.</summary>
     public void Kill()
     {
-        (_isDead, IsPaused) = (true, true);
+        IsPaused = true;
+        _death.TrySetResult();
+        _heldTimers.Clear();
         _held.Clear();
         foreach (var meter in _meters)
         {
@@ -65,7 +84,7 @@ public sealed class VirtualProcess
     /// <summary>Continues the process, unless it was killed meanwhile: what waited runs now.</summary>
     public void Resume()
     {
-        if (_isDead)
+        if (IsDead)
         {
             return;
         }
@@ -75,11 +94,32 @@ public sealed class VirtualProcess
         {
             _world.Enqueue(this, task);
         }
+
+        while (_heldTimers.TryDequeue(out var act))
+        {
+            _world.After(TimeSpan.Zero, act, this);
+        }
+    }
+
+    /// <summary>Calls an action after a delay by its own clock. The delay is rounded up, so that no timer is early.</summary>
+    internal void After(TimeSpan delay, Action act) =>
+        _world.After(new TimeSpan(((delay.Ticks * 1000) + 999 + DriftPerMille) / (1000 + DriftPerMille)), act, this);
+
+    internal void Fire(Action act)
+    {
+        if (!IsPaused)
+        {
+            act();
+        }
+        else if (!IsDead)
+        {
+            _heldTimers.Enqueue(act);
+        }
     }
 
     internal void Execute(Task task)
     {
-        if (_isDead)
+        if (IsDead)
         {
             return;
         }
@@ -122,17 +162,16 @@ public sealed class VirtualProcess
 
     private sealed class ProcessTime(VirtualProcess process) : TimeProvider
     {
-        private static readonly DateTimeOffset Origin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-        public override long GetTimestamp() => process._world.NowTicks;
+        public override long GetTimestamp() => process._world.NowTicks * (1000 + process.DriftPerMille) / 1000;
 
-        public override DateTimeOffset GetUtcNow() => Origin + new TimeSpan(process._world.NowTicks) + process.Skew;
+        public override DateTimeOffset GetUtcNow() =>
+            process._world.UtcNow.AddTicks(process._world.NowTicks % process.WallSyncInterval.Ticks * process.DriftPerMille / 1000) + process.Skew;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            var timer = new VirtualTimer(process._world, callback, state);
+            var timer = new VirtualTimer(process, callback, state);
             timer.Change(dueTime, period);
             return timer;
         }

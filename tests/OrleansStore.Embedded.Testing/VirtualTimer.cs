@@ -1,40 +1,22 @@
 namespace OrleansStore.Embedded.Testing;
 
-internal sealed class VirtualTimer(VirtualWorld world, TimerCallback callback, object? state) : ITimer
+internal sealed class VirtualTimer(VirtualProcess process, TimerCallback callback, object? state) : ITimer
 {
-    // Invariant: the one time at which the timer is due; what else stands in the world's queue is out of date.
-    private long? _dueTicks;
-    private TimeSpan _period;
+    // Each change makes the calls obsolete that are still in the world's queue.
+    private int _version;
 
     public bool Change(TimeSpan dueTime, TimeSpan period)
     {
-        _dueTicks = null;
-        _period = period;
+        var version = ++_version;
         if (dueTime != Timeout.InfiniteTimeSpan)
         {
-            Schedule(world.NowTicks + dueTime.Ticks);
+            process.After(dueTime, () => Fire(version, period));
         }
 
         return true;
     }
 
-    public void Fire(long dueTicks)
-    {
-        if (_dueTicks != dueTicks)
-        {
-            return;
-        }
-
-        _dueTicks = null;
-        if (_period > TimeSpan.Zero)
-        {
-            Schedule(world.NowTicks + _period.Ticks);
-        }
-
-        callback(state);
-    }
-
-    public void Dispose() => _dueTicks = null;
+    public void Dispose() => _version++;
 
     public ValueTask DisposeAsync()
     {
@@ -42,9 +24,12 @@ internal sealed class VirtualTimer(VirtualWorld world, TimerCallback callback, o
         return ValueTask.CompletedTask;
     }
 
-    private void Schedule(long dueTicks)
+    private void Fire(int version, TimeSpan period)
     {
-        _dueTicks = dueTicks;
-        world.Schedule(this, dueTicks);
+        if (version == _version)
+        {
+            Change(period > TimeSpan.Zero ? period : Timeout.InfiniteTimeSpan, period);
+            callback(state);
+        }
     }
 }

@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Log;
+
 namespace OrleansStore.Embedded.Testing;
 
 /// <summary>Runs any number of processes on the calling thread in virtual time. The same program and seed give the same run.</summary>
@@ -9,8 +11,11 @@ public sealed class VirtualWorld : IDisposable
     /// <summary>The most tasks that run without the clock moving: more is a loop without end.</summary>
     public const int MaxTasksPerInstant = 1_000_000;
 
+    private static readonly DateTimeOffset Origin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     private readonly Queue<(VirtualProcess Process, Task Task)> _ready = new();
-    private readonly PriorityQueue<VirtualTimer, (long DueTicks, long Order)> _timers = new();
+    private readonly PriorityQueue<(VirtualProcess Owner, Action Act), (long DueTicks, long Order)> _timers = new();
     private long _order;
     private readonly List<VirtualProcess> _processes = [];
     private int _tasksThisInstant;
@@ -18,15 +23,24 @@ public sealed class VirtualWorld : IDisposable
     private volatile string? _stranger;
 
     /// <summary>Creates a world at time zero.</summary>
-    public VirtualWorld() => Outside = new VirtualProcess(this, 0, "outside", TimeSpan.Zero);
+    public VirtualWorld(ulong seed = 1) => (Random, Outside) = (new SplitMix64(seed), new VirtualProcess(this, 0, "outside", TimeSpan.Zero));
 
     /// <summary>The time since the start, in ticks.</summary>
     public long NowTicks { get; private set; }
 
+    /// <summary>The time since the start.</summary>
+    public TimeSpan Time => new(NowTicks);
+
+    /// <summary>The time that a correct wall clock shows.</summary>
+    public DateTimeOffset UtcNow => Origin + Time;
+
+    /// <summary>The source of all choices.</summary>
+    public SplitMix64 Random { get; }
+
     /// <summary>The process of whatever is nobody's: networks, for example. Do not pause it.</summary>
     public VirtualProcess Outside { get; }
 
-    /// <summary>A hash over which process ran at which time, task by task, and over all bytes that arrived: equal for equal runs.</summary>
+    /// <summary>A hash over which process ran at which time, task by task, and over all that was observed: equal for equal runs.</summary>
     public ulong EventHash { get; private set; }
 
     /// <summary>Adds a process.</summary>
@@ -62,25 +76,71 @@ public sealed class VirtualWorld : IDisposable
         }
     }
 
-    /// <summary>Takes bytes that arrive into <see cref="EventHash"/>.</summary>
-    internal void Observe(ReadOnlySpan<byte> bytes)
+    /// <summary>Runs until a condition holds or the limit has passed, and returns whether it holds. It is checked every 50 ms, so it may be costly.</summary>
+    public bool Poll(Func<bool> condition, TimeSpan limit)
     {
-        foreach (var b in bytes)
+        for (var end = Time + limit; !condition(); RunFor(PollInterval))
         {
-            Observe(b);
+            if (Time >= end)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Runs until a task has ended, and returns its result or throws its exception.</summary>
+    /// <exception cref="TimeoutException">It did not end in time.</exception>
+    public T Await<T>(Task<T> task, TimeSpan limit)
+    {
+        RunUntil(() => task.IsCompleted, limit);
+        return task.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Calls an action after a delay. The call waits while its owner is paused, and is dropped if the owner is dead.</summary>
+    public void After(TimeSpan delay, Action act, VirtualProcess? owner = null)
+    {
+        CheckThread();
+        _timers.Enqueue((owner ?? Outside, act), (NowTicks + Math.Max(0, delay.Ticks), ++_order));
+    }
+
+    /// <summary>Calls an action at the end of each period.</summary>
+    public void Recur(TimeSpan period, Action act) => After(period, () =>
+    {
+        act();
+        Recur(period, act);
+    });
+
+    /// <summary>Returns a task that ends after a delay, as <see cref="After"/> describes.</summary>
+    public Task Delay(TimeSpan delay, VirtualProcess? owner = null)
+    {
+        // With asynchronous continuations, combinators such as Task.WhenAny would continue on the thread pool.
+        var completion = new TaskCompletionSource();
+        After(delay, completion.SetResult, owner);
+        return completion.Task;
+    }
+
+    /// <summary>Draws a duration below a number of milliseconds.</summary>
+    public TimeSpan Milliseconds(int below) => TimeSpan.FromMicroseconds(Random.Next(Math.Max(1, below * 1000)));
+
+    /// <summary>Includes values in <see cref="EventHash"/>.</summary>
+    public void Observe(params ReadOnlySpan<ulong> values)
+    {
+        foreach (var value in values)
+        {
+            EventHash = unchecked((EventHash ^ value) * 0x100000001B3);
         }
     }
 
     internal void Enqueue(VirtualProcess process, Task task)
     {
-        CheckThread();
-        _ready.Enqueue((process, task));
-    }
-
-    internal void Schedule(VirtualTimer timer, long dueTicks)
-    {
-        CheckThread();
-        _timers.Enqueue(timer, (dueTicks, ++_order));
+        // The finalizer of a timer that a dead process has left behind queues a task from another thread.
+        if (!process.IsDead)
+        {
+            CheckThread();
+            _ready.Enqueue((process, task));
+        }
     }
 
     private void CheckThread()
@@ -91,8 +151,6 @@ public sealed class VirtualWorld : IDisposable
             _stranger = $"A task was made ready, or a timer set, by a thread outside the world, so the run depends on the machine: {Environment.StackTrace}";
         }
     }
-
-    private void Observe(ulong value) => EventHash = unchecked((EventHash ^ value) * 0x100000001B3);
 
     private bool Run(Func<bool> condition, long endTicks)
     {
@@ -140,7 +198,7 @@ public sealed class VirtualWorld : IDisposable
                 _timers.Dequeue();
                 _tasksThisInstant = due.DueTicks > NowTicks ? 0 : _tasksThisInstant;
                 NowTicks = Math.Max(NowTicks, due.DueTicks);
-                timer.Fire(due.DueTicks);
+                timer.Owner.Fire(timer.Act);
             }
             else
             {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation;
 
@@ -17,7 +18,7 @@ internal sealed record SeedRange(ulong First, int Count, bool StopsAtViolation, 
     /// <summary>
     /// From one seed to the next, as <c>SIM_STEP</c> says: what a run does depends on the remainders of its seed, so this picks runs of one kind.
     /// </summary>
-    public ulong Step { get; } = ulong.Parse(Environment.GetEnvironmentVariable("SIM_STEP") ?? "1", CultureInfo.InvariantCulture);
+    public ulong Step { get; private init; } = 1;
 
     /// <summary>What the environment says, and otherwise what a test wants.</summary>
     public static SeedRange Read(ulong first, int count)
@@ -35,7 +36,10 @@ internal sealed record SeedRange(ulong First, int Count, bool StopsAtViolation, 
                 _ => count,
             },
             Environment.GetEnvironmentVariable("SIM_STOP") == "1",
-            string.IsNullOrEmpty(minutes) ? TimeSpan.MaxValue : TimeSpan.FromMinutes(double.Parse(minutes, CultureInfo.InvariantCulture)));
+            string.IsNullOrEmpty(minutes) ? TimeSpan.MaxValue : TimeSpan.FromMinutes(double.Parse(minutes, CultureInfo.InvariantCulture)))
+        {
+            Step = ulong.Parse(Environment.GetEnvironmentVariable("SIM_STEP") ?? "1", CultureInfo.InvariantCulture),
+        };
     }
 
     /// <summary>Runs the seeds, beside each other on all cores, for the worlds share nothing. One that fails keeps none before it from being run.</summary>

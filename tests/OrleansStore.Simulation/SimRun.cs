@@ -1,35 +1,154 @@
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Simulation.Cluster;
+using OrleansStore.Simulation.Workloads;
+using OrleansStore.Simulation.Workloads.Backups;
+using OrleansStore.Simulation.Workloads.Files;
+using OrleansStore.Simulation.Workloads.Http;
+using OrleansStore.Storage.Log;
+using OrleansStore.Verification;
 using OrleansStore.Verification.Reports;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Runs one seed, and turns a violation into a test failure that says how to replay it.</summary>
-internal static class SimRun
+/// <summary>The run of one seed: bootstrap, workloads under faults, healing, and the final checks.</summary>
+internal sealed class SimRun : IDisposable
 {
-    public static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(30);
+    // A run with fewer operations shows little, so the faults go on until there are as many.
+    private const int MinOperations = 200;
 
-    /// <summary>Runs a seed to its end and returns the stopped cluster, with its checks and counts.</summary>
-    /// <param name="seed">The seed.</param>
-    /// <param name="edition">The workloads and faults.</param>
-    /// <param name="replay">The name of the test that replays the seed.</param>
-    /// <param name="faultsEnded">Called after the last fault.</param>
-    public static SimCluster Check(ulong seed, SimEdition edition, string replay, Action<SimCluster>? faultsEnded = null)
+    private static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BusyAfterwards = TimeSpan.FromSeconds(3);
+
+    private readonly SimCluster _cluster;
+    private readonly List<SimUser> _users;
+    private readonly SimLiveness _liveness;
+
+    private SimRun(ulong seed)
+    {
+        _cluster = new SimCluster(SimFaults.Draw(seed));
+        _users = ChooseWorkloads(_cluster);
+        _liveness = new SimLiveness(_cluster, _users);
+    }
+
+    private VirtualWorld World => _cluster.World;
+
+    /// <summary>Runs a seed to its end. A violation becomes a test failure that says how to replay it.</summary>
+    public static SimOutcome Check(ulong seed)
     {
         using var alone = new NoContext();
-        using var cluster = new SimCluster(seed, edition);
-        try
-        {
-            cluster.Run(FaultDuration, () => faultsEnded?.Invoke(cluster));
-        }
-        catch (Exception e)
+        using var run = new SimRun(seed);
+        var cluster = run._cluster;
+        if (Record.Exception(run.Run) is { } failure)
         {
             SaveTimeline(cluster, seed);
-            var checker = (e as SimulationViolationException)?.Property is { } property ? $"{property}" : "no checker";
+            var checker = (failure as SimulationViolationException)?.Property is { } property ? $"{property}" : "no checker";
             Assert.Fail(
-                $"seed {seed} at {cluster.World.Time}, found by {checker}: {e}\n{cluster.Describe()}\n"
-                + $"replay: SIM_SEED={seed} dotnet test tests/OrleansStore.Simulation --filter {replay}");
+                $"seed {seed} at {cluster.World.Time}, found by {checker}: {failure}\n{cluster.Describe()}\nreplay: SIM_SEED={seed} "
+                + $"dotnet test tests/OrleansStore.Simulation --filter {nameof(SimulationTests.Store_KeepsItsPromises_WhenEverythingFails)}");
         }
 
-        return cluster;
+        return new SimOutcome(cluster.World.EventHash, cluster.World.Time, cluster.Checks.History.Operations.Count, cluster.States);
+    }
+
+    public void Dispose()
+    {
+        _cluster.Dispose();
+        _users.ForEach(static user => (user as IDisposable)?.Dispose());
+    }
+
+    private static List<SimUser> ChooseWorkloads(SimCluster cluster)
+    {
+        var (faults, pace) = (cluster.Faults, SimPace.Draw(cluster.Faults.Seed));
+        var clients = Many(pace.Clients, number => new SimClient(cluster, pace, number));
+        return faults.ReleasesDiffer ? [.. clients, new SimUpgrades(cluster)] :
+        [
+            .. clients,
+            .. Many(3, number => new SimLockUser(cluster, number)),
+            .. Many(3, number => new SimLeaseOwner(cluster, number)),
+            .. Many(4, number => new SimTransactor(cluster, number)),
+            .. Many(3, number => new SimReader(cluster, number)),
+            .. Many(faults.TopologyChanges ? 1 : 0, _ => new SimMoves(cluster)),
+            .. For(SimFeatures.Policies, () => new SimPolicies(cluster)),
+            .. For(SimFeatures.Tenants, () => new SimTenant(cluster)),
+            .. For(SimFeatures.Abandonment, () => new SimAbandonment(cluster)),
+            .. For(SimFeatures.Http, () => new SimHttpClients(cluster)),
+            .. For(SimFeatures.Backup, () => new SimBackups(cluster)),
+            .. For(SimFeatures.Files, () => new SimFiles(cluster)),
+            .. For(SimFeatures.Access, () => new SimAccess(cluster)),
+            new SimEncryption(cluster),
+        ];
+
+        static IEnumerable<SimUser> Many(int count, Func<int, SimUser> create) => Enumerable.Range(0, count).Select(create);
+
+        IEnumerable<SimUser> For(SimFeatures feature, Func<SimUser> create) => faults.Uses(feature) ? [create()] : [];
+    }
+
+    private void Run()
+    {
+        _users.ForEach(user => _cluster.Machines.Configure(user.Configure));
+        _cluster.Bootstrap();
+        _users.ForEach(static user => user.Prepare());
+        _cluster.BeginChecks();
+        _users.ForEach(static user => user.Start());
+        InjectFaults();
+        try
+        {
+            CheckMajority();
+            Heal();
+            _users.ForEach(static user => user.Finish());
+            _liveness.CheckRest();
+        }
+        catch (SimulationViolationException violation) when (violation.Property == VerifiedProperty.Liveness)
+        {
+            // A wrong reply says more than a missing one.
+            _cluster.Checks.CheckHistory();
+            throw;
+        }
+
+        _cluster.Checks.CheckEnd();
+    }
+
+    private void InjectFaults()
+    {
+        _cluster.IsHostile = true;
+        _cluster.Nemesis.Start();
+        if (_cluster.Faults.ClocksAreFastAtFirst)
+        {
+            World.After(FaultDuration / 3, () => _cluster.Datacenters.ToList().ForEach(static each => each.SetWallError(TimeSpan.Zero)));
+        }
+
+        World.RunFor(FaultDuration);
+        World.Poll(() => _cluster.Checks.History.Operations.Count >= MinOperations, 2 * FaultDuration);
+    }
+
+    /// <summary>In two runs of three, a majority must serve while the other datacenters are cut off or have no free space.</summary>
+    private void CheckMajority()
+    {
+        var (faults, nemesis) = (_cluster.Faults, _cluster.Nemesis);
+        if (faults.SurvivesLosses && faults.Seed % 3 == 0)
+        {
+            var absent = nemesis.DrawMinority();
+            nemesis.Heal(absent);
+            _liveness.CheckQuorum([.. _cluster.Datacenters.Except(absent)]);
+            _cluster.Reached("quorum without the others");
+        }
+        else if (faults.SurvivesLosses && faults.Seed % 3 == 1 && !faults.ReleasesDiffer)
+        {
+            nemesis.Heal([]);
+            var full = nemesis.DrawMinority();
+            _liveness.CheckQuorumWithoutRoom([.. _cluster.Datacenters.Except(full)], full);
+            _cluster.Reached("quorum with room");
+        }
+    }
+
+    private void Heal()
+    {
+        _cluster.Nemesis.Heal([]);
+        World.RunFor(BusyAfterwards);
+        _users.ForEach(static user => user.Stop());
+        _cluster.Nemesis.AwaitRepair();
+        _cluster.AwaitReadiness();
+        _liveness.AwaitSettled();
     }
 
     /// <summary>Draws the counterexample into the folder that <c>SIM_TIMELINES</c> names, if it is set.</summary>

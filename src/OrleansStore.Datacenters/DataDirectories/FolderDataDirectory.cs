@@ -46,15 +46,16 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
     public async ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions)
     {
         var scheduler = _environment.Scheduler ?? (_logThread = new DedicatedThreadScheduler($"log of {_options.Datacenter}"));
-        _storage = await FileReplicaStorage.OpenAsync(_folder, _options.Storage, scheduler, _environment.Time, completions);
-        if (_storage.TornTail is { } torn)
+        var opened = await _environment.InterceptStorage(
+            completions, async target => _storage = await FileReplicaStorage.OpenAsync(_folder, _options.Storage, scheduler, _environment.Time, target));
+        if (_storage!.TornTail is { } torn)
         {
             LogTornTail(_options.Datacenter, torn.ToString());
         }
 
         var space = _storage.Statistics.Space;
         LogReserve(_options.Datacenter, ByteText.Of(space.ReserveBytes), ByteText.Of(space.VolumeBytes), _folder.Path, ByteText.Of(space.AvailableBytes));
-        return _storage;
+        return opened;
     }
 
     public Task ScrubAsync(Predicate<BucketId> isOwn, ScrubPace pace, CancellationToken cancellationToken) => _storage!.Scrub.RunAsync(pace);

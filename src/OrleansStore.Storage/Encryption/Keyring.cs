@@ -11,6 +11,7 @@ internal sealed class Keyring
     private readonly TimeProvider _time;
 
     // Allows one read or change at a time, so that an older version never replaces a newer one.
+    // A cancellable wait for a semaphore continues on the thread pool, which a simulated run cannot repeat.
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     // Includes dropped keys, because a reader may still hold data that has been rewritten since.
@@ -112,9 +113,10 @@ internal sealed class Keyring
     /// <returns>Whether the keyring was written.</returns>
     private async ValueTask<bool> ApplyAsync(MasterKeys? replacement, Func<KeySet, KeySet> change, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _turn.WaitAsync(CancellationToken.None);
         try
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var masterKeys = replacement ?? _masterKeys;
             while (true)
             {

@@ -10,6 +10,7 @@ namespace OrleansStore.Storage.Encryption;
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle is never used has nothing to release.")]
 internal sealed class StorageEncryption(Keyring keyring, IEncryptedData data)
 {
+    // A cancellable wait for a semaphore continues on the thread pool, which a simulated run cannot repeat.
     private readonly SemaphoreSlim _maintenance = new(1, 1);
 
     /// <summary>Reads the keyring and counts the bytes of each key.</summary>
@@ -33,9 +34,10 @@ internal sealed class StorageEncryption(Keyring keyring, IEncryptedData data)
     /// <returns>The number of bytes, or 0 if nothing can be rewritten now. A snapshot that a bucket is taking must be finished first.</returns>
     public async ValueTask<long> RewriteAsync(CancellationToken cancellationToken)
     {
-        await _maintenance.WaitAsync(cancellationToken);
+        await _maintenance.WaitAsync(CancellationToken.None);
         try
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var keys = await keyring.ReloadAsync(cancellationToken);
             return keys.OldestId == keys.Current.Id ? 0 : await data.RewriteAsync(cancellationToken);
         }
@@ -49,9 +51,11 @@ internal sealed class StorageEncryption(Keyring keyring, IEncryptedData data)
     /// <returns>The usage afterwards.</returns>
     public async ValueTask<KeyUsage> DropUnusedKeysAsync(CancellationToken cancellationToken)
     {
-        await _maintenance.WaitAsync(cancellationToken);
+        await _maintenance.WaitAsync(CancellationToken.None);
         try
         {
+            cancellationToken.ThrowIfCancellationRequested();
+
             // The order matters. Only a key that had been replaced before the count began cannot gain data during the count.
             var keys = await keyring.ReloadAsync(cancellationToken);
             var bytes = await data.CountBytesAsync(cancellationToken);

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
@@ -16,7 +17,7 @@ public sealed class AccessTableTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    private readonly VirtualDatacenters _store = new(3, seed: 1, buckets: 2);
+    private readonly VirtualCluster _store = new(new() { BucketCount = 2 });
     private readonly IssuedCredential _admin;
 
     public AccessTableTests()
@@ -54,7 +55,7 @@ public sealed class AccessTableTests : IDisposable
     public void ConcurrentGrants_ThroughAllDatacenters_AreAllKept()
     {
         var callers = Enumerable.Range(1, 3).Select(number => Authenticate(number, _admin.Token!)).ToList();
-        var grants = Enumerable.Range(0, 12).Select(i => _store.ProcessOf((i % 3) + 1).Start(() => _store[(i % 3) + 1]!.Store.ExecuteAsync(
+        var grants = Enumerable.Range(0, 12).Select(i => _store.ProcessOf((i % 3) + 1).Start(() => _store[(i % 3) + 1].Store.ExecuteAsync(
             new GrantRightsRequest(new("shared") { Rules = [AccessRule.Of($"p{i}/", KeyRights.Read)] }), new(Timeout, callers[i % 3]), default).AsTask()))
             .ToList();
 
@@ -125,7 +126,7 @@ public sealed class AccessTableTests : IDisposable
         Assert.Null(AccessOf(2).TableAge);
     }
 
-    private AccessControl AccessOf(int number) => _store[number]!.Store.FindAccessControl()!;
+    private AccessControl AccessOf(int number) => _store[number].Store.FindAccessControl()!;
 
     private T Commit<T>(int number, Func<AccessTable, TableChange<T>> plan) =>
         _store.Run(number, (_, _) => TableWriter.CommitAsync(AccessOf(number), plan, Timeout, default));

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
@@ -22,18 +23,11 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
 
     public GuardedStore(int count = 1, int buckets = 2)
     {
-        Datacenters = new VirtualDatacenters(count, seed: 1, buckets: buckets)
-        {
-            Router = new RouterOptions { Access = new AccessOptions { AuditLog = this, RootToken = this, Grace = Grace } },
-        };
-        for (var number = 1; number <= count; number++)
-        {
-            Datacenters.Upgrade(number, ProgramRelease.Current);
-            Datacenters.AwaitReady();
-        }
+        var router = new RouterOptions { Access = new AccessOptions { AuditLog = this, RootToken = this, Grace = Grace } };
+        Datacenters = new VirtualCluster(new() { Datacenters = count, BucketCount = buckets, Router = router });
     }
 
-    public VirtualDatacenters Datacenters { get; }
+    public VirtualCluster Datacenters { get; }
 
     public List<AuditEvent> Audit { get; } = [];
 
@@ -51,7 +45,7 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
 
     public static GetRequest Get(string key, ReadConsistency consistency = ReadConsistency.Linearizable) => new(Key(key), consistency);
 
-    public AccessControl AccessOf(int number) => Datacenters[number]!.Store.FindAccessControl()!;
+    public AccessControl AccessOf(int number) => Datacenters[number].Store.FindAccessControl()!;
 
     public void SetMode(AccessMode mode)
     {
@@ -90,7 +84,7 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
         Start(through, keyspace, store => store.ExecuteAsync(request, new(timeout ?? Timeout, caller), default).AsTask());
 
     public Task<T> Start<T>(int through, string keyspace, Func<IStoreService, Task<T>> call) => Task.Factory.StartNew(
-        async () => await call(await Datacenters[through]!.Store.OpenKeyspaceAsync(keyspace, default)),
+        async () => await call(await Datacenters[through].Store.OpenKeyspaceAsync(keyspace, default)),
         CancellationToken.None,
         TaskCreationOptions.None,
         Datacenters.ProcessOf(through).Scheduler).Unwrap();
@@ -130,14 +124,7 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
 
     public double SecondsOf(Action action) => KeyspaceCalls.TimeOf(Datacenters, action).TotalSeconds;
 
-    public void CutOff(int number)
-    {
-        foreach (var other in Enumerable.Range(1, Datacenters.Count).Where(other => other != number))
-        {
-            Datacenters.Network.Cut(Identities.Dc(number), Identities.Dc(other));
-            Datacenters.Network.Cut(Identities.Dc(other), Identities.Dc(number));
-        }
-    }
+    public void CutOff(int number) => Datacenters.Cut(number);
 
     public void Dispose() => Datacenters.Dispose();
 

@@ -3,6 +3,7 @@ using System.Security.Claims;
 using System.Text;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -122,7 +123,8 @@ public sealed class OrderedRequestTests
     [Fact]
     public void Store_RefusesIt_UntilTheUpgradeIsFinalized()
     {
-        using var datacenters = new VirtualDatacenters(1, seed: 1, buckets: 1, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var datacenters = new VirtualCluster(
+            new() { Datacenters = 1, BucketCount = 1, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         datacenters.AwaitReady();
 
         var outcome = datacenters.Run(1, static async (store, context) =>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Encryption;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
@@ -18,8 +19,8 @@ public sealed class ProtectionTests : IDisposable
     [Fact]
     public void EveryDatacenterWarns_WhileAReplacedOneHasNoKey()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 2, encryption: _key.Options);
-        store.SetEncryption(3, new EncryptionOptions());
+        using var store = new VirtualCluster(new() { BucketCount = 2, Encryption = _key.Options });
+        store.Configure(3, own => own with { Encryption = new EncryptionOptions() });
         store.Replace(3);
         store.AwaitReady();
         store.World.RunFor(TimeSpan.FromSeconds(30));
@@ -41,12 +42,12 @@ public sealed class ProtectionTests : IDisposable
     [InlineData("do not validate")]
     public void PeerCertificate_IsNotReplacedByOneThatPeersRefuse(string reason)
     {
-        using var store = new VirtualDatacenters(1, seed: 1, buckets: 2);
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2 });
         using var stranger = new Certificates();
         using var credentials = Write(_authority.Sign("dc1")).Load("dc1")!;
         var good = credentials.Certificate.SerialNumber;
         credentials.Watch(new RecordingLogger(), TimeProvider.System);
-        credentials.ReportTo(store[1]!.Store);
+        credentials.ReportTo(store[1].Store);
 
         Write(reason == "clientAuth" ? _authority.Sign("dc1", forClients: false) : stranger.Sign("dc1"));
         credentials.ForServer();
@@ -62,10 +63,10 @@ public sealed class ProtectionTests : IDisposable
     [Fact]
     public void Inventory_WarnsOfAnExpiry_AndOfAnAuthorityThatKeepsNoClientOut()
     {
-        using var store = new VirtualDatacenters(1, seed: 1, buckets: 2);
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2 });
         using var credentials = Write(_authority.Sign("dc1")).Load("dc1")!;
-        credentials.ReportTo(store[1]!.Store);
-        var (inventory, now) = (store[1]!.Store.FindAccessControl()!.Certificates, TimeProvider.System.GetUtcNow());
+        credentials.ReportTo(store[1].Store);
+        var (inventory, now) = (store[1].Store.FindAccessControl()!.Certificates, TimeProvider.System.GetUtcNow());
         Assert.Equal(ReadinessCodes.CertificateExpiring, Assert.Single(inventory.ListWarnings(AccessMode.Off, now.AddDays(2))).Code);
 
         inventory.Http = inventory.Peer;
@@ -81,8 +82,8 @@ public sealed class ProtectionTests : IDisposable
         _key.Dispose();
     }
 
-    private static string? Warning(VirtualDatacenters store, string code, int number = 1) =>
-        store[number]!.Store.Readiness.Reasons.SingleOrDefault(reason => reason.Code == code && !reason.IsBlocking)?.Text;
+    private static string? Warning(VirtualCluster store, string code, int number = 1) =>
+        store[number].Store.Readiness.Reasons.SingleOrDefault(reason => reason.Code == code && !reason.IsBlocking)?.Text;
 
     private PeerSecurityOptions Write(X509Certificate2 certificate)
     {

@@ -205,7 +205,7 @@ public sealed class RevocationTests : IDisposable
         {
             _store.Datacenters.Kill(3, CrashLoss.All);
             _store.Datacenters.Start(3);
-            _store.Datacenters.World.RunUntil(() => _store.Datacenters[3] is not null, TimeSpan.FromSeconds(10));
+            _store.Datacenters.World.RunUntil(() => _store.Datacenters.Find(3) is not null, TimeSpan.FromSeconds(10));
             _store.SetMode(AccessMode.On);
         }
     }

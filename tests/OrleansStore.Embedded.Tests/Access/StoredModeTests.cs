@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Modes;
@@ -23,7 +24,7 @@ public sealed class StoredModeTests : IDisposable
 
     private readonly GuardedStore _store = new(count: 3);
 
-    private VirtualDatacenters Datacenters => _store.Datacenters;
+    private VirtualCluster Datacenters => _store.Datacenters;
 
     public void Dispose() => _store.Dispose();
 
@@ -88,7 +89,7 @@ public sealed class StoredModeTests : IDisposable
         Array.ForEach(All, number => Datacenters.Kill(number, CrashLoss.All));
 
         Datacenters.Start(3);
-        RunUntil(() => Datacenters[3] is not null);
+        RunUntil(() => Datacenters.Find(3) is not null);
 
         Assert.Equal(AccessMode.On, _store.AccessOf(3).Mode);
     }
@@ -113,7 +114,7 @@ public sealed class StoredModeTests : IDisposable
     {
         Set(AccessMode.On);
         Datacenters.Replace(3);
-        RunUntil(() => Datacenters[3] is not null);
+        RunUntil(() => Datacenters.Find(3) is not null);
         Assert.Equal(AccessMode.Off, _store.AccessOf(3).Mode);
 
         var early = _store.Start(_store.Anonymous, Put("early"), through: 3, timeout: TimeSpan.FromSeconds(20));
@@ -131,26 +132,26 @@ public sealed class StoredModeTests : IDisposable
     {
         Set(AccessMode.On);
         Datacenters.Replace(3);
-        RunUntil(() => Datacenters[3] is { Uplink.IsJoining: true });
+        RunUntil(() => Datacenters.Find(3) is { Uplink.IsJoining: true });
         Array.ForEach(All, number => Datacenters.Kill(number, CrashLoss.All));
 
         Datacenters.Start(3);
-        RunUntil(() => Datacenters[3] is not null);
+        RunUntil(() => Datacenters.Find(3) is not null);
 
-        Assert.Equal((AccessMode.On, FeatureLevels.Supported), (_store.AccessOf(3).Mode, Datacenters[3]!.Uplink.FeatureFloor));
+        Assert.Equal((AccessMode.On, FeatureLevels.Supported), (_store.AccessOf(3).Mode, Datacenters[3].Uplink.FeatureFloor));
     }
 
     [Fact]
     public void AddedDatacenter_LearnsTheMode_ThatItsJoinTextLacks()
     {
-        using var store = new VirtualDatacenters(2, seed: 1, buckets: 2, spares: 1);
+        using var store = new VirtualCluster(new() { Datacenters = 2, BucketCount = 2, Spares = 1 });
         var added = store.Run(1, static (each, _) => each.ChangeDatacenterAsync(new DatacenterChange(DatacenterChangeKind.Add, "dc3"), default));
         store.Run(1, static (each, _) => each.FindAccessControl()!.Options.Modes!.SetAsync(AccessMode.On, default));
 
         store.Join(3, added.Join!);
-        store.World.RunUntil(() => store[3] is { Uplink.IsJoining: true }, TimeSpan.FromSeconds(10));
+        store.World.RunUntil(() => store.Find(3) is { Uplink.IsJoining: true }, TimeSpan.FromSeconds(10));
 
-        Assert.Equal(AccessMode.On, store[3]!.Store.FindAccessControl()!.Mode);
+        Assert.Equal(AccessMode.On, store[3].Store.FindAccessControl()!.Mode);
         store.AwaitReady();
     }
 
@@ -176,15 +177,15 @@ public sealed class StoredModeTests : IDisposable
     [Fact]
     public void NewStoreWithTheFlag_ServesNothing_WhileAFounderRunsAnOlderRelease()
     {
-        Datacenters.Access = new() { Mode = AccessMode.On };
+        Datacenters.Configure(own => own with { Access = new() { Mode = AccessMode.On } });
         Datacenters.Replace(1);
         Datacenters.Replace(2);
-        Datacenters.Access = new();
-        Datacenters.SetProgram(3, Older);
+        Datacenters.Configure(own => own with { Access = new() });
+        Datacenters.Configure(3, own => own with { Program = Older });
         Datacenters.Replace(3);
         _store.RunFor(5);
 
-        Assert.Contains("no older release", Datacenters[1]!.Store.NotReadyReason, StringComparison.Ordinal);
+        Assert.Contains("no older release", Datacenters[1].Store.NotReadyReason, StringComparison.Ordinal);
         Assert.NotEqual(WriteStatus.Applied, _store.Execute(_store.Root, Put("a")).Result.Status);
 
         Datacenters.Upgrade(3, ProgramRelease.Current);
@@ -197,11 +198,11 @@ public sealed class StoredModeTests : IDisposable
     [Fact]
     public void NewStoreWithTheFlag_HasStoredTheMode_WhenItIsReady_AndNeverWarns()
     {
-        Datacenters.Access = new() { Mode = AccessMode.On };
+        Datacenters.Configure(own => own with { Access = new() { Mode = AccessMode.On } });
         Array.ForEach(All, Datacenters.Replace);
         var seconds = _store.SecondsOf(Datacenters.AwaitReady);
 
-        Assert.All(All, number => Assert.Equal(AccessMode.On, Datacenters[number]!.Uplink.Topology.AccessMode));
+        Assert.All(All, number => Assert.Equal(AccessMode.On, Datacenters[number].Uplink.Topology.AccessMode));
         Assert.InRange(seconds, 0, 3);
         for (var i = 0; i < 24; i++)
         {
@@ -213,14 +214,14 @@ public sealed class StoredModeTests : IDisposable
     [Fact]
     public void OlderData_RefusesTheFlagAndTheRequest_UntilTheUpgradeIsFinalized()
     {
-        using var store = new VirtualDatacenters(1, seed: 1, buckets: 2, program: Older);
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2, Program = Older });
         store.Upgrade(1, ProgramRelease.Current);
         store.AwaitReady();
         var refusal = store.Run(1, static async (each, _) => await Assert.ThrowsAsync<StoreException>(
             () => each.FindAccessControl()!.Options.Modes!.SetAsync(AccessMode.Audit, default).AsTask()));
         Assert.Equal(ErrorCode.NotUpgraded, refusal.Code);
 
-        store.Access = new() { Mode = AccessMode.Audit };
+        store.Configure(own => own with { Access = new() { Mode = AccessMode.Audit } });
         store.Upgrade(1, ProgramRelease.Current);
         store.World.RunUntil(() => store.Failure is not null, TimeSpan.FromSeconds(5));
 
@@ -241,7 +242,7 @@ public sealed class StoredModeTests : IDisposable
 
         Assert.Contains("only a root token", Assert.Single(status.Warnings), StringComparison.Ordinal);
         Assert.Equal([ReadinessCodes.AccessInsecure], WarningsOf(2));
-        Assert.True(Datacenters[2]!.Store.Readiness.IsReady);
+        Assert.True(Datacenters[2].Store.Readiness.IsReady);
         AssertEnforces(2);
     }
 
@@ -274,13 +275,13 @@ public sealed class StoredModeTests : IDisposable
     private void AssertEnforces(int number) => Assert.Equal(ErrorCode.Unauthenticated, _store.Refuse(_store.Anonymous, Get("app/1"), number).Code);
 
     private IEnumerable<string> WarningsOf(int number) =>
-        Datacenters[number]!.Store.Readiness.Reasons.Where(static reason => !reason.IsBlocking).Select(static reason => reason.Code);
+        Datacenters[number].Store.Readiness.Reasons.Where(static reason => !reason.IsBlocking).Select(static reason => reason.Code);
 
     private void RunUntil(Func<bool> condition) => Datacenters.World.RunUntil(condition, TimeSpan.FromSeconds(10));
 
     private void Restart(int number, AccessControlOptions options)
     {
-        Datacenters.Access = options;
+        Datacenters.Configure(own => own with { Access = options });
         Datacenters.Upgrade(number, ProgramRelease.Current);
         Datacenters.AwaitReady();
     }

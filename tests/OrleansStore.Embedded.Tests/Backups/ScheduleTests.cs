@@ -7,6 +7,7 @@ using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Schedules;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -22,12 +23,12 @@ public sealed class ScheduleTests : IDisposable
 
     private readonly MemoryBackupTarget _target = new();
     private readonly MemoryBackupTarget _idle = new();
-    private readonly VirtualDatacenters _store;
+    private readonly VirtualCluster _store;
 
     public ScheduleTests()
     {
         var options = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { ["main"] = _target, ["idle"] = _idle } };
-        _store = new VirtualDatacenters(3, seed: 1, buckets: 2, backup: options);
+        _store = new VirtualCluster(new() { BucketCount = 2, Backup = options });
         _store.Run(1, (store, context) => store.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText("a"), default)), default, context, default));
     }
 

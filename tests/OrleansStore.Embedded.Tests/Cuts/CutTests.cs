@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Access;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Replicas;
@@ -29,12 +30,13 @@ public sealed class CutTests
     [InlineData(50)]
     public void Backup_Succeeds_UnderFullLoadWithADatacenterDown(int latencyMilliseconds)
     {
-        using var store = new VirtualDatacenters(3, seed: 1, TimeSpan.FromMilliseconds(latencyMilliseconds), buckets: 8, TimeSpan.FromMilliseconds(5));
+        using var store = new VirtualCluster(
+            new() { Latency = TimeSpan.FromMilliseconds(latencyMilliseconds), BucketCount = 8, DiskTime = TimeSpan.FromMilliseconds(5) });
         store.Kill(3, CrashLoss.All);
         var counts = new int[16];
         foreach (var client in Enumerable.Range(0, counts.Length))
         {
-            var datacenter = store[1 + (client % 2)]!;
+            var datacenter = store[1 + (client % 2)];
             store.ProcessOf(1 + (client % 2)).Start(async () =>
             {
                 while (true)
@@ -42,7 +44,7 @@ public sealed class CutTests
                     // The expiries alone would keep the logs growing.
                     var put = Operation.Put(StoreKey.FromText($"{{{client}}}{counts[client]}"), default, expiry: Expiry.After(TimeSpan.FromSeconds(1)));
                     var write = new Transaction([], [put, Operation.Increment($"{{{client}}}")]);
-                    var reply = await datacenter.Store.WriteAsync(write, default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), CancellationToken.None);
+                    var reply = await datacenter.Store.WriteAsync(write, default, VirtualCluster.Context(TimeSpan.FromSeconds(5)), CancellationToken.None);
                     counts[client] += reply.Result.Status == WriteStatus.Applied ? 1 : 0;
                 }
             });
@@ -64,7 +66,7 @@ public sealed class CutTests
     [InlineData(3)]
     public void Backup_HoldsNoPointerWithoutItsData_WhenARoundReachesADatacenterLate(int lateRound)
     {
-        using var store = new VirtualDatacenters(2, seed: 14, buckets: 1);
+        using var store = new VirtualCluster(new() { Datacenters = 2, Seed = 14, BucketCount = 1 });
         foreach (var (keyspace, number) in new[] { ("data", 1), ("pointer", 2) })
         {
             Put(store, 1, new KeyspaceWish(keyspace) { Buckets = 1, Policy = new KeyspacePolicy { Synchronous = [$"dc{number}"] } });
@@ -72,7 +74,7 @@ public sealed class CutTests
         }
 
         // A hold of one tick postpones nothing.
-        var (taking, cuts) = (Begin(store, new TestBackups { Hold = new SiloOptions().Raft.TickInterval }), store[1]!.Buckets.Cuts);
+        var (taking, cuts) = (Begin(store, new TestBackups { Hold = new SiloOptions().Raft.TickInterval }), store[1].Buckets.Cuts);
         for (var round = 1; round <= lateRound; round++)
         {
             var marks = cuts.Marks;
@@ -92,7 +94,7 @@ public sealed class CutTests
     [Fact]
     public void Hold_DoesNotWaitForASlowDatacenter_ThatNoMajorityNeeds()
     {
-        using var store = new VirtualDatacenters(3, seed: 13, buckets: 2);
+        using var store = new VirtualCluster(new() { Seed = 13, BucketCount = 2 });
         Put(store, 1, new KeyspaceWish("near") { Buckets = 1, Primary = "dc1" });
         Write(store, 1, "near", "a", "1");
         var (taking, heldMilliseconds) = (Begin(store), 0);
@@ -102,7 +104,7 @@ public sealed class CutTests
         {
             (now % 400 == 399 ? store.ProcessOf(3).Resume : (Action)store.ProcessOf(3).Pause)();
             store.World.RunFor(TimeSpan.FromMilliseconds(1));
-            heldMilliseconds += store[2]!.Buckets.Cuts.IsHolding ? 1 : 0;
+            heldMilliseconds += store[2].Buckets.Cuts.IsHolding ? 1 : 0;
         }
 
         Assert.Equal("1", Finish(store, taking).TextOf("a", "near"));
@@ -118,10 +120,11 @@ public sealed class CutTests
     [Fact]
     public void Backup_ReadsALargeBucketThatWasUnloaded_WithoutKeepingItInMemory()
     {
-        using var store = new VirtualDatacenters(1, seed: 12, buckets: 1, settings: new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) });
+        using var store = new VirtualCluster(
+            new() { Datacenters = 1, Seed = 12, BucketCount = 1, Buckets = new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) } });
         WriteKeys(store, 60, new string('x', 100_000));
         store.World.RunFor(TimeSpan.FromSeconds(30));
-        var (silo, time) = (store[1]!.Buckets, store.ProcessOf(1).Time);
+        var (silo, time) = (store[1].Buckets, store.ProcessOf(1).Time);
         _backups.Target.Before = (action, _) => action == "write" ? Task.Delay(TimeSpan.FromSeconds(3), time) : Task.CompletedTask;
         var taking = Begin(store);
 
@@ -137,10 +140,10 @@ public sealed class CutTests
     [Fact]
     public void Runner_ThatDiesDuringTheHold_DelaysWritesByAtMostTheHold_AndLeavesNothing()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: 4);
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = 4 });
         Put(store, 1, new KeyspaceWish("near") { Buckets = 1, Primary = "dc2" });
         Write(store, 2, "near", "a", "1");
-        var cuts = store[2]!.Buckets.Cuts;
+        var cuts = store[2].Buckets.Cuts;
         _ = Begin(store);
         store.World.RunUntil(() => cuts.IsHolding, TimeSpan.FromSeconds(5));
 
@@ -156,7 +159,8 @@ public sealed class CutTests
     [Fact]
     public void Backup_ReadsTheCut_WhenTheCopyOutlastsWritesAndRestarts()
     {
-        using var store = new VirtualDatacenters(5, seed: 4, buckets: 16, settings: new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) });
+        using var store = new VirtualCluster(
+            new() { Datacenters = 5, Seed = 4, BucketCount = 16, Buckets = new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) } });
         WriteKeys(store, 60, "old");
         store.World.RunFor(TimeSpan.FromSeconds(30));
         var target = new TaskCompletionSource();
@@ -172,13 +176,13 @@ public sealed class CutTests
 
         Assert.Equal(Enumerable.Repeat("old", 60), Finish(store, taking).Records.Values.Select(static record => record.GetText()));
         store.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.All(Enumerable.Range(1, 5), number => Assert.Empty(store[number]!.Buckets.Cuts.Marks));
+        Assert.All(Enumerable.Range(1, 5), number => Assert.Empty(store[number].Buckets.Cuts.Marks));
     }
 
     [Fact]
     public void Backup_StartsOver_WhenAllReplicasHaveDiscardedTheirStates()
     {
-        using var store = new VirtualDatacenters(3, seed: 5, buckets: 16);
+        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 16 });
         WriteKeys(store, 60, "old");
         var target = new TaskCompletionSource();
         _backups.Target.Before = (_, name) => name.Contains("chunks", StringComparison.Ordinal) ? target.Task : Task.CompletedTask;
@@ -186,7 +190,7 @@ public sealed class CutTests
         store.World.RunFor(TimeSpan.FromSeconds(1));
 
         WriteKeys(store, 60, "new");
-        Assert.All([1, 2, 3], number => Assert.Single(store[number]!.Buckets.Cuts.Marks).DiscardOutdated());
+        Assert.All([1, 2, 3], number => Assert.Single(store[number].Buckets.Cuts.Marks).DiscardOutdated());
         store.ProcessOf(1).Start(() => Task.FromResult(target.TrySetResult()));
         Assert.Equal(Enumerable.Repeat("new", 60), Finish(store, taking).Records.Values.Select(static record => record.GetText()));
     }
@@ -194,8 +198,8 @@ public sealed class CutTests
     [Fact]
     public void Backup_HoldsTheWholeTransaction_WhenTheLastVoteArrivesAndTheFirstBucketStaysUnchanged()
     {
-        using var store = new VirtualDatacenters(1, seed: 6, buckets: 8);
-        var router = store[1]!.Files.Router;
+        using var store = new VirtualCluster(new() { Datacenters = 1, Seed = 6, BucketCount = 8 });
+        var router = store[1].Files.Router;
         string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"key{i}").DistinctBy(key => router.BucketOf(StoreKey.FromText(key))).Take(2)];
         Array.ForEach(keys, key => Write(store, 1, Default, key, "old"));
         var id = new PartId(router.Wall, 7);
@@ -216,7 +220,7 @@ public sealed class CutTests
             var other = new Participant(router.BucketOf(StoreKey.FromText(otherKey)), id.Made);
             var part = new TransactionPart(id, [other], TimeSpan.FromMinutes(5), new(RequestId.ForKey("transfer")), Transaction.Of(PutOf(key, "new")));
             var request = new PartRequest(new PrepareCommand(id.Made, part), Waits: false, router.Now + TimeSpan.FromSeconds(5));
-            var silo = store[1]!.Buckets;
+            var silo = store[1].Buckets;
             var call = store.Run(1, (_, context) => silo.CallAsync(silo.Local, router.BucketOf(StoreKey.FromText(key)), request, context, default));
             Assert.Equal(VoteStatus.Yes, call.Reply.Vote!.Status);
         }
@@ -226,7 +230,7 @@ public sealed class CutTests
     [Fact]
     public void IncrementalBackup_EqualsAFullOne_AfterDeletionsExpiriesAndAReplacedKeyspace()
     {
-        using var store = new VirtualDatacenters(3, seed: 7, buckets: 16);
+        using var store = new VirtualCluster(new() { Seed = 7, BucketCount = 16 });
         Put(store, 1, new KeyspaceWish("orders") { Buckets = 2 });
         Write(store, 1, "orders", "a", "of the first keyspace");
         WriteKeys(store, 8, "1");
@@ -246,12 +250,12 @@ public sealed class CutTests
     [Fact]
     public void Backup_ReusesNothingUnread_WhenTheDataFolderWasPutBack()
     {
-        using var store = new VirtualDatacenters(1, seed: 8, buckets: 1);
+        using var store = new VirtualCluster(new() { Datacenters = 1, Seed = 8, BucketCount = 1 });
         store.Kill(1, CrashLoss.Nothing);
         var copy = store.DiskOf(1).Clone();
         var first = StartWriteAndTake("lost");
         store.Kill(1, CrashLoss.Nothing);
-        store.Replace(1, copy);
+        store.MachineOf(1).Disk = copy;
 
         var second = StartWriteAndTake("present");
 
@@ -291,7 +295,7 @@ public sealed class CutTests
     [Fact]
     public void Backup_ReadsAFullReplica_WhenItsDatacenterIsTheWitness_AndKeepsThePolicy()
     {
-        using var store = new VirtualDatacenters(3, seed: 9, buckets: 2);
+        using var store = new VirtualCluster(new() { Seed = 9, BucketCount = 2 });
         var policy = new KeyspacePolicy { Synchronous = ["dc2", "dc3"], Witness = "dc1", QuotaBytes = 1 << 30 };
         Put(store, 1, new KeyspaceWish("far") { Buckets = 1, Policy = policy });
         var large = new string('x', 100_000);
@@ -307,12 +311,12 @@ public sealed class CutTests
     [Fact]
     public void Backup_NamesTheBucketWithoutAMajority_AndHoldsNoWrite()
     {
-        using var store = new VirtualDatacenters(3, seed: 10, buckets: 2);
+        using var store = new VirtualCluster(new() { Seed = 10, BucketCount = 2 });
         store.Kill(2, CrashLoss.All);
         store.Kill(3, CrashLoss.All);
         var taking = Begin(store);
 
-        store.World.RunUntil(() => taking.IsCompleted || store[1]!.Buckets.Cuts.IsHolding, TimeSpan.FromMinutes(1));
+        store.World.RunUntil(() => taking.IsCompleted || store[1].Buckets.Cuts.IsHolding, TimeSpan.FromMinutes(1));
 
         Assert.True(taking.IsCompleted);
         var refusal = Assert.Throws<StoreException>(() => Finish(store, taking));
@@ -322,17 +326,17 @@ public sealed class CutTests
     [Fact]
     public void Backup_IsRefused_WhileADatacenterRunsAnOlderRelease()
     {
-        using var store = new VirtualDatacenters(3, seed: 11, buckets: 2, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var store = new VirtualCluster(new() { Seed = 11, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         store.Upgrade(1, ProgramRelease.Current);
         store.AwaitReady();
 
         Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Take(store)));
     }
 
-    private static void WriteKeys(VirtualDatacenters store, int count, string value) =>
+    private static void WriteKeys(VirtualCluster store, int count, string value) =>
         Assert.All(Enumerable.Range(0, count), i => Write(store, 1, Default, $"key{i}", value));
 
-    private static TakenBackup Finish(VirtualDatacenters store, Task<TakenBackup> taking)
+    private static TakenBackup Finish(VirtualCluster store, Task<TakenBackup> taking)
     {
         store.World.RunUntil(() => taking.IsCompleted, TimeSpan.FromMinutes(2));
         return taking.GetAwaiter().GetResult();
@@ -340,22 +344,22 @@ public sealed class CutTests
 
     private void LoadsNoUnchangedBucket(int buckets)
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: buckets, settings: new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) });
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = buckets, Buckets = new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) } });
         WriteKeys(store, 100, "old");
         store.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(100, Take(store).Records.Count);
         store.World.RunFor(TimeSpan.FromSeconds(3));
-        Assert.Equal([0, 0, 0], Enumerable.Range(1, 3).Select(number => store[number]!.Buckets.Activity.InMemory));
+        Assert.Equal([0, 0, 0], Enumerable.Range(1, 3).Select(number => store[number].Buckets.Activity.InMemory));
         Write(store, 1, Default, "key0", "new");
 
         var backup = Take(store);
 
         Assert.Equal((100, "new"), (backup.Records.Count, backup.TextOf("key0")));
-        Assert.Equal([1, 1, 1], Enumerable.Range(1, 3).Select(number => store[number]!.Buckets.Activity.InMemory));
+        Assert.Equal([1, 1, 1], Enumerable.Range(1, 3).Select(number => store[number].Buckets.Activity.InMemory));
     }
 
-    private Task<TakenBackup> Begin(VirtualDatacenters store, TestBackups? backups = null) => Task.Factory.StartNew(
-        () => (backups ?? _backups).TakeAsync(store[1]!), CancellationToken.None, TaskCreationOptions.None, store.ProcessOf(1).Scheduler).Unwrap();
+    private Task<TakenBackup> Begin(VirtualCluster store, TestBackups? backups = null) => Task.Factory.StartNew(
+        () => (backups ?? _backups).TakeAsync(store[1]), CancellationToken.None, TaskCreationOptions.None, store.ProcessOf(1).Scheduler).Unwrap();
 
-    private TakenBackup Take(VirtualDatacenters store) => Finish(store, Begin(store));
+    private TakenBackup Take(VirtualCluster store) => Finish(store, Begin(store));
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 
@@ -10,7 +11,7 @@ public sealed class BadDiskTests : IDisposable
 {
     private const int Bad = 3;
 
-    private readonly VirtualDatacenters _store = new(3, seed: 12, buckets: 8);
+    private readonly VirtualCluster _store = new(new() { Seed = 12, BucketCount = 8 });
 
     public void Dispose() => _store.Dispose();
 
@@ -28,10 +29,10 @@ public sealed class BadDiskTests : IDisposable
         // It measures once a second, and tells the others with the next heartbeat.
         _store.World.RunFor(TimeSpan.FromSeconds(2));
         WriteAll("during");
-        Assert.Contains("--disk-reserve", _store[Bad]!.Store.Shortage, StringComparison.Ordinal);
+        Assert.Contains("--disk-reserve", _store[Bad].Store.Shortage, StringComparison.Ordinal);
         for (uint number = 0; number < 8; number++)
         {
-            Assert.False(_store[1]!.Buckets.StatusOf(new BucketId(number))?.Leader.Datacenter == Bad, $"bucket {number}");
+            Assert.False(_store[1].Buckets.StatusOf(new BucketId(number))?.Leader.Datacenter == Bad, $"bucket {number}");
         }
 
         // Not even what it notes of the others from time to time finds room.
@@ -42,7 +43,7 @@ public sealed class BadDiskTests : IDisposable
         Assert.DoesNotContain(disk.Files(), static file => file.Path.Contains(".7", StringComparison.Ordinal));
         disk.CapacityBytes = capacity;
         _store.World.RunFor(TimeSpan.FromSeconds(5));
-        Assert.Null(_store[Bad]!.Store.Shortage);
+        Assert.Null(_store[Bad].Store.Shortage);
         WriteAll("after");
         Assert.Null(_store.Failure);
     }
@@ -53,10 +54,10 @@ public sealed class BadDiskTests : IDisposable
     {
         _store.DiskOf(Bad).Fails = operation => operation.Kind == DiskOperationKind.Sync;
         WriteAll("meanwhile");
-        _store.World.RunUntil(() => _store[Bad]!.Completion.IsFaulted, TimeSpan.FromSeconds(2));
+        _store.World.RunUntil(() => _store[Bad].Completion.IsFaulted, TimeSpan.FromSeconds(2));
 
-        Assert.Equal(ErrorCode.StorageFailed, Assert.IsType<StoreException>(_store[Bad]!.Completion.Exception!.InnerException).Code);
-        Assert.False(_store[1]!.Completion.IsCompleted);
+        Assert.Equal(ErrorCode.StorageFailed, Assert.IsType<StoreException>(_store[Bad].Completion.Exception!.InnerException).Code);
+        Assert.False(_store[1].Completion.IsCompleted);
     }
 
     private void WriteAll(string value)

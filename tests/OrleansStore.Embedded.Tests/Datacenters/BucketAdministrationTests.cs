@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pipeline;
@@ -14,7 +15,7 @@ public sealed class BucketAdministrationTests : IDisposable
 {
     private const string Name = "orders";
 
-    private readonly VirtualDatacenters _store = new(3, seed: 1, buckets: 4);
+    private readonly VirtualCluster _store = new(new() { BucketCount = 4 });
 
     public void Dispose() => _store.Dispose();
 

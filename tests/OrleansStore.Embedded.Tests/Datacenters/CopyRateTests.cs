@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
@@ -16,7 +17,7 @@ public sealed class CopyRateTests(ITestOutputHelper output)
     [Fact]
     public void Move_KeepsToTheCopyRate_AndItsEstimateIsAboutRight()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 2, settings: new SiloOptions { CopyBytesPerSecond = 1 << 20 });
+        using var store = new VirtualCluster(new() { BucketCount = 2, Buckets = new SiloOptions { CopyBytesPerSecond = 1 << 20 } });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 16, Primary = "dc1", Policy = new KeyspacePolicy { Synchronous = ["dc1"], HistoryBytes = 65_536 } });
         AwaitMoves(store, 1);
         for (var i = 0; i < Mebibytes * 8; i++)

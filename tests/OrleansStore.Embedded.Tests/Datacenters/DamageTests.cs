@@ -70,11 +70,11 @@ public sealed class DamageTests
             Assert.All(disk.Files().Where(static file => Path.GetExtension(file.Path) == ".snap"), file => disk.FlipBit(file.Path, 8 * 10_000));
         }
 
-        store.World.RunUntil(() => store[2]!.Completion.IsFaulted || store[3]!.Completion.IsFaulted, TimeSpan.FromSeconds(30));
-        var (first, second) = store[2]!.Completion.IsFaulted ? (2, 3) : (3, 2);
+        store.World.RunUntil(() => store[2].Completion.IsFaulted || store[3].Completion.IsFaulted, TimeSpan.FromSeconds(30));
+        var (first, second) = store[2].Completion.IsFaulted ? (2, 3) : (3, 2);
         store.Kill(first, CrashLoss.Nothing);
         store.World.RunFor(TimeSpan.FromSeconds(10));
-        Assert.False(store[second]!.Completion.IsCompleted);
+        Assert.False(store[second].Completion.IsCompleted);
         Write(store, second, Default, "meanwhile", "1");
         Restart(store, first);
         Supervise(store, first, restarts: 1);
@@ -130,45 +130,45 @@ public sealed class DamageTests
         }
     }
 
-    private static VirtualDatacenters Create(int count, TimeSpan scrubInterval)
+    private static VirtualCluster Create(int count, TimeSpan scrubInterval)
     {
         var settings = new SiloOptions { ScrubInterval = scrubInterval, MinSnapshotLogBytes = 65_536 };
-        var store = new VirtualDatacenters(count, seed: 7, buckets: 2, settings: settings);
+        var store = new VirtualCluster(new() { Datacenters = count, Seed = 7, BucketCount = 2, Buckets = settings });
         Array.ForEach(Keys, key => Write(store, 1, Default, key, Value));
         store.World.RunFor(TimeSpan.FromSeconds(7));
         Assert.Null(WarningOf(store, count));
         return store;
     }
 
-    private static void Flip(VirtualDatacenters store, int number, string extension) =>
+    private static void Flip(VirtualCluster store, int number, string extension) =>
         store.DiskOf(number).FlipBit(store.DiskOf(number).Files().First(file => Path.GetExtension(file.Path) == extension).Path, 8 * 10_000);
 
-    private static string? WarningOf(VirtualDatacenters store, int number) =>
-        store[number]!.Store.Readiness.Reasons.FirstOrDefault(static reason => reason.Code == ReadinessCodes.RecordsDamaged)?.Text;
+    private static string? WarningOf(VirtualCluster store, int number) =>
+        store[number].Store.Readiness.Reasons.FirstOrDefault(static reason => reason.Code == ReadinessCodes.RecordsDamaged)?.Text;
 
-    private static void Restart(VirtualDatacenters store, int number)
+    private static void Restart(VirtualCluster store, int number)
     {
-        if (store[number] is not null)
+        if (store.Find(number) is not null)
         {
             store.Kill(number, CrashLoss.Nothing);
         }
 
         store.Start(number);
-        store.World.RunUntil(() => store[number] is not null, TimeSpan.FromSeconds(10));
+        store.World.RunUntil(() => store.Find(number) is not null, TimeSpan.FromSeconds(10));
         store.World.RunFor(TimeSpan.FromSeconds(0.1));
     }
 
     // The program restarts such a datacenter twice: to set its data aside, and to join with an empty folder.
-    private static void Supervise(VirtualDatacenters store, int number, int restarts = 2)
+    private static void Supervise(VirtualCluster store, int number, int restarts = 2)
     {
         for (var start = 0; start < restarts; start++)
         {
-            store.World.RunUntil(() => store[number]!.Completion.IsFaulted, TimeSpan.FromSeconds(30));
-            Assert.Equal(ErrorCode.DataOutdated, Assert.IsType<StoreException>(store[number]!.Completion.Exception!.GetBaseException()).Code);
+            store.World.RunUntil(() => store[number].Completion.IsFaulted, TimeSpan.FromSeconds(30));
+            Assert.Equal(ErrorCode.DataOutdated, Assert.IsType<StoreException>(store[number].Completion.Exception!.GetBaseException()).Code);
             Restart(store, number);
         }
 
-        store.World.RunUntil(() => store[number]!.Store.NotReadyReason is null, TimeSpan.FromSeconds(30));
+        store.World.RunUntil(() => store[number].Store.NotReadyReason is null, TimeSpan.FromSeconds(30));
         Assert.Null(WarningOf(store, number));
     }
 }

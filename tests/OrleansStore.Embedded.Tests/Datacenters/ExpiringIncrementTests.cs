@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -18,7 +19,7 @@ public sealed class ExpiringIncrementTests
     [InlineData(8)]
     public void Counters_StartAgainAfterTheirWindow_AlsoAfterARestart(int keys)
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 4);
+        using var store = new VirtualCluster(new() { BucketCount = 4 });
         store.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.Equal(WriteStatus.Applied, Count(store, 1, keys).Status);
         store.World.RunFor(Window * 0.6);
@@ -41,7 +42,7 @@ public sealed class ExpiringIncrementTests
     [InlineData(8)]
     public void Increment_IsRefused_UntilTheUpgradeIsFinalized(int keys)
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 4, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 4, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         for (var number = 1; number <= 3; number++)
         {
             store.Upgrade(number, ProgramRelease.Current);
@@ -49,12 +50,12 @@ public sealed class ExpiringIncrementTests
             Assert.Equal(WriteStatus.NotUpgraded, Count(store, 1, keys).Status);
         }
 
-        Call(store, 1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
+        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
         store.World.RunFor(TimeSpan.FromSeconds(2));
 
         Assert.Equal(Enumerable.Repeat<long?>(1, keys), Count(store, 1, keys).Steps.Select(step => step.Number));
     }
 
-    private static WriteResult Count(VirtualDatacenters store, int through, int keys) => Commit(store, through, Default, new Transaction(
+    private static WriteResult Count(VirtualCluster store, int through, int keys) => Commit(store, through, Default, new Transaction(
         [], [.. Enumerable.Range(0, keys).Select(i => Operation.Increment($"hits-{i}").WithInitialExpiry(Expiry.After(Window)))]));
 }

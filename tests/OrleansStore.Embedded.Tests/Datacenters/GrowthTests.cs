@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using Xunit.Abstractions;
@@ -19,7 +20,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
     {
         var numbers = size.Split('x').Select(int.Parse).ToArray();
         var (datacenters, buckets) = (numbers[0], numbers[1]);
-        using var store = new VirtualDatacenters(datacenters, seed: 1, TimeSpan.FromMilliseconds(5), buckets, spares: 1);
+        using var store = new VirtualCluster(new() { Datacenters = datacenters, Latency = TimeSpan.FromMilliseconds(5), BucketCount = buckets, Spares = 1 });
         store.World.RunFor(TimeSpan.FromSeconds(5));
         var rest = Measure(store, () => store.World.RunFor(TimeSpan.FromSeconds(RestSeconds))).Bytes / RestSeconds;
         Write(store, 1, "default", "a", "");
@@ -45,14 +46,14 @@ public sealed class GrowthTests(ITestOutputHelper output)
             var moved = Measure(store, () =>
             {
                 store.Join(datacenters + 1, Change(store, DatacenterChangeKind.Add, $"dc{datacenters + 1}").Join!);
-                store.World.RunUntil(() => store[datacenters + 1] is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(10));
+                store.World.RunUntil(() => store.Find(datacenters + 1) is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(10));
                 AwaitMoves(store, 1);
             });
             output.WriteLine($"| {datacenters} | {buckets} | it has joined after {moved.Time.TotalSeconds:F0} s and {moved.Bytes / 1e6:F1} MB |");
         }
     }
 
-    private static (TimeSpan Time, long Bytes) Measure(VirtualDatacenters store, Action act)
+    private static (TimeSpan Time, long Bytes) Measure(VirtualCluster store, Action act)
     {
         var before = store.Network.DeliveredBytes;
         return (TimeOf(store, act), store.Network.DeliveredBytes - before);

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Service.Status;
@@ -22,15 +23,15 @@ public sealed class JoinTrafficTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Integration")]
     public void Join_WakesOnlyTheBucketsThatMove()
     {
-        using var store = new VirtualDatacenters(5, seed: 1, buckets: 32, spares: 1);
+        using var store = new VirtualCluster(new() { Datacenters = 5, BucketCount = 32, Spares = 1 });
 
         store.Join(6, Change(store, DatacenterChangeKind.Add, "dc6").Join!);
         store.AwaitReady();
         AwaitMoves(store, 1);
 
-        var (before, after) = (PlacementMap.Create(FoundingTopology(5, 32)), PlacementMap.Create(store[1]!.Uplink.Topology));
+        var (before, after) = (PlacementMap.Create(FoundingTopology(5, 32)), PlacementMap.Create(store[1].Uplink.Topology));
         var moved = after.AllBuckets.Where(bucket => before.DatacentersOf(bucket).ToArray().Except(after.DatacentersOf(bucket).ToArray()).Any()).ToArray();
-        var woken = after.AllBuckets.Where(bucket => Enumerable.Range(1, 6).Any(number => store[number]!.Buckets.StatusOf(bucket) is not null));
+        var woken = after.AllBuckets.Where(bucket => Enumerable.Range(1, 6).Any(number => store[number].Buckets.StatusOf(bucket) is not null));
         Assert.InRange(moved.Length, 1, 31);
         Assert.Equal(moved, woken);
     }
@@ -38,14 +39,14 @@ public sealed class JoinTrafficTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Integration")]
     public void Buckets_Sleep_WhileTheAddedDatacenterHasNotStarted()
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 8, spares: 1);
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 8, Spares = 1 });
         var join = Change(store, DatacenterChangeKind.Add, "dc4").Join!;
         for (var i = 0; i < 20; i++)
         {
             Write(store, 1, "default", $"key{i}", "1");
         }
 
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Buckets.Activity.Awake == 0), TimeSpan.FromSeconds(30));
+        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Buckets.Activity.Awake == 0), TimeSpan.FromSeconds(30));
 
         store.Join(4, join);
         store.AwaitReady();
@@ -55,7 +56,7 @@ public sealed class JoinTrafficTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Integration")]
     public void StoreOfOneDatacenter_CanGrow()
     {
-        using var store = new VirtualDatacenters(1, seed: 3, buckets: 4, spares: 2);
+        using var store = new VirtualCluster(new() { Datacenters = 1, Seed = 3, BucketCount = 4, Spares = 2 });
         Write(store, 1, "default", "a", "1");
 
         foreach (var number in (int[])[2, 3])
@@ -65,7 +66,7 @@ public sealed class JoinTrafficTests(ITestOutputHelper output)
             AwaitMoves(store, 1);
         }
 
-        store.Retire(1);
+        store.Stop(1);
         Assert.Equal("1", Read(store, 3, "default", "a"));
     }
 
@@ -77,12 +78,12 @@ public sealed class JoinTrafficTests(ITestOutputHelper output)
 
     private double MeasureBytesPerBucket(int buckets)
     {
-        using var store = new VirtualDatacenters(3, seed: 1, TimeSpan.FromMilliseconds(5), buckets, spares: 1);
+        using var store = new VirtualCluster(new() { Latency = TimeSpan.FromMilliseconds(5), BucketCount = buckets, Spares = 1 });
         var before = store.Network.DeliveredBytes;
         var time = TimeOf(store, () =>
         {
             store.Join(4, Change(store, DatacenterChangeKind.Add, "dc4").Join!);
-            store.World.RunUntil(() => store[4] is { Store.NotReadyReason: null }, TimeSpan.FromHours(1));
+            store.World.RunUntil(() => store.Find(4) is { Store.NotReadyReason: null }, TimeSpan.FromHours(1));
             AwaitMoves(store, 1);
 
             // The buckets that moved last still send heartbeats, and these belong to the cost.

@@ -21,7 +21,7 @@ public sealed class KeyspaceTests
     [Fact]
     public void Keyspace_IsFoundEverywhere_OnceItIsCreated()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 8);
+        using var store = new VirtualCluster(new() { BucketCount = 8 });
         for (var i = 0; i < 6; i++)
         {
             var name = $"{Orders}{i}";
@@ -54,7 +54,7 @@ public sealed class KeyspaceTests
     [Fact]
     public void Deleting_LeavesNothing_AlsoWhereADatacenterWasAway()
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 8 });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 4 });
         for (var i = 0; i < 20; i++)
         {
@@ -80,8 +80,8 @@ public sealed class KeyspaceTests
         store.World.RunFor(TimeSpan.FromSeconds(30));
         foreach (var number in (int[])[1, 2, 3])
         {
-            Assert.DoesNotContain(store[number]!.Buckets.ListStoredBuckets(), static bucket => bucket.Keyspace.Value == 1);
-            Assert.Contains(store[number]!.Buckets.ListStoredBuckets(), static bucket => bucket.Keyspace.Value == 2);
+            Assert.DoesNotContain(store[number].Buckets.ListStoredBuckets(), static bucket => bucket.Keyspace.Value == 1);
+            Assert.Contains(store[number].Buckets.ListStoredBuckets(), static bucket => bucket.Keyspace.Value == 2);
         }
 
         Assert.Equal("kept", Read(store, 3, "default", "kept"));
@@ -95,7 +95,8 @@ public sealed class KeyspaceTests
     [InlineData(3, 2)]
     public void Deleting_HasFreedTheName_WhenItReturns(int datacenters, int nextThrough)
     {
-        using var store = new VirtualDatacenters(datacenters, seed: 6, buckets: 8, backgroundDelay: TimeSpan.FromMilliseconds(50));
+        using var store = new VirtualCluster(
+            new() { Datacenters = datacenters, Seed = 6, BucketCount = 8, AdaptEnvironment = DelayingScheduler.ForBackground(TimeSpan.FromMilliseconds(50)) });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1 });
 
         Delete(store, 1, Orders);
@@ -108,11 +109,11 @@ public sealed class KeyspaceTests
     public void Abandoning_WaitsForAMajority_ThatAdoptsTheEpochSlowly()
     {
         var delay = TimeSpan.FromSeconds(2.5);
-        using var store = new VirtualDatacenters(1, seed: 6, buckets: 8, backgroundDelay: delay);
+        using var store = new VirtualCluster(new() { Datacenters = 1, Seed = 6, BucketCount = 8, AdaptEnvironment = DelayingScheduler.ForBackground(delay) });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1 });
         store.World.RunFor(delay);
 
-        Call(store, 1, static async (datacenter, _) =>
+        store.Run(1, static async (datacenter, _) =>
         {
             await datacenter.AbandonKeyspaceAsync(Orders, CancellationToken.None);
             return true;
@@ -125,7 +126,7 @@ public sealed class KeyspaceTests
     [Fact]
     public void Deleting_EndsReadsOfALeaderThatIsCutOff()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = 8 });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1, Primary = "dc3" });
         Write(store, 3, Orders, "a", "old");
         store.World.RunFor(TimeSpan.FromSeconds(2));
@@ -149,7 +150,7 @@ public sealed class KeyspaceTests
     [Fact]
     public void Put_RefusesWhatCannotBe()
     {
-        using var store = new VirtualDatacenters(3, seed: 4, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 4, BucketCount = 8 });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 4 });
 
         Assert.Equal(ErrorCode.KeyspaceDiffers, Refuse(() => Put(store, 2, new KeyspaceWish(Orders) { Buckets = 8 })));
@@ -167,7 +168,7 @@ public sealed class KeyspaceTests
     [Fact]
     public void ConditionalPut_Succeeds_Once()
     {
-        using var store = new VirtualDatacenters(3, seed: 4, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 4, BucketCount = 8 });
         var created = Put(store, 1, new KeyspaceWish(Orders) { Buckets = 4, Expected = Epoch.None });
         var change = new KeyspaceWish(Orders) { Primary = "dc2", Expected = created.Changed };
 
@@ -185,7 +186,7 @@ public sealed class KeyspaceTests
 
         static ulong CountEntriesOfAMove(TimeSpan latency)
         {
-            using var store = new VirtualDatacenters(4, seed: 7, latency, buckets: 4);
+            using var store = new VirtualCluster(new() { Datacenters = 4, Seed = 7, Latency = latency, BucketCount = 4 });
             Put(store, 1, new KeyspaceWish(Orders) { Buckets = 1, Primary = "dc1" });
             Write(store, 1, Orders, "a", "kept");
             store.World.RunFor(TimeSpan.FromSeconds(5));
@@ -206,7 +207,7 @@ public sealed class KeyspaceTests
     [Fact]
     public void Keyspace_MovesWithTheDatacenters()
     {
-        using var store = new VirtualDatacenters(3, seed: 5, buckets: 8, spares: 1);
+        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 8, Spares = 1 });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 4 });
         Write(store, 1, Orders, "a", "kept");
         store.Join(4, Change(store, DatacenterChangeKind.Add, "dc4").Join!);
@@ -220,7 +221,7 @@ public sealed class KeyspaceTests
         }
 
         Change(store, DatacenterChangeKind.Remove, "dc3");
-        store.Retire(3);
+        store.Stop(3);
         store.Kill(1, CrashLoss.All);
         Assert.Equal("kept", Read(store, 4, Orders, "a"));
         Put(store, 2, new KeyspaceWish("later") { Buckets = 4 });

@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansStore.Consensus;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Storage.Testing;
@@ -13,7 +14,7 @@ public sealed class LateAnswerTests : IDisposable
     private const int Leader = 2;
     private const int Asking = 1;
 
-    private readonly VirtualDatacenters _store = new(3, seed: 11, buckets: 8);
+    private readonly VirtualCluster _store = new(new() { Seed = 11, BucketCount = 8 });
 
     public void Dispose() => _store.Dispose();
 
@@ -27,7 +28,7 @@ public sealed class LateAnswerTests : IDisposable
         var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
         _store.Run(Leader, (store, context) => store.WriteAsync(Put(key, "first"), default, context, default));
         _store.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(RaftRole.Leader, _store[Leader]!.Buckets.StatusOf(bucket)!.Value.Role);
+        Assert.Equal(RaftRole.Leader, _store[Leader].Buckets.StatusOf(bucket)!.Value.Role);
 
         // A process that does not know the leader asks itself first: in both of them the second call is the one that goes there.
         _store.Run(Asking, (store, context) => store.ReadAsync(key, ReadConsistency.Linearizable, context, default));
@@ -35,11 +36,11 @@ public sealed class LateAnswerTests : IDisposable
         // The leader gets the request, and for a while nothing is durable with it.
         _store.DiskOf(Leader).Latency = _ => new ValueTask(Task.Delay(TimeSpan.FromMilliseconds(150), _store.ProcessOf(Leader).Time));
         _ = _store.ProcessOf(Asking).Start(
-            async () => await _store[Asking]!.Store.WriteAsync(Put(key, "second"), default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default));
+            async () => await _store[Asking].Store.WriteAsync(Put(key, "second"), default, VirtualCluster.Context(TimeSpan.FromSeconds(5)), default));
         _store.World.RunFor(TimeSpan.FromMilliseconds(3));
         _store.Kill(Asking, CrashLoss.Nothing);
         _store.Start(Asking);
-        _store.World.RunUntil(() => _store[Asking] is { Store.NotReadyReason: null }, TimeSpan.FromSeconds(2));
+        _store.World.RunUntil(() => _store.Find(Asking) is { Store.NotReadyReason: null }, TimeSpan.FromSeconds(2));
 
         var written = _store.Run(Asking, (store, context) => store.WriteAsync(Put(key, "third"), default, context, default));
         var read = _store.Run(Asking, (store, context) => store.ReadAsync(key, ReadConsistency.Linearizable, context, default));

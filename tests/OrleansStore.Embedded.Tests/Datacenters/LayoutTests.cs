@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
@@ -49,7 +50,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
         store.Kill(3, CrashLoss.All);
         store.Start(2);
         store.Start(3);
-        store.World.RunUntil(() => store[2] is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(1));
+        store.World.RunUntil(() => store.Find(2) is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(1));
 
         AssertFilled(store, 2, ReadConsistency.Linearizable);
     }
@@ -69,7 +70,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
         store.World.RunFor(TimeSpan.FromSeconds(10));
         Assert.Equal(WriteStatus.Unavailable, Commit(store, 2, Orders, Transaction.Of(PutOf("a", "1"))).Status);
         Write(store, 2, "default", "a", "1");
-        Assert.Null(store[2]!.Store.NotReadyReason);
+        Assert.Null(store[2].Store.NotReadyReason);
 
         store.Start(1);
         store.AwaitReady();
@@ -126,7 +127,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
         Assert.Equal("1", Read(store, 3, Orders, "a", ReadConsistency.Eventual));
 
         // Most buckets have no majority now, but that is no reason to send callers of other keyspaces away.
-        Assert.Null(store[3]!.Store.NotReadyReason);
+        Assert.Null(store[3].Store.NotReadyReason);
         var health = Assert.Single(store.Run(3, static (datacenter, _) => datacenter.GetStatusAsync()).Keyspaces);
         Assert.Equal((16, "dc1"), (health.WithoutMajority, Assert.Single(health.Unreachable)));
     }
@@ -164,21 +165,21 @@ public sealed class LayoutTests(ITestOutputHelper output)
         Assert.Null(Warning(1));
 
         // The question is lost with the datacenter, so nobody knows whether it has voted.
-        store.SetDiskTime(3, TimeSpan.FromMinutes(10));
+        store.MachineOf(3).SetDiskTime(TimeSpan.FromMinutes(10));
         Assert.Equal(WriteStatus.OutcomeUnknown, Commit(store, 1, "default", both).Status);
         store.Kill(3, CrashLoss.All);
         store.World.RunFor(TimeSpan.FromSeconds(10));
         output.WriteLine(Warning(1));
         Assert.All(
             [1, 2], number => Assert.Matches(@"keys of bucket \d locked for \d+ s. They need the vote of bucket 0 of keyspace orders,", Warning(number)));
-        Assert.Null(store[1]!.Store.NotReadyReason);
+        Assert.Null(store[1].Store.NotReadyReason);
 
-        store.SetDiskTime(3, null);
+        store.MachineOf(3).SetDiskTime(TimeSpan.Zero);
         store.Start(3);
         store.World.RunUntil(() => Warning(1) is null && Warning(2) is null, TimeSpan.FromMinutes(1));
         Write(store, 1, "default", "a", "2");
 
-        string? Warning(int number) => store[number]!.Store.Readiness.Reasons.SingleOrDefault(static reason => reason.Code == ReadinessCodes.KeysLocked)?.Text;
+        string? Warning(int number) => store[number].Store.Readiness.Reasons.SingleOrDefault(static reason => reason.Code == ReadinessCodes.KeysLocked)?.Text;
     }
 
     [Fact]
@@ -211,7 +212,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
             await keyspace.DeleteKeyspaceAsync(Orders, CancellationToken.None);
             return true;
         })));
-        Call(store, 2, static async (datacenter, _) =>
+        store.Run(2, static async (datacenter, _) =>
         {
             await datacenter.AbandonKeyspaceAsync(Orders, CancellationToken.None);
             return true;
@@ -229,7 +230,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
         Assert.Contains("Keyspace orders names datacenter dc2", Assert.Throws<StoreException>(() => Ask(new(DatacenterChangeKind.Drain, "dc2"))).Message,
             StringComparison.Ordinal);
 
-        store.Retire(2);
+        store.Stop(2);
         store.Join(4, Ask(new(DatacenterChangeKind.Add, "dc4") { InsteadOf = "dc2" }).Join!);
         store.AwaitReady();
         AwaitMoves(store, 1);
@@ -237,27 +238,27 @@ public sealed class LayoutTests(ITestOutputHelper output)
         store.Kill(1, CrashLoss.All);
         Assert.Equal("1", Read(store, 4, Orders, "a"));
 
-        TopologyStatus Ask(DatacenterChange change) => Call(store, 1, (datacenter, _) => datacenter.ChangeDatacenterAsync(change, CancellationToken.None));
+        TopologyStatus Ask(DatacenterChange change) => store.Run(1, (datacenter, _) => datacenter.ChangeDatacenterAsync(change, CancellationToken.None));
     }
 
-    private static VirtualDatacenters Create(KeyspacePolicy policy, string primary = "dc1", int buckets = 1)
+    private static VirtualCluster Create(KeyspacePolicy policy, string primary = "dc1", int buckets = 1)
     {
-        var store = new VirtualDatacenters(3, seed: 1, Latency, buckets: 2, spares: 1);
+        var store = new VirtualCluster(new() { Latency = Latency, BucketCount = 2, Spares = 1 });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = buckets, Primary = primary, Policy = policy });
         AwaitMoves(store, 1);
         return store;
     }
 
-    private static void Set(VirtualDatacenters store, KeyspacePolicy policy, string? primary = null)
+    private static void Set(VirtualCluster store, KeyspacePolicy policy, string? primary = null)
     {
         Put(store, 1, new KeyspaceWish(Orders) { Policy = policy, Primary = primary });
         AwaitMoves(store, 1);
     }
 
-    private static long SnapshotBytes(VirtualDatacenters store, int number) =>
-        store[number]!.Buckets.Storage.Snapshots.Newest(new BucketId(0) { Keyspace = new KeyspaceId(1) })?.SizeBytes ?? 0;
+    private static long SnapshotBytes(VirtualCluster store, int number) =>
+        store[number].Buckets.Storage.Snapshots.Newest(new BucketId(0) { Keyspace = new KeyspaceId(1) })?.SizeBytes ?? 0;
 
-    private static void Fill(VirtualDatacenters store)
+    private static void Fill(VirtualCluster store)
     {
         for (var i = 0; i < Records; i++)
         {
@@ -265,7 +266,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
         }
     }
 
-    private static void AssertFilled(VirtualDatacenters store, int through, ReadConsistency consistency)
+    private static void AssertFilled(VirtualCluster store, int through, ReadConsistency consistency)
     {
         for (var i = 0; i < Records; i++)
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansStore.Consensus;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 
@@ -16,15 +17,15 @@ public sealed class LeadersMemoryTests
     [Fact]
     public void Follower_HasToJoinAnew_WhenItLacksWhatItHadAcknowledgedToItsLeader()
     {
-        using var store = new VirtualDatacenters(3, seed: 5, buckets: 1);
+        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 1 });
         Write(store, 1, "before");
-        var leader = store[1]!.Buckets.StatusOf(Bucket)!.Value.Leader.Datacenter;
+        var leader = store[1].Buckets.StatusOf(Bucket)!.Value.Leader.Datacenter;
         var follower = Enumerable.Range(1, 3).First(number => number != leader);
         var copy = store.DiskOf(follower).Clone();
         Write(store, leader, "after");
         store.World.RunFor(TimeSpan.FromMilliseconds(300));
         store.Kill(follower, CrashLoss.Nothing);
-        store.Replace(follower, copy);
+        store.MachineOf(follower).Disk = copy;
 
         store.Start(follower);
         store.World.RunFor(TimeSpan.FromSeconds(1));
@@ -32,7 +33,7 @@ public sealed class LeadersMemoryTests
         // A group that sleeps has nobody who could notice.
         Write(store, leader, "later");
 
-        store.World.RunUntil(() => store[follower]?.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated },
+        store.World.RunUntil(() => store.Find(follower)?.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated },
             TimeSpan.FromSeconds(20));
         Assert.Equal("later", Read(store, leader));
 
@@ -42,20 +43,20 @@ public sealed class LeadersMemoryTests
         {
             Assert.True(++starts <= 2, "It does not join.");
             store.Kill(follower, CrashLoss.Nothing);
-            store.Start(follower, isBucketCountSaid: false);
-            store.World.RunUntil(() => store[follower] is { } datacenter && (datacenter.Completion.IsFaulted || datacenter.Store.NotReadyReason is null),
+            store.Start(follower, own => own with { BucketCount = null });
+            store.World.RunUntil(() => store.Find(follower) is { } datacenter && (datacenter.Completion.IsFaulted || datacenter.Store.NotReadyReason is null),
                 TimeSpan.FromSeconds(60));
         }
-        while (store[follower]!.Completion.IsFaulted);
+        while (store[follower].Completion.IsFaulted);
 
-        Assert.Equal(1, store[follower]!.BucketCount);
+        Assert.Equal(1, store[follower].BucketCount);
         Assert.Equal("later", Read(store, follower));
     }
 
-    private static void Write(VirtualDatacenters store, int number, string value) => store.Run(
+    private static void Write(VirtualCluster store, int number, string value) => store.Run(
         number, (service, context) =>
             service.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText("key"), Encoding.UTF8.GetBytes(value))), default, context, default));
 
-    private static string Read(VirtualDatacenters store, int number) => Encoding.UTF8.GetString(store.Run(
+    private static string Read(VirtualCluster store, int number) => Encoding.UTF8.GetString(store.Run(
         number, (service, context) => service.ReadAsync(StoreKey.FromText("key"), ReadConsistency.Linearizable, context, default)).Result.Record!.Value.Span);
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Service.Status;
@@ -13,7 +14,7 @@ public sealed class ManyChangesTests
     [Fact]
     public void Keyspaces_KeepTheirRecords_WhenGoalsAreForgottenWhileADatacenterIsDown()
     {
-        using var store = new VirtualDatacenters(5, seed: 1, buckets: 8);
+        using var store = new VirtualCluster(new() { Datacenters = 5, BucketCount = 8 });
         store.World.RunFor(TimeSpan.FromSeconds(10));
         List<string> keyspaces = ["default"];
         for (var i = 1; i <= (2 * Topology.MaxPastGoals) + 5; i++)
@@ -44,7 +45,7 @@ public sealed class ManyChangesTests
         AwaitMoves(store, 5);
         Assert.All(keyspaces, keyspace => Assert.Equal("252", Read(store, 5, keyspace, "a")));
         Write(store, 5, "unused126", "a", "first");
-        Assert.InRange(store[5]!.Uplink.Topology.PastGoals.Length, 1, 10);
+        Assert.InRange(store[5].Uplink.Topology.PastGoals.Length, 1, 10);
         store.Stop();
     }
 
@@ -52,17 +53,17 @@ public sealed class ManyChangesTests
     public void Datacenters_CanBeReplaced_MoreOftenThanAStoreCanHaveDatacenters()
     {
         const int last = Topology.MaxDatacenters + 4;
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 2, spares: last - 3);
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 2, Spares = last - 3 });
         Write(store, 1, "default", "a", "1");
         for (var old = 3; old < last;)
         {
             // The harness names a datacenter after its number, and the store skips those that collide with dc1 and dc2.
             var next = old == Topology.MaxDatacenters ? old + 3 : old + 1;
-            store.SetPeers(next, ["dc1", "dc2", $"dc{next}"]);
+            store.Configure(next, own => own with { Peers = ["dc1", "dc2", $"dc{next}"] });
             store.Join(next, Change(store, 1, new DatacenterChange(DatacenterChangeKind.Add, $"dc{next}") { InsteadOf = $"dc{old}" }).Join!);
             store.AwaitReady();
             Change(store, 1, new DatacenterChange(DatacenterChangeKind.Remove, $"dc{old}"));
-            store.Retire(old);
+            store.Stop(old);
             old = next;
         }
 
@@ -74,7 +75,7 @@ public sealed class ManyChangesTests
     [Fact]
     public void Machine_CanBeReplaced_MoreOftenThanIncarnationsAreRemembered()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: 2);
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = 2 });
         Write(store, 1, "default", "a", "1");
         for (var i = 0; i < OrleansStore.Datacenters.Identity.MemberIncarnation.MaxPrevious + 3; i++)
         {
@@ -90,7 +91,7 @@ public sealed class ManyChangesTests
     [Fact]
     public void Keyspaces_CanComeAndGo_MoreOftenThanAStoreCanHaveKeyspaces()
     {
-        using var store = new VirtualDatacenters(3, seed: 4, buckets: 2);
+        using var store = new VirtualCluster(new() { Seed = 4, BucketCount = 2 });
         for (var i = 0; i < Topology.MaxKeyspaces + 10; i++)
         {
             Put(store, 1, new KeyspaceWish("orders") { Buckets = 1, Primary = "dc1" });
@@ -98,7 +99,7 @@ public sealed class ManyChangesTests
             Delete(store, 1, "orders");
         }
 
-        Assert.InRange(store[1]!.Uplink.Topology.Encode().Length, 1, 256);
+        Assert.InRange(store[1].Uplink.Topology.Encode().Length, 1, 256);
         store.Stop();
     }
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using Xunit.Abstractions;
@@ -13,7 +14,7 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
 
     private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(20);
 
-    private readonly VirtualDatacenters _store = new(3, seed: 1, Latency, buckets: 2);
+    private readonly VirtualCluster _store = new(new() { Latency = Latency, BucketCount = 2 });
 
     public void Dispose() => _store.Dispose();
 
@@ -127,12 +128,12 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
     {
         Set(new());
         Write(_store, 1, Orders, "a", "0");
-        _store.SetDiskTime(3, TimeSpan.FromMilliseconds(100));
+        _store.MachineOf(3).SetDiskTime(TimeSpan.FromMilliseconds(100));
         Assert.Equal(2, Write(_store, 1, Orders, "a", "1").DurableCopies);
         Set(new() { Acknowledge = Acknowledgement.AllSynchronous });
         Assert.All(Enumerable.Range(0, 5), _ => Assert.Equal(3, Write(_store, 1, Orders, "a", "2").DurableCopies));
 
-        _store.SetDiskTime(3, TimeSpan.FromMinutes(10));
+        _store.MachineOf(3).SetDiskTime(TimeSpan.FromMinutes(10));
         Assert.InRange(TimeOf(_store, () => Assert.Equal(2, Write(_store, 1, Orders, "a", "3").DurableCopies)).TotalSeconds, 1, 1.2);
         Assert.InRange(TimeOf(_store, () => Write(_store, 1, Orders, "a", "4")), TimeSpan.Zero, 3 * Latency);
     }

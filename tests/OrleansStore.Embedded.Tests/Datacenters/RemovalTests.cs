@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
@@ -16,7 +17,7 @@ public sealed class RemovalTests
     [Theory, InlineData(1, false), InlineData(4, false), InlineData(1, true), InlineData(4, true)]
     public void RemovedDatacenter_SaysSo_AlsoAfterARestartWithoutTheOthers(int leaving, bool isDown)
     {
-        using var store = new VirtualDatacenters(4, seed: 5, buckets: 4);
+        using var store = new VirtualCluster(new() { Datacenters = 4, Seed = 5, BucketCount = 4 });
         Write(store, leaving, "default", "a", "1");
         store.World.RunFor(TimeSpan.FromSeconds(10));
         if (isDown)
@@ -46,24 +47,24 @@ public sealed class RemovalTests
     [Fact]
     public void DifferentPeerLists_AreReportedWithTheDatacenterThatDiffers()
     {
-        using var store = new VirtualDatacenters(3, seed: 6, buckets: 4);
-        store.SetPeers(2, ["dc1", "dc2"]);
+        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = 4 });
+        store.Configure(2, own => own with { Peers = ["dc1", "dc2"] });
 
         store.Replace(2);
 
         store.World.RunUntil(() => Reports(2, "dc1 lists dc3, which dc2 does not") && Reports(3, "dc3 lists dc3, which dc2 does not"), Timeout);
         store.World.RunUntil(() => Reports(1, "dc1 lists dc3, which dc2 does not"), Timeout);
-        store.SetPeers(2, null);
+        store.Configure(2, own => own with { Peers = null });
         store.Replace(2);
         store.AwaitReady();
 
         bool Reports(int number, string text) =>
-            store[number]?.Store.Readiness.Reasons.Any(reason => reason.Text.Contains(text, StringComparison.Ordinal)) == true;
+            store.Find(number)?.Store.Readiness.Reasons.Any(reason => reason.Text.Contains(text, StringComparison.Ordinal)) == true;
     }
 
-    private static void AssertRemoved(VirtualDatacenters store, int number)
+    private static void AssertRemoved(VirtualCluster store, int number)
     {
-        store.World.RunUntil(() => store[number]?.Store.Readiness.Reasons is [{ Code: ReadinessCodes.Removed, IsBlocking: true }], Timeout);
+        store.World.RunUntil(() => store.Find(number)?.Store.Readiness.Reasons is [{ Code: ReadinessCodes.Removed, IsBlocking: true }], Timeout);
         store.World.RunUntil(() => store.LogOf(number).Lines.Any(static line => line.Text.Contains("its data deleted", StringComparison.Ordinal)), Timeout);
         Assert.True(store.AdviseStop(number).IsSafe);
         Action[] requests =
@@ -71,7 +72,7 @@ public sealed class RemovalTests
             () => Read(store, number, "default", "a", ReadConsistency.Eventual),
             () => Write(store, number, "default", "a", "2"),
             () => Put(store, number, new KeyspaceWish("orders")),
-            () => Call(store, number, static (datacenter, _) => datacenter.GetTopologyAsync()),
+            () => store.Run(number, static (datacenter, _) => datacenter.GetTopologyAsync()),
         ];
         Assert.All(requests, request => Assert.Contains("was removed", Assert.Throws<StoreException>(request).Message, StringComparison.Ordinal));
         Assert.Null(store.Failure);

@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansStore.Datacenters;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Service;
@@ -20,10 +21,10 @@ public sealed class ReplacementTests
     [InlineData(3)]
     public void EveryDatacenter_IsReplaced_AsSoonAsTheLastOneIsReady(ulong seed)
     {
-        using var store = new VirtualDatacenters(3, seed, buckets: 8, diskTime: TimeSpan.FromMilliseconds(3));
+        using var store = new VirtualCluster(new() { Seed = seed, BucketCount = 8, DiskTime = TimeSpan.FromMilliseconds(3) });
         for (var number = 1; number <= 3; number++)
         {
-            ReplaceUnderLoad(store, number, () => store.World.RunUntil(() => store[number] is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(30)));
+            ReplaceUnderLoad(store, number, () => store.World.RunUntil(() => store.Find(number) is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(30)));
         }
 
         AssertNothingIsLost(store);
@@ -32,7 +33,7 @@ public sealed class ReplacementTests
     [Fact]
     public void Datacenter_MayBeStopped_OnlyWhileTheOthersHaveEverything()
     {
-        using var store = new VirtualDatacenters(3, seed: 4, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 4, BucketCount = 8 });
         ReplaceUnderLoad(store, 2, () =>
         {
             var refused = 0;
@@ -43,7 +44,7 @@ public sealed class ReplacementTests
             }
 
             Assert.InRange(refused, 1, 1000);
-            Assert.True(store[2]!.Buckets.VotesEverywhere());
+            Assert.True(store[2].Buckets.VotesEverywhere());
         });
         store.AwaitReady();
         store.Kill(3, CrashLoss.Nothing);
@@ -59,19 +60,19 @@ public sealed class ReplacementTests
     [Fact]
     public void Datacenter_MayNotBeStopped_OnceAnotherOneIsAboutToStop()
     {
-        var store = new VirtualDatacenters(3, seed: 8, buckets: 8);
+        var store = new VirtualCluster(new() { Seed = 8, BucketCount = 8 });
         Write(store, 1, 10);
         Assert.True(store.AdviseStop(1).IsSafe);
-        store[2]!.Store.PrepareToStop();
+        store[2].Store.PrepareToStop();
         Assert.Equal([(StopObstacle.Unknown, "dc2")], store.AdviseStop(1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!)));
-        Assert.True(store[2]!.Store.Readiness.IsReady);
+        Assert.True(store[2].Store.Readiness.IsReady);
     }
 
     // Nobody asks for anything: what was written last, and was not known to be committed everywhere, is settled all the same.
     [Fact]
     public void AllDatacenters_AreReadyWithoutAClient_AfterAllWereKilled()
     {
-        using var store = new VirtualDatacenters(3, seed: 5, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 8 });
         Write(store, 1, 40);
         for (var number = 1; number <= 3; number++)
         {
@@ -92,41 +93,41 @@ public sealed class ReplacementTests
     [Fact]
     public void Replacement_IsReadyWithoutAClient_AfterItsGroupFellAsleepWithoutIt()
     {
-        using var store = new VirtualDatacenters(3, seed: 7, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 7, BucketCount = 8 });
         store.Replace(3);
         BucketId? decided = null;
         store.World.RunUntil(() => (decided = FindDecided(store)) is not null, TimeSpan.FromSeconds(30));
         SetLinksOf(store, 3, store.Network.Cut);
-        store.World.RunUntil(() => !store[1]!.Buckets.IsAwake(decided!.Value) && !store[2]!.Buckets.IsAwake(decided.Value), TimeSpan.FromMinutes(1));
-        Assert.False(store[3]!.Buckets.VotesEverywhere());
+        store.World.RunUntil(() => !store[1].Buckets.IsAwake(decided!.Value) && !store[2].Buckets.IsAwake(decided.Value), TimeSpan.FromMinutes(1));
+        Assert.False(store[3].Buckets.VotesEverywhere());
         SetLinksOf(store, 3, store.Network.Heal);
         store.AwaitReady();
-        Assert.True(store[3]!.Buckets.VotesEverywhere());
+        Assert.True(store[3].Buckets.VotesEverywhere());
     }
 
     [Fact]
     public void Datacenter_IsNotReady_WhileItReachesNoMajority()
     {
-        using var store = new VirtualDatacenters(3, seed: 6, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = 8 });
         store.Kill(2, CrashLoss.Nothing);
         store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.True(store[1]!.Store.Readiness.IsReady);
+        Assert.True(store[1].Store.Readiness.IsReady);
         store.Kill(3, CrashLoss.Nothing);
         store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.Contains(store[1]!.Store.Readiness.Reasons, reason => reason is { Code: ReadinessCodes.NoMajority, IsBlocking: true });
+        Assert.Contains(store[1].Store.Readiness.Reasons, reason => reason is { Code: ReadinessCodes.NoMajority, IsBlocking: true });
         store.Start(2);
-        store.World.RunUntil(() => store[1]!.Store.Readiness.IsReady && store[2] is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(20));
+        store.World.RunUntil(() => store[1].Store.Readiness.IsReady && store.Find(2) is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(20));
     }
 
     /// <summary>Finds a bucket whose leader has begun to make the third datacenter a voter, of which that one does not know yet.</summary>
-    private static BucketId? FindDecided(VirtualDatacenters store) => store[3] is not { } joining
+    private static BucketId? FindDecided(VirtualCluster store) => store.Find(3) is not { } joining
         ? null
         : Enumerable.Range(0, 8).Select(number => (BucketId?)new BucketId((uint)number)).FirstOrDefault(bucket =>
-            (IsChanging(store[1]!, bucket!.Value) || IsChanging(store[2]!, bucket.Value)) && !IsChanging(joining, bucket.Value));
+            (IsChanging(store[1], bucket!.Value) || IsChanging(store[2], bucket.Value)) && !IsChanging(joining, bucket.Value));
 
     private static bool IsChanging(StoreDatacenter datacenter, BucketId bucket) => datacenter.Buckets.StatusOf(bucket) is { Config.IsJoint: true };
 
-    private static void SetLinksOf(VirtualDatacenters store, int number, Action<DatacenterId, DatacenterId> set)
+    private static void SetLinksOf(VirtualCluster store, int number, Action<DatacenterId, DatacenterId> set)
     {
         foreach (var other in Enumerable.Range(1, store.Count).Where(other => other != number))
         {
@@ -137,11 +138,11 @@ public sealed class ReplacementTests
 
     private static int After(int number) => (number % 3) + 1;
 
-    private void ReplaceUnderLoad(VirtualDatacenters store, int number, Action whileJoining)
+    private void ReplaceUnderLoad(VirtualCluster store, int number, Action whileJoining)
     {
         Write(store, number, 40);
         var isDone = false;
-        var caller = store[After(number)]!.Store;
+        var caller = store[After(number)].Store;
         var writing = store.ProcessOf(After(number)).Start(async () =>
         {
             for (var i = 0; !isDone; i++)
@@ -156,7 +157,7 @@ public sealed class ReplacementTests
         Assert.True(writing.IsCompletedSuccessfully, $"{writing.Exception}");
     }
 
-    private void Write(VirtualDatacenters store, int number, int count)
+    private void Write(VirtualCluster store, int number, int count)
     {
         for (var i = 0; i < count; i++)
         {
@@ -172,14 +173,14 @@ public sealed class ReplacementTests
     {
         var key = StoreKey.FromText(name);
         var written = await store.WriteAsync(
-            Transaction.Of(Operation.Put(key, Encoding.UTF8.GetBytes(name))), default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default);
+            Transaction.Of(Operation.Put(key, Encoding.UTF8.GetBytes(name))), default, VirtualCluster.Context(TimeSpan.FromSeconds(5)), default);
         if (written.Result.Status == WriteStatus.Applied)
         {
             _acknowledged.Add(key, name);
         }
     }
 
-    private void AssertNothingIsLost(VirtualDatacenters store)
+    private void AssertNothingIsLost(VirtualCluster store)
     {
         Assert.InRange(_acknowledged.Count, 40, int.MaxValue);
         for (var number = 1; number <= store.Count; number++)

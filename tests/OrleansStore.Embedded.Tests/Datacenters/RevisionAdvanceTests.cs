@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -15,7 +16,7 @@ public sealed class RevisionAdvanceTests
     [Fact]
     public void Advance_ReachesEveryBucket_PageByPage_AndSurvivesARestart()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 256);
+        using var store = new VirtualCluster(new() { BucketCount = 256 });
         var first = Advance(store, 0);
         var second = Advance(store, first.Next!.Value);
         Assert.Null(second.Next);
@@ -35,7 +36,7 @@ public sealed class RevisionAdvanceTests
     [Fact]
     public void Advance_IsRefused_UntilTheUpgradeIsFinalized()
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 2, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         Write(store, 1, Default, "a", "1");
         for (var number = 1; number <= 3; number++)
         {
@@ -46,11 +47,11 @@ public sealed class RevisionAdvanceTests
         Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Advance(store, 0)));
         Assert.Equal(new Revision(2), Write(store, 1, Default, "a", "2").Revision);
 
-        Call(store, 1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
+        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
         store.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.True(Advance(store, 0).Lowest < Write(store, 1, Default, "a", "3").Revision);
     }
 
-    private static (Revision Lowest, int? Next) Advance(VirtualDatacenters store, int first) =>
+    private static (Revision Lowest, int? Next) Advance(VirtualCluster store, int first) =>
         In(store, 1, Default, (own, context) => own.AdvanceRevisionsAsync(first, context, CancellationToken.None));
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
@@ -23,11 +24,11 @@ public sealed class StopAdviceTests
 
     private static (StopAdvice Advice, bool KnewBefore, bool KnewAfter) AskWhileAKeyspaceIsCreated(TimeSpan headStart)
     {
-        using var store = new VirtualDatacenters(3, seed: 1, Latency, buckets: 4);
+        using var store = new VirtualCluster(new() { Latency = Latency, BucketCount = 4 });
         store.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.True(store.AdviseStop(1).IsSafe);
         var wish = new KeyspaceWish(Orders) { Buckets = 4, Policy = new KeyspacePolicy { Synchronous = ["dc1"] } };
-        var created = store.ProcessOf(2).Start(async () => await store[2]!.Store.PutKeyspaceAsync(wish, CancellationToken.None));
+        var created = store.ProcessOf(2).Start(async () => await store[2].Store.PutKeyspaceAsync(wish, CancellationToken.None));
         store.World.RunFor(headStart);
 
         var answer = store.Run(1, async (datacenter, _) =>
@@ -40,6 +41,6 @@ public sealed class StopAdviceTests
         Assert.True(created.IsCompletedSuccessfully, $"{created.Exception}");
         return answer;
 
-        bool Knows() => store[1]!.Buckets.Placement.Topology.Keyspaces.Any(keyspace => keyspace.Name == Orders);
+        bool Knows() => store[1].Buckets.Placement.Topology.Keyspaces.Any(keyspace => keyspace.Name == Orders);
     }
 }

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Service.Peers;
@@ -21,7 +22,7 @@ public sealed class SuccessorTests
     [InlineData(3)]
     public void Topology_CanChangeAfterTheUpgrade_WhenMostFoundersWereReplacedBeforeIt(int replaced)
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 4, program: new ProgramRelease(2, FeatureLevels.Initial, "0.1.0"));
+        using var store = new VirtualCluster(new() { BucketCount = 4, Program = new ProgramRelease(2, FeatureLevels.Initial, "0.1.0") });
         Write(store, 1, Keyspace.DefaultName, "old", "kept");
         for (var number = 1; number <= replaced; number++)
         {
@@ -35,13 +36,13 @@ public sealed class SuccessorTests
             store.AwaitReady();
         }
 
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Buckets.Links().All(link => link.State == LinkState.Up)), Patience);
+        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Buckets.Links().All(link => link.State == LinkState.Up)), Patience);
         store.World.RunFor(TimeSpan.FromSeconds(1));
         store.Run(3, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
         Put(store, 3, new KeyspaceWish("first") { Buckets = 1 });
 
         // From then on a majority is enough again.
-        store.Retire(1);
+        store.Stop(1);
         Put(store, 2, new KeyspaceWish("second") { Buckets = 1 });
         Write(store, 2, "first", "new", "taken");
         Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "old"));
@@ -51,12 +52,12 @@ public sealed class SuccessorTests
     [Fact]
     public void Topology_WaitsForEveryDatacenter_WhenMostAcceptorsAreLost()
     {
-        using var store = new VirtualDatacenters(7, seed: 1, buckets: 1);
+        using var store = new VirtualCluster(new() { Datacenters = 7, BucketCount = 1 });
         Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
-        var ring = store[1]!.Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray().Select(static datacenter => (int)datacenter.Value).ToList();
-        var (replaced, asked) = (Enumerable.Range(1, 7).Except(ring).ToList(), store[ring[0]]!);
+        var ring = store[1].Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray().Select(static datacenter => (int)datacenter.Value).ToList();
+        var (replaced, asked) = (Enumerable.Range(1, 7).Except(ring).ToList(), store[ring[0]]);
         var epoch = asked.Uplink.Topology.Epoch;
-        store.Retire(ring[2]);
+        store.Stop(ring[2]);
         replaced.ForEach(store.Replace);
         store.AwaitReady();
 
@@ -72,28 +73,28 @@ public sealed class SuccessorTests
     [Fact]
     public void Topology_IsNotChosen_ByFoldersThatStillJoin()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 1);
+        using var store = new VirtualCluster(new() { BucketCount = 1 });
         Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
-        var epoch = store[1]!.Uplink.Topology.Epoch;
+        var epoch = store[1].Uplink.Topology.Epoch;
         store.Replace(2);
         store.Replace(3);
-        store.World.RunUntil(() => store[1]!.Uplink.Members.Count(static member => member.IsJoining) == 2, Patience);
+        store.World.RunUntil(() => store[1].Uplink.Members.Count(static member => member.IsJoining) == 2, Patience);
 
         Assert.Equal(ErrorCode.OutcomeUnknown, Refuse(() => Put(store, 1, new KeyspaceWish("after") { Buckets = 1 })));
-        Assert.Equal(epoch, store[1]!.Uplink.Topology.Epoch);
+        Assert.Equal(epoch, store[1].Uplink.Topology.Epoch);
     }
 
     // The datacenter that creates the keyspace has never met the new folder, which says "ready" already. No client touches a bucket of it.
     [Fact]
     public void Successor_IsNotCountedOn_UntilItVotesInAKeyspaceThatWasFoundedWithTheLostFolder()
     {
-        using var store = new VirtualDatacenters(5, seed: 1, buckets: 1);
-        var ring = store[1]!.Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray();
+        using var store = new VirtualCluster(new() { Datacenters = 5, BucketCount = 1 });
+        var ring = store[1].Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray();
         var (lost, unaware) = ((int)ring[0].Value, Enumerable.Range(1, 5).First(number => !ring.Contains(Identities.Dc(number))));
         store.Network.Cut(Identities.Dc(lost), Identities.Dc(unaware));
         store.Network.Cut(Identities.Dc(unaware), Identities.Dc(lost));
         store.Replace(lost);
-        store.World.RunUntil(() => store[lost] is { Store.Readiness.IsReady: true }, Patience);
+        store.World.RunUntil(() => store.Find(lost) is { Store.Readiness.IsReady: true }, Patience);
 
         Put(store, unaware, new KeyspaceWish("late") { Buckets = 4 });
         store.Network.Heal(Identities.Dc(lost), Identities.Dc(unaware));
@@ -101,7 +102,7 @@ public sealed class SuccessorTests
         AwaitLeave(store, ring[1].Value);
 
         // Each goes where the one bucket of the default keyspace goes.
-        var (buckets, successor) = (store[lost]!.Buckets, store[lost]!.Uplink.Members.Single(member => member.Datacenter == ring[0]).Replica);
+        var (buckets, successor) = (store[lost].Buckets, store[lost].Uplink.Members.Single(member => member.Datacenter == ring[0]).Replica);
         Assert.Equal(5, buckets.Placement.AllBuckets.Count(bucket => buckets.StatusOf(bucket)?.Config.IsVoter(successor) == true));
     }
 
@@ -112,7 +113,7 @@ public sealed class SuccessorTests
     [MemberData(nameof(Seeds))]
     public void EveryKeyspace_Serves_AfterAllDatacentersWereReplacedWhileItWasCreated(ulong seed)
     {
-        using var store = new VirtualDatacenters(3, seed, buckets: 2, diskTime: TimeSpan.FromMilliseconds(3));
+        using var store = new VirtualCluster(new() { Seed = seed, BucketCount = 2, DiskTime = TimeSpan.FromMilliseconds(3) });
         var random = new SplitMix64(seed);
         Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
         Write(store, 1, "before", "key", "value");
@@ -120,18 +121,18 @@ public sealed class SuccessorTests
         {
             AwaitLeave(store, number);
             var (through, wish) = (1 + random.Next(3), new KeyspaceWish($"during-{number}") { Buckets = 2 });
-            var asked = store[through]!.Store;
+            var asked = store[through].Store;
 
             // Its caller may die with it, so nobody looks at the answer: the list below tells what came of it.
             _ = store.ProcessOf(through).Start(async () => await asked.PutKeyspaceAsync(wish, CancellationToken.None));
             store.World.RunFor(TimeSpan.FromMilliseconds(random.Next(50)));
             store.Replace(number);
-            store.World.RunUntil(() => store[number] is { Store.Readiness.IsReady: true }, Patience);
+            store.World.RunUntil(() => store.Find(number) is { Store.Readiness.IsReady: true }, Patience);
         }
 
         Put(store, 2, new KeyspaceWish("after") { Buckets = 1 });
         Assert.Equal("value", Read(store, 3, "before", "key"));
-        foreach (var keyspace in store[2]!.Uplink.Topology.Keyspaces)
+        foreach (var keyspace in store[2].Uplink.Topology.Keyspaces)
         {
             for (var key = 0; key < 8; key++)
             {
@@ -140,7 +141,7 @@ public sealed class SuccessorTests
         }
     }
 
-    private static void AwaitLeave(VirtualDatacenters store, int number)
+    private static void AwaitLeave(VirtualCluster store, int number)
     {
         for (var asked = 0; store.AdviseStop(number) is { IsSafe: false } advice; asked++)
         {

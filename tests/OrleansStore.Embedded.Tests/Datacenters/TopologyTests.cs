@@ -16,7 +16,7 @@ public sealed class TopologyTests
     [Fact]
     public void Store_KeepsEveryWrite_WhenAllItsFoundersAreReplaced()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 8, spares: 3);
+        using var store = new VirtualCluster(new() { BucketCount = 8, Spares = 3 });
         Write(store, 1, "before");
         foreach (var number in (int[])[4, 5, 6])
         {
@@ -33,7 +33,7 @@ public sealed class TopologyTests
             AwaitMoves(store, 4);
             var left = Change(store, 4, DatacenterChangeKind.Remove, number);
             Assert.DoesNotContain(left.Datacenters, datacenter => datacenter.Name == $"dc{number}");
-            store.Retire(number);
+            store.Stop(number);
         }
 
         // They start again with what they have, and without the others.
@@ -58,11 +58,11 @@ public sealed class TopologyTests
     [Fact]
     public void LostDatacenters_AreReplacedAndRemoved_WhileTheyAreGone()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: 8, spares: 2);
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = 8, Spares = 2 });
         Write(store, 1, "before");
         foreach (var (lost, next) in (ReadOnlySpan<(int, int)>)[(1, 4), (2, 5)])
         {
-            store.Retire(lost);
+            store.Stop(lost);
             var added = Change(store, 3, DatacenterChangeKind.Add, next, insteadOf: lost);
             Assert.Equal([$"dc{lost}"],
                 added.Datacenters.Where(datacenter => datacenter.IsDraining && datacenter.Holds is null).Select(datacenter => datacenter.Name).TakeLast(1));
@@ -99,7 +99,7 @@ public sealed class TopologyTests
     [Fact]
     public void Drain_IsRefused_WhenBucketsWouldHaveFewerReplicas()
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 8 });
 
         var refusal = Assert.Throws<StoreException>(() => Change(store, 1, DatacenterChangeKind.Drain, 3));
 
@@ -108,7 +108,7 @@ public sealed class TopologyTests
         store.Stop();
     }
 
-    private static TopologyStatus Change(VirtualDatacenters store, int through, DatacenterChangeKind kind, int number, int? insteadOf = null)
+    private static TopologyStatus Change(VirtualCluster store, int through, DatacenterChangeKind kind, int number, int? insteadOf = null)
     {
         StoreException? refusal = null;
         var status = store.Run(through, async (datacenter, _) =>
@@ -127,7 +127,7 @@ public sealed class TopologyTests
         return refusal is null ? status! : throw refusal;
     }
 
-    private static void Write(VirtualDatacenters store, int through, string phase)
+    private static void Write(VirtualCluster store, int through, string phase)
     {
         for (var i = 0; i < Keys; i++)
         {
@@ -137,7 +137,7 @@ public sealed class TopologyTests
         }
     }
 
-    private static void Read(VirtualDatacenters store, int through, string phase)
+    private static void Read(VirtualCluster store, int through, string phase)
     {
         for (var i = 0; i < Keys; i++)
         {

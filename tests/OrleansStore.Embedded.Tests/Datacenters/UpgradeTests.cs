@@ -1,11 +1,11 @@
 using System.Text;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
-using OrleansStore.Simulation;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
@@ -25,7 +25,7 @@ public sealed class UpgradeTests
     [Fact]
     public void NewStore_HasItsBucketsAtTheNewestLevel_FromTheFirstWriteOn()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: Buckets);
+        using var store = new VirtualCluster(new() { BucketCount = Buckets });
         Write(store, 2, "first");
         AwaitLevel(store, FeatureLevels.Supported);
     }
@@ -35,7 +35,7 @@ public sealed class UpgradeTests
     [InlineData(2)]
     public void Store_LosesNothing_WhenItIsUpgradedForthAndBackUnderLoad(ulong seed)
     {
-        using var store = new VirtualDatacenters(3, seed, buckets: Buckets, program: Old);
+        using var store = new VirtualCluster(new() { Seed = seed, BucketCount = Buckets, Program = Old });
         Upgrade(store, 1, ProgramRelease.Current);
         Upgrade(store, 2, ProgramRelease.Current);
         Upgrade(store, 1, Old);
@@ -44,11 +44,11 @@ public sealed class UpgradeTests
         Upgrade(store, 2, Old);
         Upgrade(store, 2, ProgramRelease.Current);
         Assert.Equal([FeatureLevels.Initial], LevelsOf(store).Distinct());
-        Assert.Contains(store[1]!.Store.Readiness.Reasons, reason => reason is { Code: ReadinessCodes.UpgradePending, IsBlocking: false });
+        Assert.Contains(store[1].Store.Readiness.Reasons, reason => reason is { Code: ReadinessCodes.UpgradePending, IsBlocking: false });
 
         Assert.False(Finalize(store, 3).IsPending);
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
-        Assert.Empty(store[1]!.Store.Readiness.Reasons);
+        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
+        Assert.Empty(store[1].Store.Readiness.Reasons);
         WriteToAll(store);
         AwaitLevel(store, FeatureLevels.Supported);
         AssertNothingIsLost(store);
@@ -60,7 +60,7 @@ public sealed class UpgradeTests
     public void StoreOfAnEarlierRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized(uint linkLevel, ushort level, string name)
     {
         var earlier = new ProgramRelease(linkLevel, level, name);
-        using var store = new VirtualDatacenters(3, seed: 6, buckets: Buckets, program: earlier);
+        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = Buckets, Program = earlier });
         WriteToAll(store);
         AwaitLevel(store, level);
         Upgrade(store, 1, ProgramRelease.Current);
@@ -73,7 +73,7 @@ public sealed class UpgradeTests
 
         store.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.False(Finalize(store, 3).IsPending);
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
+        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
         WriteToAll(store);
         AwaitLevel(store, FeatureLevels.Supported);
         AssertNothingIsLost(store);
@@ -82,7 +82,7 @@ public sealed class UpgradeTests
     [Fact]
     public void Upgrade_IsNotFinished_WhileADatacenterRunsAnOlderRelease_OrIsAway()
     {
-        using var store = new VirtualDatacenters(3, seed: 5, buckets: 1, program: Old);
+        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 1, Program = Old });
         store.Upgrade(1, ProgramRelease.Current);
         store.Upgrade(2, ProgramRelease.Current);
         store.AwaitReady();
@@ -98,32 +98,12 @@ public sealed class UpgradeTests
         Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
         store.Start(2);
         store.AwaitReady();
-        store.World.RunUntil(() => store[1]!.Buckets.Links().All(link => link.State == LinkState.Up), Patience);
+        store.World.RunUntil(() => store[1].Buckets.Links().All(link => link.State == LinkState.Up), Patience);
         store.World.RunFor(TimeSpan.FromSeconds(1));
         Assert.Null(TryFinalize(store, 1));
     }
 
-    [Fact]
-    public Task NoReplica_MeetsWhatItsProgramDoesNotKnow_WhileReleasesAreMixed() => RunSeedsAsync(SeedRange.Read(1, 2));
-
-    [Fact, Trait("Category", "Slow")]
-    public Task NoReplica_MeetsWhatItsProgramDoesNotKnow_WhenManySeedsAreTried() => RunSeedsAsync(SeedRange.Read(10_000, 40));
-
-    private static async Task RunSeedsAsync(SeedRange seeds)
-    {
-        var (returns, risen) = (0, 0);
-        var (_, failures) = await seeds.RunAsync(seed =>
-        {
-            using var run = new ReleaseRun(seed);
-            run.Run();
-            Interlocked.Add(ref returns, run.Returns);
-            Interlocked.Add(ref risen, run.HasRisen ? 1 : 0);
-        });
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
-        Assert.True(seeds.Count < 40 || (returns > 0 && risen > 0), $"{returns} returns to the older program, {risen} stores that rose");
-    }
-
-    private static ErrorCode? TryFinalize(VirtualDatacenters store, int number) => store.Run(number, static async (datacenter, _) =>
+    private static ErrorCode? TryFinalize(VirtualCluster store, int number) => store.Run(number, static async (datacenter, _) =>
     {
         try
         {
@@ -140,11 +120,11 @@ public sealed class UpgradeTests
     [Fact]
     public void EmptyDatacenter_GetsWhatTheBucketsHold_AtTheirLevel()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: Buckets);
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = Buckets });
         WriteToAll(store);
         store.Replace(2);
         store.AwaitReady();
-        Assert.Equal(FeatureLevels.Supported, store[2]!.Uplink.FeatureFloor);
+        Assert.Equal(FeatureLevels.Supported, store[2].Uplink.FeatureFloor);
         store.Kill(1, CrashLoss.All);
         WriteToAll(store, through: 2);
         AssertNothingIsLost(store, 2, 3);
@@ -153,7 +133,7 @@ public sealed class UpgradeTests
     [Fact]
     public void SleepingBucket_Rises_WithTheFirstCommandThatWakesIt()
     {
-        using var store = new VirtualDatacenters(3, seed: 4, buckets: 1, program: Old);
+        using var store = new VirtualCluster(new() { Seed = 4, BucketCount = 1, Program = Old });
         Write(store, 1, "before");
         for (var number = 1; number <= 3; number++)
         {
@@ -169,13 +149,13 @@ public sealed class UpgradeTests
         AwaitLevel(store, FeatureLevels.Supported);
     }
 
-    private static bool IsAwake(VirtualDatacenters store, BucketId bucket) => Enumerable.Range(1, 3).Any(number => store[number]!.Buckets.IsAwake(bucket));
+    private static bool IsAwake(VirtualCluster store, BucketId bucket) => Enumerable.Range(1, 3).Any(number => store[number].Buckets.IsAwake(bucket));
 
     /// <summary>Stops a datacenter and starts it under another program, while the next one is written to.</summary>
-    private void Upgrade(VirtualDatacenters store, int number, ProgramRelease program)
+    private void Upgrade(VirtualCluster store, int number, ProgramRelease program)
     {
         var (isDone, next) = (false, (number % 3) + 1);
-        var caller = store[next]!.Store;
+        var caller = store[next].Store;
         var writing = store.ProcessOf(next).Start(async () =>
         {
             for (var i = 0; !isDone; i++)
@@ -191,10 +171,10 @@ public sealed class UpgradeTests
         Assert.Null(store.Failure);
     }
 
-    private static StoreVersion Finalize(VirtualDatacenters store, int number) =>
+    private static StoreVersion Finalize(VirtualCluster store, int number) =>
         store.Run(number, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(default));
 
-    private void WriteToAll(VirtualDatacenters store, int through = 1)
+    private void WriteToAll(VirtualCluster store, int through = 1)
     {
         for (var i = 0; i < 8 * Buckets; i++)
         {
@@ -202,7 +182,7 @@ public sealed class UpgradeTests
         }
     }
 
-    private void Write(VirtualDatacenters store, int number, string name) => store.Run(number, async (datacenter, _) =>
+    private void Write(VirtualCluster store, int number, string name) => store.Run(number, async (datacenter, _) =>
     {
         await WriteAsync(datacenter, name);
         return 0;
@@ -212,7 +192,7 @@ public sealed class UpgradeTests
     {
         var key = StoreKey.FromText(name);
         var written = await store.WriteAsync(
-            Transaction.Of(Operation.Put(key, Encoding.UTF8.GetBytes(name))), default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default);
+            Transaction.Of(Operation.Put(key, Encoding.UTF8.GetBytes(name))), default, VirtualCluster.Context(TimeSpan.FromSeconds(5)), default);
         if (written.Result.Status == WriteStatus.Applied)
         {
             _acknowledged[key] = name;
@@ -220,18 +200,18 @@ public sealed class UpgradeTests
     }
 
     // Followers apply a little later what was acknowledged.
-    private static void AwaitLevel(VirtualDatacenters store, ushort level) =>
+    private static void AwaitLevel(VirtualCluster store, ushort level) =>
         store.World.RunUntil(() => LevelsOf(store).Distinct().SequenceEqual([level]), Patience);
 
     /// <summary>The levels of all buckets that are in memory, in all datacenters that hold anything of them.</summary>
-    private static IEnumerable<ushort> LevelsOf(VirtualDatacenters store) =>
+    private static IEnumerable<ushort> LevelsOf(VirtualCluster store) =>
         from number in Enumerable.Range(1, store.Count)
-        from bucket in Enumerable.Range(0, store[number]!.BucketCount)
-        let view = store[number]!.Buckets.ViewOf(new BucketId((uint)bucket))
+        from bucket in Enumerable.Range(0, store[number].BucketCount)
+        let view = store[number].Buckets.ViewOf(new BucketId((uint)bucket))
         where view is { Revision.Value: > 0 }
         select view.FeatureLevel;
 
-    private void AssertNothingIsLost(VirtualDatacenters store, params int[] through)
+    private void AssertNothingIsLost(VirtualCluster store, params int[] through)
     {
         Assert.InRange(_acknowledged.Count, 40, int.MaxValue);
         foreach (var number in through.Length == 0 ? [1, 2, 3] : through)

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 
@@ -13,13 +14,13 @@ public sealed class WakingTests
     [Fact]
     public void AllBuckets_AreWokenInTurn_WhenAllDatacentersWereKilled()
     {
-        var store = new VirtualDatacenters(3, seed: 9, buckets: Buckets);
+        var store = new VirtualCluster(new() { Seed = 9, BucketCount = Buckets });
         store.Run(1, async (datacenter, _) =>
         {
             // All keys of a round at once: four keys for each bucket leave few of them empty.
             await Task.WhenAll(Enumerable.Range(0, 4 * Buckets).Select(async i =>
                 await datacenter.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText($"key{i}"), Encoding.UTF8.GetBytes("x"))), default,
-                    VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default)));
+                    VirtualCluster.Context(TimeSpan.FromSeconds(5)), default)));
             return 0;
         });
         for (var number = 1; number <= 3; number++)
@@ -33,10 +34,10 @@ public sealed class WakingTests
         }
 
         var (most, before) = (0, 0);
-        while (store[1] is not { Store.Readiness.IsReady: true })
+        while (store.Find(1) is not { Store.Readiness.IsReady: true })
         {
             store.World.RunFor(TimeSpan.FromMilliseconds(50));
-            var now = store[1]?.Buckets.Activity.InMemory ?? 0;
+            var now = store.Find(1)?.Buckets.Activity.InMemory ?? 0;
             (most, before) = (Math.Max(most, now - before), now);
         }
 

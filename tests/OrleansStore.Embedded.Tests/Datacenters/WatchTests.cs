@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 
@@ -11,7 +12,7 @@ public sealed class WatchTests : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly WatchRequest Everything = WatchRequest.ForRange(NamespaceId.Default);
 
-    private readonly VirtualDatacenters _store = new(3, seed: 21, buckets: 8);
+    private readonly VirtualCluster _store = new(new() { Seed = 21, BucketCount = 8 });
 
     public void Dispose() => _store.Dispose();
 
@@ -111,7 +112,7 @@ public sealed class WatchTests : IDisposable
         var watcher = Watch(Everything, 3);
         _store.World.RunFor(TimeSpan.FromSeconds(40));
         Assert.True(watcher.IsWatching);
-        Assert.All(Enumerable.Range(1, 3), number => Assert.Equal(0, _store[number]!.Buckets.Activity.Awake));
+        Assert.All(Enumerable.Range(1, 3), number => Assert.Equal(0, _store[number].Buckets.Activity.Awake));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
@@ -24,7 +25,7 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void NewStore_WritesNoPlaintext_FromItsFirstWrite()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 2, encryption: _key.Options);
+        using var store = new VirtualCluster(new() { BucketCount = 2, Encryption = _key.Options });
 
         WriteSecrets(store, 4);
         Snapshot(store, 1, 0);
@@ -37,7 +38,7 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void WithoutKey_TheStatusIsOff_AndRotationIsRefused()
     {
-        using var store = new VirtualDatacenters(1, seed: 1, buckets: 2);
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2 });
 
         Assert.Equal(EncryptionState.Off, Status(store).State);
         Assert.Equal(ErrorCode.PreconditionFailed, Refuse(() => Rotate(store)));
@@ -46,7 +47,7 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void ExistingData_GetsEncrypted_InSleepingBucketsAndWitnessesToo()
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 4);
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 4 });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 2, Policy = new KeyspacePolicy { Synchronous = ["dc1", "dc2"], Witness = "dc3" } });
         AwaitMoves(store, 1);
         WriteSecrets(store, 12);
@@ -73,7 +74,7 @@ public sealed class EnablingTests : IDisposable
     [Fact, Trait("Category", "Slow")]
     public void HalfReceivedSnapshot_LeavesNoPlaintext_AndMixedDatacentersExchangeSnapshots()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: 1, settings: new SiloOptions { CopyBytesPerSecond = 1 << 20 });
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = 1, Buckets = new SiloOptions { CopyBytesPerSecond = 1 << 20 } });
         WriteSecrets(store, 24, bytes: 256 * 1024);
         Array.ForEach([1, 2], number => Snapshot(store, number, 0));
         store.Replace(3);
@@ -82,7 +83,7 @@ public sealed class EnablingTests : IDisposable
         Assert.Contains(FindSecrets(store.DiskOf(3)), IsPartial);
 
         // Plaintext datacenters fill an encrypted one.
-        store.SetEncryption(3, _key.Options);
+        store.Configure(3, own => own with { Encryption = _key.Options });
         store.Start(3);
         AwaitJoined(store, 3);
         AwaitEncrypted(store, 3);
@@ -102,7 +103,7 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void MissingOrWrongKey_StopsTheStart_AndChangesNothing()
     {
-        using var store = new VirtualDatacenters(1, seed: 4, buckets: 2, encryption: _key.Options);
+        using var store = new VirtualCluster(new() { Datacenters = 1, Seed = 4, BucketCount = 2, Encryption = _key.Options });
         using var other = new TestKeyFile();
         WriteSecrets(store, 4);
 
@@ -117,14 +118,15 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void DataOfAnOlderRelease_IsEncryptedOnlyAfterTheUpgradeIsFinalized()
     {
-        using var store = new VirtualDatacenters(1, seed: 5, buckets: 2, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var store = new VirtualCluster(
+            new() { Datacenters = 1, Seed = 5, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         WriteSecrets(store, 4);
-        store.SetProgram(1, ProgramRelease.Current);
+        store.Configure(1, own => own with { Program = ProgramRelease.Current });
 
         Assert.Contains("ostore upgrade finalize", RefuseStart(store, 1, _key.Options));
 
         Restart(store, 1, new EncryptionOptions());
-        Call(store, 1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
+        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
         Restart(store, 1, _key.Options);
         AwaitEncrypted(store);
         AssertSecrets(store, 1, 4);
@@ -133,10 +135,10 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void EmptyDatacenter_JoinsAnOlderStoreWithAKey_AndRestarts()
     {
-        using var store = new VirtualDatacenters(3, seed: 6, buckets: 2, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         WriteSecrets(store, 4);
-        store.SetProgram(3, ProgramRelease.Current);
-        store.SetEncryption(3, _key.Options);
+        store.Configure(3, own => own with { Program = ProgramRelease.Current });
+        store.Configure(3, own => own with { Encryption = _key.Options });
 
         store.Replace(3);
         AwaitJoined(store, 3);
@@ -149,14 +151,14 @@ public sealed class EnablingTests : IDisposable
     [Fact]
     public void NewStore_AcceptsItsKey_AfterACrashAtAnyStepOfItsCreation()
     {
-        using var store = new VirtualDatacenters(1, seed: 7, buckets: 2, encryption: _key.Options);
+        using var store = new VirtualCluster(new() { Datacenters = 1, Seed = 7, BucketCount = 2, Encryption = _key.Options });
         var hasCrashed = true;
         for (var operation = 1; hasCrashed; operation++)
         {
             store.Replace(1);
             (var count, hasCrashed) = (0, false);
             store.DiskOf(1).Latency = each => (hasCrashed |= each.Number > 0 && ++count == operation) ? new(new TaskCompletionSource().Task) : default;
-            store.World.RunUntil(() => hasCrashed || store[1] is { Store.NotReadyReason: null }, EncryptionCalls.Timeout);
+            store.World.RunUntil(() => hasCrashed || store.Find(1) is { Store.NotReadyReason: null }, EncryptionCalls.Timeout);
             Assert.True(hasCrashed || operation > 10, $"The creation took only {operation} disk operations.");
 
             Restart(store, 1, _key.Options);
@@ -166,20 +168,20 @@ public sealed class EnablingTests : IDisposable
         }
     }
 
-    private static void AwaitJoined(VirtualDatacenters store, int number) =>
-        store.World.RunUntil(() => store[number] is { Uplink.IsJoining: false, Store.NotReadyReason: null }, EncryptionCalls.Timeout);
+    private static void AwaitJoined(VirtualCluster store, int number) =>
+        store.World.RunUntil(() => store.Find(number) is { Uplink.IsJoining: false, Store.NotReadyReason: null }, EncryptionCalls.Timeout);
 
-    private static string RefuseStart(VirtualDatacenters store, int number, EncryptionOptions options)
+    private static string RefuseStart(VirtualCluster store, int number, EncryptionOptions options)
     {
         store.Kill(number, CrashLoss.Nothing);
         var disk = store.DiskOf(number);
         var before = Describe(disk);
-        store.SetEncryption(number, options);
+        store.Configure(number, own => own with { Encryption = options });
         store.Start(number);
         store.World.RunUntil(() => store.Failure is not null, EncryptionCalls.Timeout);
 
         Assert.Equal(before, Describe(disk));
-        return Assert.IsType<MasterKeyException>(store.Failure!.InnerException).Message;
+        return Assert.IsType<MasterKeyException>(store.Failure).Message;
 
         static string[] Describe(MemoryDisk disk) => [.. disk.Files().Select(file => $"{file.Path} {Convert.ToBase64String(disk.Content(file.Path))}")];
     }

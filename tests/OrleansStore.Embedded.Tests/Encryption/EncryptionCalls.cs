@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Requests;
@@ -15,13 +16,13 @@ internal static class EncryptionCalls
 
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
-    public static EncryptionStatus Status(VirtualDatacenters store, int number = 1) =>
-        Call(store, number, static (datacenter, context) => datacenter.ExecuteAsync(new EncryptionStatusRequest(), context, CancellationToken.None));
+    public static EncryptionStatus Status(VirtualCluster store, int number = 1) =>
+        store.Run(number, static (datacenter, context) => datacenter.ExecuteAsync(new EncryptionStatusRequest(), context, CancellationToken.None));
 
-    public static EncryptionStatus Rotate(VirtualDatacenters store, int number = 1) =>
-        Call(store, number, static (datacenter, context) => datacenter.ExecuteAsync(new RotateDataKeyRequest(), context, CancellationToken.None));
+    public static EncryptionStatus Rotate(VirtualCluster store, int number = 1) =>
+        store.Run(number, static (datacenter, context) => datacenter.ExecuteAsync(new RotateDataKeyRequest(), context, CancellationToken.None));
 
-    public static EncryptionStatus AwaitEncrypted(VirtualDatacenters store, int number = 1)
+    public static EncryptionStatus AwaitEncrypted(VirtualCluster store, int number = 1)
     {
         var since = store.World.NowTicks;
         EncryptionStatus status;
@@ -36,19 +37,19 @@ internal static class EncryptionCalls
         return status;
     }
 
-    public static string? Warning(VirtualDatacenters store, int number = 1) =>
-        store[number]!.Store.Readiness.Reasons.FirstOrDefault(static reason => reason is { Code: ReadinessCodes.EncryptionStalled, IsBlocking: false })?.Text;
+    public static string? Warning(VirtualCluster store, int number = 1) =>
+        store[number].Store.Readiness.Reasons.FirstOrDefault(static reason => reason is { Code: ReadinessCodes.EncryptionStalled, IsBlocking: false })?.Text;
 
     /// <summary>Cuts the power of a datacenter, and starts it with other options.</summary>
-    public static void Restart(VirtualDatacenters store, int number, EncryptionOptions options)
+    public static void Restart(VirtualCluster store, int number, EncryptionOptions options)
     {
         store.Kill(number, CrashLoss.Random);
-        store.SetEncryption(number, options);
+        store.Configure(number, own => own with { Encryption = options });
         store.Start(number);
         store.AwaitReady();
     }
 
-    public static void WriteSecrets(VirtualDatacenters store, int count, string keyspace = Default, int bytes = 20)
+    public static void WriteSecrets(VirtualCluster store, int count, string keyspace = Default, int bytes = 20)
     {
         for (var i = 0; i < count; i++)
         {
@@ -57,7 +58,7 @@ internal static class EncryptionCalls
     }
 
     public static void AssertSecrets(
-        VirtualDatacenters store, int through, int count, string keyspace = Default, ReadConsistency consistency = ReadConsistency.Linearizable)
+        VirtualCluster store, int through, int count, string keyspace = Default, ReadConsistency consistency = ReadConsistency.Linearizable)
     {
         for (var i = 0; i < count; i++)
         {
@@ -65,8 +66,8 @@ internal static class EncryptionCalls
         }
     }
 
-    public static void Snapshot(VirtualDatacenters store, int number, uint bucket) =>
-        Call(store, number, (datacenter, context) => datacenter.ExecuteAsync(new BucketSnapshotRequest(bucket), context, CancellationToken.None));
+    public static void Snapshot(VirtualCluster store, int number, uint bucket) =>
+        store.Run(number, (datacenter, context) => datacenter.ExecuteAsync(new BucketSnapshotRequest(bucket), context, CancellationToken.None));
 
     /// <summary>Lists the files that contain a key or value of <see cref="WriteSecrets"/>.</summary>
     public static List<string> FindSecrets(MemoryDisk disk) =>

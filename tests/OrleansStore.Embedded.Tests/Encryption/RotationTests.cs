@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;
@@ -26,14 +27,14 @@ public sealed class RotationTests : IDisposable
     {
         using var store = Create(_key.Options);
         var first = AwaitEncrypted(store).Keys[0];
-        store.World.RunUntil(() => store[1]!.Buckets.Activity.Awake == 0, EncryptionCalls.Timeout);
+        store.World.RunUntil(() => store[1].Buckets.Activity.Awake == 0, EncryptionCalls.Timeout);
 
         var rotated = Rotate(store);
         var last = AwaitEncrypted(store).Keys[0];
 
         Assert.Equal((EncryptionState.Rotating, first.Id, last.Id), (rotated.State, rotated.Keys[0].Id, rotated.Keys[1].Id));
         Assert.InRange(last.Bytes, 1, long.MaxValue);
-        Assert.Equal(0, store[1]!.Buckets.Activity.Awake);
+        Assert.Equal(0, store[1].Buckets.Activity.Awake);
         Restart(store, 1, _key.Options);
         AssertSecrets(store, 1, Records);
     }
@@ -62,7 +63,8 @@ public sealed class RotationTests : IDisposable
     [Fact]
     public void Rewriting_KeepsToItsRate()
     {
-        using var store = new VirtualDatacenters(1, seed: 1, buckets: 4, encryption: new() { KeyFile = _key.Path, RewriteBytesPerSecond = 64 * 1024 });
+        using var store = new VirtualCluster(
+            new() { Datacenters = 1, BucketCount = 4, Encryption = new() { KeyFile = _key.Path, RewriteBytesPerSecond = 64 * 1024 } });
         WriteSecrets(store, 16, bytes: 64 * 1024);
         AwaitEncrypted(store);
 
@@ -79,7 +81,7 @@ public sealed class RotationTests : IDisposable
         using var store = Create(isFirstKey ? new EncryptionOptions() : _key.Options);
         store.World.RunFor(TimeSpan.FromSeconds(2));
         store.Kill(1, CrashLoss.Nothing);
-        store.SetEncryption(1, _key.Options);
+        store.Configure(1, own => own with { Encryption = _key.Options });
         var original = store.DiskOf(1).Clone();
         var crashes = 0;
         while (CrashesAt(crashes + 1))
@@ -98,7 +100,7 @@ public sealed class RotationTests : IDisposable
         bool CrashesAt(int operation)
         {
             var disk = original.Clone();
-            store.Replace(1, disk);
+            store.MachineOf(1).Disk = disk;
             store.Start(1);
             if (!isFirstKey)
             {
@@ -184,9 +186,9 @@ public sealed class RotationTests : IDisposable
         Restart(store, 1, _key.Options);
     }
 
-    private static VirtualDatacenters Create(EncryptionOptions options)
+    private static VirtualCluster Create(EncryptionOptions options)
     {
-        var store = new VirtualDatacenters(1, seed: 1, buckets: 2, encryption: options);
+        var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2, Encryption = options });
         WriteSecrets(store, Records);
         Snapshot(store, 1, 0);
         return store;

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service;
@@ -22,22 +23,22 @@ internal static class FileEngine
     public static Operation PutName(string path, long size = 100, LeaseId? lease = null) =>
         Operation.Put(Name(path), Encode(ContentOf(path), size, 0), owner: lease?.Owner);
 
-    public static T Execute<T>(this VirtualDatacenters store, StoreRequest<T> request, int through = 1, string keyspace = "default") => KeyspaceCalls.In(
+    public static T Execute<T>(this VirtualCluster store, StoreRequest<T> request, int through = 1, string keyspace = "default") => KeyspaceCalls.In(
         store, through, keyspace, (own, context) => own.ExecuteAsync(request, context with { Principal = InternalPrincipal.Store }, default));
 
-    public static WriteResult Commit(this VirtualDatacenters store, params Operation[] steps) => store.Commit(new Transaction([], [.. steps]));
+    public static WriteResult Commit(this VirtualCluster store, params Operation[] steps) => store.Commit(new Transaction([], [.. steps]));
 
-    public static WriteResult Commit(this VirtualDatacenters store, Transaction transaction, string keyspace = "default") =>
+    public static WriteResult Commit(this VirtualCluster store, Transaction transaction, string keyspace = "default") =>
         store.Execute(new CommitRequest(transaction, default), keyspace: keyspace).Result;
 
-    public static ScanReply Scan(this VirtualDatacenters store, ScanRequest request)
+    public static ScanReply Scan(this VirtualCluster store, ScanRequest request)
     {
         var page = store.Execute(new ScanPageRequest(request));
         Assert.Equal(ReadStatus.Found, page.Status);
         return page;
     }
 
-    public static string[] ListTrash(this VirtualDatacenters store) =>
+    public static string[] ListTrash(this VirtualCluster store) =>
     [
         .. store.Scan(new ScanRequest(NamespaceId.Contents, new[] { (byte)ContentKind.Trash })).Records
             .Select(static record => TrashEntry.Decode(record.Value).ToFile().Path).Order(StringComparer.Ordinal),

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Access;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Requests;
@@ -18,7 +19,7 @@ public sealed class FileEngineTests
     [Fact]
     public void Names_GoToTheTrash_ByTransactionsOverBuckets_Leases_AndPrefixes()
     {
-        using var store = new VirtualDatacenters(3, seed: 1, buckets: 4);
+        using var store = new VirtualCluster(new() { BucketCount = 4 });
         var (lease, job) = (new LeaseId(7), new LockToken(StoreKey.FromText("job"), Revision.None, 1));
         store.Commit(Operation.Grant(lease, TimeSpan.FromMinutes(1)));
         var held = new LockToken(job.Name, store.Commit(Operation.Lock(job, TimeSpan.FromMinutes(1))).Revision, 1);
@@ -40,14 +41,14 @@ public sealed class FileEngineTests
     [Fact]
     public void BucketTime_AdvancesAnIdleBucket_WithoutARevision()
     {
-        using var store = new VirtualDatacenters(3, seed: 2, buckets: 4);
+        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 4 });
         var revision = store.Commit(PutInline("a")).Revision;
         store.World.RunFor(TimeSpan.FromMinutes(1));
-        var asked = store[1]!.Buckets.Wall;
+        var asked = store[1].Buckets.Wall;
 
         var time = store.Execute(new BucketTimeRequest(Name("a")), through: 2);
 
-        Assert.InRange(time.UnixMilliseconds, asked.UnixMilliseconds, store[1]!.Buckets.Wall.UnixMilliseconds);
+        Assert.InRange(time.UnixMilliseconds, asked.UnixMilliseconds, store[1].Buckets.Wall.UnixMilliseconds);
         Assert.Equal(WriteStatus.PreconditionFailed, store.Commit(Transaction.Of(PutInline("a"), Guard.Before(Name("a"), time))).Status);
         Assert.Equal(revision.Next, store.Commit(PutInline("a")).Revision);
     }
@@ -55,12 +56,12 @@ public sealed class FileEngineTests
     [Fact]
     public void Feed_ListsOnlyBucketsWithBlocks_AlsoAfterFailuresWithoutRequests()
     {
-        using var store = new VirtualDatacenters(3, seed: 3, buckets: 8);
+        using var store = new VirtualCluster(new() { Seed = 3, BucketCount = 8 });
         var block = ContentKeys.Block(ContentOf("a"), 0, 0);
         List<(StoreKey Key, bool Exists)> changes = [];
         for (var number = 1; number <= 3; number++)
         {
-            store[number]!.Buckets.Contents.Changed += (_, key, record) => changes.Add((key, record is not null));
+            store[number].Buckets.Contents.Changed += (_, key, record) => changes.Add((key, record is not null));
         }
 
         store.Commit([.. Paths.Select(static path => PutInline(path))]);
@@ -72,7 +73,7 @@ public sealed class FileEngineTests
         var first = Assert.Single(Leaders());
 
         // Only the bucket with the block and the one with the registry of disks stay awake.
-        Assert.Equal(2, store[first]!.Buckets.Activity.Awake);
+        Assert.Equal(2, store[first].Buckets.Activity.Awake);
 
         store.Kill(first, CrashLoss.All);
         store.World.RunUntil(() => Leaders().Length == 1, TimeSpan.FromSeconds(5));
@@ -84,13 +85,13 @@ public sealed class FileEngineTests
 
         store.World.RunUntil(() => Leaders().Length == 1, TimeSpan.FromSeconds(10));
 
-        int[] Leaders() => [.. Enumerable.Range(1, 3).SelectMany(number => (store[number]?.Buckets.Contents.ListLed() ?? []).Select(_ => number))];
+        int[] Leaders() => [.. Enumerable.Range(1, 3).SelectMany(number => (store.Find(number)?.Buckets.Contents.ListLed() ?? []).Select(_ => number))];
     }
 
     [Fact]
     public void FileQuota_RefusesOnlyMoreBytesOfFiles()
     {
-        using var store = new VirtualDatacenters(3, seed: 4, buckets: 4);
+        using var store = new VirtualCluster(new() { Seed = 4, BucketCount = 4 });
         var policy = new KeyspacePolicy { FileCopies = 2, InlineBytes = 100, Compression = false, QuotaFileBytes = 3000 };
         KeyspaceCalls.Put(store, 1, new KeyspaceWish("media") { Buckets = 4, Policy = policy });
         Assert.Equal(policy, KeyspaceCalls.Put(store, 2, new KeyspaceWish("media")).Policy);
@@ -120,7 +121,7 @@ public sealed class FileEngineTests
     [Fact]
     public void Files_AreRefused_UntilTheUpgradeIsFinalized()
     {
-        using var store = new VirtualDatacenters(3, seed: 5, buckets: 2, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
         Action[] uses =
         [
             () => Assert.Equal(WriteStatus.Applied, store.Commit(PutName("a")).Status),
@@ -135,7 +136,7 @@ public sealed class FileEngineTests
             Assert.All(uses, use => Assert.Equal(ErrorCode.NotUpgraded, KeyspaceCalls.Refuse(use)));
         }
 
-        KeyspaceCalls.Call(store, 1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
+        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
         store.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.All(uses, static use => use());
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
@@ -12,9 +13,9 @@ namespace OrleansStore.Embedded.Tests.FileRecords;
 [Trait("Category", "Simulation")]
 public sealed class FileScanTests : IDisposable
 {
-    private readonly VirtualDatacenters _store = new(3, seed: 5, buckets: 8);
+    private readonly VirtualCluster _store = new(new() { Seed = 5, BucketCount = 8 });
 
-    private WallTime Now => _store[1]!.Buckets.Wall;
+    private WallTime Now => _store[1].Buckets.Wall;
 
     public void Dispose() => _store.Dispose();
 
@@ -75,7 +76,7 @@ public sealed class FileScanTests : IDisposable
             }
         }
 
-        var map = _store[1]!.Buckets.Placement;
+        var map = _store[1].Buckets.Placement;
         Assert.Equal(8, ScanRun.BucketsOf(map, new ScanRequest(NamespaceId.Contents, Bytes("b"))).Length);
         Assert.Single(ScanRun.BucketsOf(map, new ScanRequest(NamespaceId.Contents, Bytes("b{a"))));
         Assert.Equal(2, ScanRun.BucketsOf(map, new ScanRequest(NamespaceId.Contents, default, Bytes("b\0\0"), Bytes("b \0\0"))).Length);

@@ -1,3 +1,5 @@
+using OrleansStore.Datacenters;
+
 namespace OrleansStore.Embedded.Tests.Harness;
 
 /// <summary>Runs each task on another scheduler after a delay, as a busy machine does.</summary>
@@ -6,6 +8,10 @@ namespace OrleansStore.Embedded.Tests.Harness;
 /// <param name="delay">The time that each task waits.</param>
 internal sealed class DelayingScheduler(TaskScheduler inner, TimeProvider time, TimeSpan delay) : TaskScheduler
 {
+    /// <summary>Returns a change of the environment that delays the background work of a datacenter.</summary>
+    public static Func<DatacenterEnvironment, DatacenterEnvironment> ForBackground(TimeSpan delay) =>
+        environment => environment with { BackgroundScheduler = new DelayingScheduler(environment.TurnScheduler, environment.Time, delay) };
+
     protected override void QueueTask(Task task) =>
         _ = Task.Delay(delay, time).ContinueWith(_ => TryExecuteTask(task), CancellationToken.None, TaskContinuationOptions.None, inner);
 

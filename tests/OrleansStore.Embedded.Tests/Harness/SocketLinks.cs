@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded.Links;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Embedded.Tests.Harness;

@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Service.Peers;

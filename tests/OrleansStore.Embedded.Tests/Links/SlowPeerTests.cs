@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Peers;
 using static OrleansStore.Embedded.Tests.Harness.Identities;
@@ -48,14 +49,14 @@ public sealed class SlowPeerTests
     public void IdleLeader_KeepsItsLease_OnALongLine()
     {
         // A wire of this network carries one flush at a time, so round trips take from 200 to 400 ms.
-        using var store = new VirtualDatacenters(3, seed: 1, latency: TimeSpan.FromMilliseconds(100), buckets: 1);
+        using var store = new VirtualCluster(new() { Latency = TimeSpan.FromMilliseconds(100), BucketCount = 1 });
         store.Run(1, (service, context) => service.ReadAsync(StoreKey.FromText("a"), ReadConsistency.Linearizable, context, CancellationToken.None));
         store.World.RunFor(TimeSpan.FromSeconds(2));
 
         for (var sample = 0; sample < 200; sample++)
         {
             store.World.RunFor(TimeSpan.FromMilliseconds(17));
-            Assert.Single(Enumerable.Range(1, 3), number => store[number]!.Buckets.LeaseEndOf(new BucketId(0)) is not null);
+            Assert.Single(Enumerable.Range(1, 3), number => store[number].Buckets.LeaseEndOf(new BucketId(0)) is not null);
         }
     }
 }

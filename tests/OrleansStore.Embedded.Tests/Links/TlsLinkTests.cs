@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using OrleansStore.Datacenters.Links;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Peers;
 using static OrleansStore.Embedded.Tests.Harness.Identities;

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -15,7 +16,7 @@ public sealed class LargeWriteTests : IDisposable
     private static readonly WatchRequest OtherKeys = WatchRequest.ForRange(NamespaceId.Default, "config/"u8.ToArray());
     private static readonly WatchRequest WithPrevious = Everything with { IncludePrevious = true };
 
-    private readonly VirtualDatacenters _store = new(3, seed: 33, buckets: 1);
+    private readonly VirtualCluster _store = new(new() { Seed = 33, BucketCount = 1 });
 
     public void Dispose() => _store.Dispose();
 

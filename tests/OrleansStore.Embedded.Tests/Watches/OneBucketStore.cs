@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
@@ -15,7 +16,7 @@ internal sealed class OneBucketStore : IDisposable
     public OneBucketStore(KeyspacePolicy? policy = null) =>
         KeyspaceCalls.Put(Datacenters, 1, new KeyspaceWish(Name) { Buckets = 1, Policy = policy ?? new() });
 
-    public VirtualDatacenters Datacenters { get; } = new(3, seed: 31, buckets: 2);
+    public VirtualCluster Datacenters { get; } = new(new() { Seed = 31, BucketCount = 2 });
 
     public static KeyRange Prefix(string prefix) => KeyRange.Of(NamespaceId.Default, Encoding.UTF8.GetBytes(prefix));
 
@@ -65,7 +66,7 @@ internal sealed class OneBucketStore : IDisposable
     public void Dispose() => Datacenters.Dispose();
 
     private Task<T> Start<T>(int datacenter, Func<IStoreService, RequestContext, Task<T>> call) => Task.Factory.StartNew(
-        async () => await call(await Datacenters[datacenter]!.Store.OpenKeyspaceAsync(Name, default), VirtualDatacenters.Context(TimeSpan.FromSeconds(5))),
+        async () => await call(await Datacenters[datacenter].Store.OpenKeyspaceAsync(Name, default), VirtualCluster.Context(TimeSpan.FromSeconds(5))),
         CancellationToken.None,
         TaskCreationOptions.DenyChildAttach,
         Datacenters.ProcessOf(datacenter).Scheduler).Unwrap();

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Requests;
@@ -14,7 +15,7 @@ public sealed class RemoteKeyspaceTests : IDisposable
 {
     private const string Name = "etcd";
 
-    private readonly VirtualDatacenters _store = new(3, seed: 41, buckets: 1);
+    private readonly VirtualCluster _store = new(new() { Seed = 41, BucketCount = 1 });
 
     public RemoteKeyspaceTests() =>
         Put(_store, 1, new KeyspaceWish(Name) { Buckets = 1, Policy = new() { Synchronous = ["dc1", "dc2"], Witness = "dc3", HistoryBytes = 256 << 20 } });

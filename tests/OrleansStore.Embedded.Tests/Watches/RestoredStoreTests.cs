@@ -1,5 +1,5 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
-using OrleansStore.Simulation;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Watches.WatchScenario;
 
@@ -12,17 +12,13 @@ public sealed class RestoredStoreTests
 {
     private const int Keys = 6;
 
-    [Fact, Trait("Category", "Slow")]
-    public async Task Token_IsRefused_ExactlyIfItCoversALostWrite()
-    {
-        var (_, failures) = await SeedRange.Read(1, 6).RunAsync(Run);
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
-    }
+    public static TheoryData<ulong> Seeds => [1, 2, 3, 4, 5, 6];
 
-    private static void Run(ulong seed)
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Slow")]
+    public void Token_IsRefused_ExactlyIfItCoversALostWrite(ulong seed)
     {
         var random = new SplitMix64(seed);
-        using var store = new VirtualDatacenters(3, seed, buckets: 4, diskTime: TimeSpan.FromMilliseconds(random.Next(3)));
+        using var store = new VirtualCluster(new() { Seed = seed, BucketCount = 4, DiskTime = TimeSpan.FromMilliseconds(random.Next(3)) });
         var watcher = Watch(store, Everything, 1 + random.Next(3));
         List<(string Token, bool IsLost)> tokens = [];
         var written = 0;

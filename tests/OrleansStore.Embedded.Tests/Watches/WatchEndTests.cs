@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
@@ -12,7 +13,7 @@ public sealed class WatchEndTests : IDisposable
 {
     private const string Config = "config";
 
-    private readonly VirtualDatacenters _store = new(3, seed: 31, buckets: 4);
+    private readonly VirtualCluster _store = new(new() { Seed = 31, BucketCount = 4 });
 
     public void Dispose() => _store.Dispose();
 
@@ -102,7 +103,7 @@ public sealed class WatchEndTests : IDisposable
         _store.Start(3);
 
         // Attempts during the start may fail, but never for good.
-        RunUntil(_store, () => _store[3] is not null);
+        RunUntil(_store, () => _store.Find(3) is not null);
         for (var before = watcher.Events.Count; watcher.Events.Count == before;)
         {
             watcher.Connect(3);
@@ -140,7 +141,7 @@ public sealed class WatchEndTests : IDisposable
     [Fact]
     public void Watch_Ends_WhenItsDatacenterIsRemoved()
     {
-        using var store = new VirtualDatacenters(4, seed: 32, buckets: 4);
+        using var store = new VirtualCluster(new() { Datacenters = 4, Seed = 32, BucketCount = 4 });
         var watcher = Watch(store, Everything, 4);
         Change(store, DatacenterChangeKind.Drain, "dc4");
         AwaitMoves(store, 1);
@@ -150,7 +151,7 @@ public sealed class WatchEndTests : IDisposable
         Change(store, DatacenterChangeKind.Remove, "dc4");
 
         Assert.InRange(TimeOf(store, () => RunUntil(store, () => watcher.Events[^1].Kind == WatchEventKind.Unavailable)).TotalSeconds, 0, 10);
-        Assert.EndsWith(store[4]!.Store.NotReadyReason!, watcher.Events[^1].Detail, StringComparison.Ordinal);
+        Assert.EndsWith(store[4].Store.NotReadyReason!, watcher.Events[^1].Detail, StringComparison.Ordinal);
         Write(store, 1, "default", "a", "removed");
         watcher.Connect(2);
         AwaitValue(store, watcher, "removed");

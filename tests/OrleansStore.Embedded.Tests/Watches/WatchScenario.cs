@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 
@@ -12,7 +13,7 @@ internal static class WatchScenario
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Starts a watch and waits for its first event or its failure.</summary>
-    public static WatchingClient Watch(VirtualDatacenters store, WatchRequest request, int datacenter, string? keyspace = null)
+    public static WatchingClient Watch(VirtualCluster store, WatchRequest request, int datacenter, string? keyspace = null)
     {
         var watcher = new WatchingClient(store, request, datacenter, keyspace);
         watcher.Connect(datacenter);
@@ -20,10 +21,10 @@ internal static class WatchScenario
         return watcher;
     }
 
-    public static void RunUntil(VirtualDatacenters store, Func<bool> condition) => store.World.RunUntil(condition, Timeout);
+    public static void RunUntil(VirtualCluster store, Func<bool> condition) => store.World.RunUntil(condition, Timeout);
 
     /// <summary>Waits for a value, and fails if the watch ends first.</summary>
-    public static void AwaitValue(VirtualDatacenters store, WatchingClient watcher, string value)
+    public static void AwaitValue(VirtualCluster store, WatchingClient watcher, string value)
     {
         RunUntil(store, () => HasValue(watcher, value) || !watcher.IsWatching);
         Assert.True(HasValue(watcher, value), $"The watch ended with {watcher.Events[^1]} {watcher.Failure}");
@@ -33,7 +34,7 @@ internal static class WatchScenario
         watcher.Changes.Any(each => each.Change.Record is { } record && record.Value.Span.SequenceEqual(Encoding.ASCII.GetBytes(value)));
 
     /// <summary>Kills all datacenters, copies their disks and starts them again.</summary>
-    public static MemoryDisk[] CopyDisks(VirtualDatacenters store)
+    public static MemoryDisk[] CopyDisks(VirtualCluster store)
     {
         MemoryDisk[] copies = [];
         Restart(store, () => copies = [.. Enumerable.Range(1, store.Count).Select(number => store.DiskOf(number).Clone())]);
@@ -41,15 +42,15 @@ internal static class WatchScenario
     }
 
     /// <summary>Kills all datacenters and starts them on the copies.</summary>
-    public static void Restore(VirtualDatacenters store, MemoryDisk[] copies) => Restart(store, () =>
+    public static void Restore(VirtualCluster store, MemoryDisk[] copies) => Restart(store, () =>
     {
         for (var number = 1; number <= store.Count; number++)
         {
-            store.Replace(number, copies[number - 1].Clone());
+            store.MachineOf(number).Disk = copies[number - 1].Clone();
         }
     });
 
-    private static void Restart(VirtualDatacenters store, Action whileDown)
+    private static void Restart(VirtualCluster store, Action whileDown)
     {
         for (var number = 1; number <= store.Count; number++)
         {

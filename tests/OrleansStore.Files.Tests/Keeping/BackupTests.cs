@@ -1,8 +1,8 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Records;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.TestKit.Backups;
 using static OrleansStore.Files.Tests.Keeping.KeptStore;
 

@@ -1,7 +1,7 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
@@ -85,7 +85,7 @@ public sealed class DrainTests
         Assert.Equal(ErrorCode.NotFound, Refusal(new DiskId(1)));
 
         cluster.Kill(3);
-        cluster.Start(3, OptionsFor(times: times) with { Directories = ["/data/disk1"] });
+        cluster.Start(3, own => own with { Blocks = OptionsFor(times: times) with { Directories = ["/data/disk1"] } });
         cluster.AwaitReady();
         cluster.Await(1, () => cluster.Disks().Disks.Count(static disk => !disk.Disk.IsPresent));
         var gone = cluster.Disks().Disks.Single(static disk => !disk.Disk.IsPresent);

@@ -1,7 +1,7 @@
 using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Files.Tests.Requests;
 using OrleansStore.Files.Uploads;
 using OrleansStore.Service.Requests;
@@ -63,7 +63,7 @@ public sealed class EncryptionTests : IDisposable
         // Nothing is deleted on the new disk, so any plaintext that reaches it stays.
         var disk = new MemoryDisk(5) { Fails = IsDeletionOfCopy };
         disk.Put("/data/.keep", []);
-        cluster.SetEncryption(3, _key);
+        cluster.Configure(3, own => own with { Encryption = _key });
         cluster.Restart(3, disk);
         cluster.Put(1, "new", Secret);
         cluster.Await("1 2 3", () => cluster.Places());
@@ -143,8 +143,8 @@ public sealed class EncryptionTests : IDisposable
         cluster.Put(1, "a", Secret);
         cluster.Await(6, () => cluster.RecordsOf(ContentKind.Disk).Count);
         cluster.Stop(3);
-        cluster.SetEncryption(3, _key);
-        cluster.Start(3, OptionsFor());
+        cluster.Configure(3, own => own with { Encryption = _key });
+        cluster.Start(3, own => own with { Blocks = OptionsFor() });
         cluster.World.RunFor(2 * Times.AbsenceTime);
 
         Assert.Equal(EncryptionState.Encrypting, Status(cluster, 3).State);
@@ -171,7 +171,7 @@ public sealed class EncryptionTests : IDisposable
 
     private void GiveKey(VirtualCluster cluster, int number)
     {
-        cluster.SetEncryption(number, _key);
+        cluster.Configure(number, own => own with { Encryption = _key });
         cluster.Restart(number);
     }
 }

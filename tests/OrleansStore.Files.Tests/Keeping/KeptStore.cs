@@ -1,10 +1,10 @@
 using OrleansStore.Datacenters.Blocks;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Checks;
 using OrleansStore.Files.Keeping.Requests;
 using OrleansStore.Files.Records;
-using OrleansStore.Files.Tests.Harness;
 
 namespace OrleansStore.Files.Tests.Keeping;
 

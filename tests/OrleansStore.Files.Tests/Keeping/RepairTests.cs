@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Checks;
@@ -6,7 +7,6 @@ using OrleansStore.Files.Keeping.Requests;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Records;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Status;
 using static OrleansStore.Files.Tests.Keeping.KeptStore;
 

@@ -1,8 +1,8 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Requests;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Files.Tests.Keeping.KeptStore;

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using static OrleansStore.Files.Tests.Requests.FileCalls;

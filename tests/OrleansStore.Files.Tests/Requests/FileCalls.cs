@@ -1,9 +1,9 @@
 using OrleansStore.Datacenters.Blocks;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Sweeping;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;

@@ -1,7 +1,7 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Files.Uploads;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Status;

@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;

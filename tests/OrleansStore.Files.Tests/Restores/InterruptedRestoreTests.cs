@@ -1,7 +1,7 @@
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using static OrleansStore.Files.Tests.Restores.RestoreCalls;

@@ -1,5 +1,5 @@
 using OrleansStore.Backup.Restores;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 

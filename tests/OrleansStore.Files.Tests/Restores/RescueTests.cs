@@ -2,7 +2,7 @@ using OrleansStore.Archive.Manifests;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Rescues;
 using OrleansStore.Backup.Restores;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;

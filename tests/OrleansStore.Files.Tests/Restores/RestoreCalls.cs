@@ -4,7 +4,7 @@ using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;

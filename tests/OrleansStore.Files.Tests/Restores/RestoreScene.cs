@@ -1,6 +1,6 @@
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Testing;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansStore.Backup.Restores;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Requests;

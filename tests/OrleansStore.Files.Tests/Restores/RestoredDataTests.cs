@@ -1,8 +1,8 @@
 using OrleansStore.Backup.Restores;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Files.Uploads;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;

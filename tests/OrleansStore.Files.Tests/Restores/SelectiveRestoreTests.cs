@@ -1,8 +1,8 @@
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Records;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 

@@ -10,7 +10,7 @@ using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Rescues;
 using OrleansStore.Backup.Restores;
 using OrleansStore.Backup.Schedules;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;

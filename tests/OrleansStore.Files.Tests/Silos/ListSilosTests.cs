@@ -1,5 +1,5 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Silos;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Requests;

@@ -1,11 +1,11 @@
 using OrleansStore.Datacenters.Blocks;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Records;
 using OrleansStore.Files.Sweeping;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
-using static OrleansStore.Files.Tests.Harness.ClusterCalls;
+using static OrleansStore.Embedded.Testing.ClusterCalls;
 
 namespace OrleansStore.Files.Tests.Sweeping;
 
@@ -122,7 +122,7 @@ public sealed class ClusterSweepTests
         cluster.RunUntil(() => cluster[1].Files.Node.Control.Reports.Count(static report => report.IsSwept) == 3
             && cluster[1].Files.Node.Control.Reports.Any(static report => report.ScrubbedAt is not null));
 
-        bool HasLogged(int number, string text) => cluster.LogOf(number).Lines.Exists(line => line.Text.Contains(text, StringComparison.Ordinal));
+        bool HasLogged(int number, string text) => cluster.LogOf(number).Lines.Any(line => line.Text.Contains(text, StringComparison.Ordinal));
     }
 
     private static VirtualCluster Start(TimeSpan sweepInterval)

@@ -1,8 +1,8 @@
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
-using OrleansStore.Files.Tests.Harness;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Peers;
-using static OrleansStore.Files.Tests.Harness.VirtualCluster;
+using static OrleansStore.Embedded.Testing.VirtualCluster;
 
 namespace OrleansStore.Files.Tests.Transfer;
 
@@ -12,8 +12,11 @@ public sealed class ConnectionTests
     [Fact]
     public void OlderRelease_IsNotDialledForBlocks()
     {
-        using var cluster = new VirtualCluster(
-            new ClusterSettings { BucketCount = 1, ProgramOf = static number => number == 3 ? new ProgramRelease(3, 2, "0.2") : ProgramRelease.Current });
+        using var cluster = new VirtualCluster(new ClusterSettings { BucketCount = 1 }, starts: false);
+        cluster.Start(1);
+        cluster.Start(2);
+        cluster.Start(3, own => own with { Program = new ProgramRelease(3, 2, "0.2") });
+        cluster.AwaitReady();
 
         cluster.Run(1, async () => await cluster[1].Files.Runtime.Disks.ConnectAsync(CancellationToken.None));
         cluster.World.RunFor(TimeSpan.FromSeconds(2));

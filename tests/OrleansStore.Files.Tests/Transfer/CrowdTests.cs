@@ -1,9 +1,9 @@
 using OrleansStore.Datacenters.Blocks;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
-using OrleansStore.Files.Tests.Harness;
-using static OrleansStore.Files.Tests.Harness.ClusterCalls;
+using static OrleansStore.Embedded.Testing.ClusterCalls;
 
 namespace OrleansStore.Files.Tests.Transfer;
 

@@ -1,8 +1,8 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Peers;
 using OrleansStore.Storage.Testing;
-using static OrleansStore.Files.Tests.Harness.ClusterCalls;
+using static OrleansStore.Embedded.Testing.ClusterCalls;
 
 namespace OrleansStore.Files.Tests.Transfer;
 

@@ -1,9 +1,9 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Blocks;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service.Peers;
 using OrleansStore.Storage.Testing;
-using static OrleansStore.Files.Tests.Harness.ClusterCalls;
-using static OrleansStore.Files.Tests.Harness.VirtualCluster;
+using static OrleansStore.Embedded.Testing.ClusterCalls;
+using static OrleansStore.Embedded.Testing.VirtualCluster;
 
 namespace OrleansStore.Files.Tests.Transfer;
 

@@ -1,14 +1,14 @@
 using System.Text;
 using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
-using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;
-using static OrleansStore.Files.Tests.Harness.ClusterCalls;
-using static OrleansStore.Files.Tests.Harness.VirtualCluster;
+using static OrleansStore.Embedded.Testing.ClusterCalls;
+using static OrleansStore.Embedded.Testing.VirtualCluster;
 
 namespace OrleansStore.Files.Tests.Transfer;
 
@@ -64,7 +64,7 @@ public sealed class PlacementTests
         var bytes = RandomBytes(Block);
         cluster.Put(1, "old", bytes);
         cluster.Stop(1);
-        cluster.Start(1, settings.Blocks with { Directories = ["/disks/{datacenter}/a", "/disks/{datacenter}/b"] });
+        cluster.Start(1, own => own with { Blocks = settings.Blocks with { Directories = ["/disks/{datacenter}/a", "/disks/{datacenter}/b"] } });
         cluster.AwaitReady();
         cluster.RunUntil(() => cluster.TransfersOf(1).Directory.LocalDisks.Count() == 3);
         cluster.PutKeyspace(new KeyspaceWish("k") { Buckets = 1, Policy = new() { FileCopies = 3 } });
@@ -84,7 +84,7 @@ public sealed class PlacementTests
         cluster.AwaitDisks();
         cluster.Stop(3);
         Clone(from: 2, to: 3, "/clone");
-        cluster.Start(3, settings.Blocks with { Directories = ["/clone"] });
+        cluster.Start(3, own => own with { Blocks = settings.Blocks with { Directories = ["/clone"] } });
         cluster.AwaitReady();
 
         cluster.RunUntil(() => cluster.TransfersOf(1).Directory.Reports.Any(static disk => disk.IsDuplicate));
@@ -96,7 +96,7 @@ public sealed class PlacementTests
 
         cluster.Stop(3);
         Clone(from: 2, to: 3, "/second");
-        cluster.Start(3, settings.Blocks with { Directories = ["/clone", "/second"] });
+        cluster.Start(3, own => own with { Blocks = settings.Blocks with { Directories = ["/clone", "/second"] } });
         cluster.RunUntil(() => cluster.Failure is not null);
         Assert.Contains("/clone and /second are both disk", cluster.Failure!.Message, StringComparison.Ordinal);
 

@@ -1,6 +1,6 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Copies;
-using OrleansStore.Files.Tests.Harness;
 
 namespace OrleansStore.Files.Tests.Transfer;
 

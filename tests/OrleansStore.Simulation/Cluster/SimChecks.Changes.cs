@@ -1,0 +1,145 @@
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Verification;
+using OrleansStore.Verification.Invariants;
+
+namespace OrleansStore.Simulation.Cluster;
+
+/// <content>What the histories of the replicas show of requests, locks and leases.</content>
+internal sealed partial class SimChecks
+{
+    private void WatchChanges(ReplicaId replica, BucketId bucket, BucketView view)
+    {
+        // What was seen of another replica is read again only where this one begins, so that their contents meet.
+        var seen = _seenChanges.GetValueOrDefault(bucket, (From: Revision.None.Next, Last: Revision.None));
+        var from = new Revision(seen.Last.Value > 8 ? seen.Last.Value - 8 : 1);
+        _page.Clear();
+        var page = view.ReadHistory(from, int.MaxValue, _page);
+        if (page.Status == HistoryStatus.Compacted)
+        {
+            from = page.Next;
+            _page.Clear();
+            view.ReadHistory(from, int.MaxValue, _page);
+        }
+
+        if (from > view.Revision)
+        {
+            return;
+        }
+
+        _changes.Observe(new ChangesSeen(
+            bucket,
+            replica,
+            new Revision(from.Value - 1),
+            view.Revision,
+            [
+                .. _page.Select(
+                    change => new ChangeContent(
+                        change.Revision, SimMarks.Hash(change.Record.Bytes.Span) ^ ((ulong)change.Kind << 56) ^ (ulong)change.Time.UnixMilliseconds)),
+            ]));
+        Past.Observe(
+            bucket,
+            from,
+            view.Revision,
+            _page.Select(
+                static change =>
+                    new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
+        WatchLocks(bucket, view.Revision);
+        WatchEffects(bucket);
+
+        if (view.Revision > seen.Last)
+        {
+            _seenChanges[bucket] = (from <= seen.Last.Next ? seen.From : from, view.Revision);
+        }
+    }
+
+    private static ulong ContentOf(PackedRecord record) => record.IsTombstone ? 0 : SimMarks.ContentOf(record.ModifyRevision, record.Value.Span);
+
+    // Below the feature level that has them there are no records before changes.
+    private static ulong? BeforeOf(in ChangeEvent change) =>
+        change.Previous.IsValid ? ContentOf(change.Previous) : change.Kind == ChangeKind.Put && change.Record.Version == 1 ? 0 : null;
+
+    private void WatchLocks(BucketId bucket, Revision last)
+    {
+        var seen = _seenLocks.GetValueOrDefault(bucket);
+        foreach (var change in _page.Where(change => change.Revision > seen))
+        {
+            if (change.Kind != ChangeKind.Put && LeaseOf(change) is { } lease)
+            {
+                Leases.ObserveEnd(lease, _cluster.World.Time);
+            }
+
+            if (IsOwn(change))
+            {
+                if (change.Kind != ChangeKind.Put && LockToken.IsPlace(KeyOf(change)))
+                {
+                    States.ObserveLockEnd(bucket);
+                    Locks.ObserveEnd(LockToken.OfKey(KeyOf(change)), change.Revision, _cluster.World.Time);
+                }
+            }
+            else if (change.Kind == ChangeKind.Put && change.Record.ValueBytes >= sizeof(ulong)
+                && _protectedWrites.TryGetValue(SimMarks.Of(change.Record.Value.Span), out var token))
+            {
+                Locks.ObserveWrite(token, change.Revision);
+            }
+        }
+
+        _seenLocks[bucket] = last > seen ? last : seen;
+    }
+
+    // What such a record holds is the store's own.
+    private static bool IsOwn(in ChangeEvent change) => change.Record.Namespace != NamespaceId.Default;
+
+    private static StoreKey KeyOf(in ChangeEvent change) => new(change.Record.Namespace, change.Record.Key);
+
+    /// <summary>The lease that ended with a change, or that a record ended with.</summary>
+    private static LeaseId? LeaseOf(in ChangeEvent change) =>
+        LeaseId.TryRead(KeyOf(change), out var lease, out var rest) && rest.IsEmpty ? lease
+        : change is { Kind: ChangeKind.Expired, Previous: { IsValid: true, Owner: { Kind: RecordOwnerKind.Lease } owner } } ? new LeaseId(owner.Id)
+        : null;
+
+    private void WatchEffects(BucketId bucket)
+    {
+        var marked = Revision.None;
+        foreach (var change in _page)
+        {
+            if (change.Kind != ChangeKind.Put || IsOwn(change))
+            {
+                continue;
+            }
+
+            if (change.Record.Owner is null && KeyOf(change).GetText().StartsWith(SimMarks.LocalPrefix, StringComparison.Ordinal))
+            {
+                // The end of a lease has released the record. It keeps the mark of the request that put it.
+                _cluster.Reached("record released");
+                continue;
+            }
+
+            if (change.Record.ValueBytes < sizeof(ulong))
+            {
+                // Counters only: every transaction that counts has put its mark before.
+                if (change.Revision != marked)
+                {
+                    Report(
+                        new Violation(
+                            VerifiedProperty.AtMostOnce, $"bucket {bucket}: something was counted at revision {change.Revision}, and no request did so"));
+                }
+
+                continue;
+            }
+
+            marked = change.Revision;
+            var mark = SimMarks.Of(change.Record.Value.Span);
+            _requests.Observe(new EffectSeen(bucket, change.Revision, mark));
+            _effects[mark] = change.Revision;
+            if (_otherBranches.TryGetValue(mark, out var other) && _effects.TryGetValue(other, out var revision))
+            {
+                Report(
+                    new Violation(
+                        VerifiedProperty.AtMostOnce,
+                        $"bucket {bucket}: both branches of a transaction were performed, at the revisions {revision} and {change.Revision}"));
+            }
+        }
+    }
+}

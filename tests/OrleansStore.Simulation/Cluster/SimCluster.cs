@@ -1,0 +1,189 @@
+using System.Collections.Immutable;
+using OrleansStore.Consensus;
+using OrleansStore.Datacenters.Links;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Status;
+using OrleansStore.Storage;
+using OrleansStore.Storage.Testing;
+using OrleansStore.Verification;
+
+namespace OrleansStore.Simulation.Cluster;
+
+/// <summary>A <see cref="VirtualCluster"/> with the settings of one seed, under the observation of the checkers.</summary>
+internal sealed class SimCluster : IDisposable
+{
+    public const int BucketCount = 8;
+
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(25);
+
+    private readonly SortedDictionary<string, int> _reached = new(StringComparer.Ordinal);
+    private PlacementMap? _placement;
+    private PlacementMap? _work;
+
+    public SimCluster(SimFaults faults)
+    {
+        Faults = faults;
+
+        // Files and access control keep buckets of the default keyspace awake, and that keyspace can have no policy.
+        var isApart = faults.Uses(SimFeatures.Policies | SimFeatures.Abandonment | SimFeatures.Files | SimFeatures.Access);
+        WorkKeyspace = isApart ? "work" : Keyspace.DefaultName;
+        Machines = new VirtualCluster(CreateSettings(isApart ? 2 : BucketCount), starts: false);
+        Checks = new SimChecks(this);
+        Nemesis = new SimNemesis(this);
+        Datacenters = [.. Machines.Numbers.Select(number => new SimDatacenter(this, number))];
+    }
+
+    public SimFaults Faults { get; }
+
+    public VirtualCluster Machines { get; }
+
+    public VirtualWorld World => Machines.World;
+
+    public SimChecks Checks { get; }
+
+    public SimNemesis Nemesis { get; }
+
+    public IReadOnlyList<SimDatacenter> Datacenters { get; }
+
+    /// <summary>Whether faults are being injected.</summary>
+    public bool IsHostile { get; set; }
+
+    /// <summary>The keyspace whose records the checkers follow. Every value in it has a mark (<see cref="SimMarks"/>).</summary>
+    public string WorkKeyspace { get; }
+
+    /// <summary>The buckets of <see cref="WorkKeyspace"/>.</summary>
+    public ImmutableArray<BucketId> Buckets { get; private set; } = [];
+
+    /// <summary>The latest topology that any datacenter has adopted.</summary>
+    public PlacementMap Placement => _placement!;
+
+    /// <summary>How often each state of interest was reached.</summary>
+    public IReadOnlyDictionary<string, int> States => _reached;
+
+    /// <summary>Whether a bucket is changing its members somewhere.</summary>
+    public bool IsAnyGroupJoint => Datacenters.Any(each => each.Silo is { } silo && Buckets.Any(bucket => silo.StatusOf(bucket) is { Config.IsJoint: true }));
+
+    /// <summary>Whether every datacenter knows the latest topology, and every bucket is where that wants it.</summary>
+    public bool HasSettled => Datacenters.All(each =>
+        each.Silo is { } silo && silo.Epoch == Placement.Topology.Epoch && (!Placement.HasChanged || silo.Moves is { IsComplete: true }));
+
+    public SimDatacenter this[int number] => Datacenters[number - 1];
+
+    public SimDatacenter Any() => Datacenters[World.Random.Next(Datacenters.Count)];
+
+    public ReplicaId Current(DatacenterId datacenter) => this[datacenter.Value].Replica;
+
+    public BucketId BucketOf(StoreKey key) => _work!.BucketOf(key.Namespace, key.Bytes.Span);
+
+    public PlacementMap PlacementOf(string keyspace) => Placement.In(Placement.Topology.FindKeyspace(keyspace)?.Id ?? default)!;
+
+    /// <summary>Counts a state of interest, if the condition holds.</summary>
+    public void Reached(string state, bool condition = true)
+    {
+        if (condition)
+        {
+            _reached[state] = _reached.GetValueOrDefault(state) + 1;
+        }
+    }
+
+    /// <summary>Starts the datacenters on empty disks, and runs until they have formed the store. In some runs they crash meanwhile.</summary>
+    public void Bootstrap()
+    {
+        foreach (var datacenter in Datacenters)
+        {
+            datacenter.Start();
+        }
+
+        for (var crashes = World.Random.Next(8) - 4; crashes > 0; crashes--)
+        {
+            World.RunFor(World.Milliseconds(300));
+            var victim = Any();
+            Reached("crash during bootstrap", victim.Silo is null);
+            victim.Crash(CrashLoss.Random);
+            victim.Start();
+        }
+
+        AwaitReadiness();
+    }
+
+    /// <summary>Creates the work keyspace unless it exists, and begins to check all replicas periodically.</summary>
+    public void BeginChecks()
+    {
+        if (WorkKeyspace != Keyspace.DefaultName)
+        {
+            Machines.PutKeyspace(new KeyspaceWish(WorkKeyspace) { Buckets = BucketCount });
+        }
+
+        _work = PlacementOf(WorkKeyspace);
+        Buckets = [.. Placement.AllBuckets.Where(bucket => bucket.Keyspace == _work.Keyspace)];
+        World.Recur(WatchInterval, () =>
+        {
+            Nemesis.RestartFailed();
+            Checks.Watch();
+        });
+    }
+
+    /// <summary>Notes a topology that a datacenter has adopted.</summary>
+    public void Observe(Topology topology)
+    {
+        if (_placement is null || topology.Epoch > _placement.Topology.Epoch)
+        {
+            _placement = PlacementMap.Create(topology);
+        }
+        else if (topology.Epoch == _placement.Topology.Epoch && !topology.Equals(_placement.Topology))
+        {
+            Checks.Report(new Violation(VerifiedProperty.Topology, $"two topologies have the epoch {topology.Epoch}"));
+        }
+    }
+
+    /// <summary>Without faults, every datacenter must become ready, even if it gets no requests.</summary>
+    public void AwaitReadiness()
+    {
+        // A datacenter that joins also copies its blocks.
+        var limit = TimeSpan.FromSeconds(Faults.Uses(SimFeatures.Files) ? 120 : 30);
+        if (!World.Poll(() => Datacenters.All(static each => each.IsReady), limit))
+        {
+            throw new SimulationViolationException(new Violation(VerifiedProperty.Liveness, $"not all datacenters are ready after {limit} without faults"));
+        }
+    }
+
+    /// <summary>Describes all datacenters and their replicas, for a failure report.</summary>
+    public string Describe() => string.Join('\n', [
+        $"features: {Faults.Features}",
+        $"faults: {string.Join("; ", Nemesis.Log)}",
+        .. Datacenters.SelectMany(static each => each.Describe()),
+    ]);
+
+    public void Dispose() => Machines.Dispose();
+
+    private ClusterSettings CreateSettings(int buckets) => new()
+    {
+        Seed = Faults.Seed,
+        Datacenters = Faults.Datacenters,
+        ReplicationFactor = Faults.ReplicationFactor,
+        BucketCount = buckets,
+        Latency = Faults.Latency,
+        Router = Faults.Router,
+        Gate = new SimGate(this, Faults.Seed),
+
+        // Clocks that jump by seconds stay unnoticed, so that they reach the logs. The links must notice a clock that is days off.
+        Links = new LinkOptions { MaxClockSkew = TimeSpan.FromSeconds(Faults.ClocksAgree ? 1 : Faults.ClocksAreDaysOff ? 3 : 60) },
+        Buckets = new SiloOptions
+        {
+            Raft = new RaftOptions { Id = new ReplicaId(1), MaxAppendBytes = Faults.MaxAppendBytes },
+            Limits = Faults.Limits,
+            HibernateAfter = TimeSpan.FromMilliseconds(Faults.HibernateAfterMs),
+            UnloadAfter = Faults.UnloadAfter,
+            MinSnapshotLogBytes = Faults.SnapshotLogBytes,
+            TrailingLogBytes = Faults.SnapshotLogBytes / 4,
+            MaxConcurrentActivations = 2,
+            ScrubInterval = SimNemesis.ScrubInterval,
+        },
+        Storage = new StorageOptions
+        {
+            SegmentBytes = 16_384, MinRetainedBytes = 65_536, MaxBatchBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
+        },
+    };
+}

@@ -1,0 +1,309 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Time;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Service;
+using OrleansStore.Service.Access;
+using OrleansStore.Service.Memory;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing;
+using OrleansStore.Storage.Testing;
+
+namespace OrleansStore.Simulation.Cluster;
+
+/// <summary>One machine of a seeded run, with the faults of its clock, disk and memory. Most of them outlast a process.</summary>
+internal sealed class SimDatacenter
+{
+    private const long Unlimited = 1L << 40;
+
+    private static readonly TimeSpan StartPollInterval = TimeSpan.FromMilliseconds(10);
+
+    private readonly SimCluster _cluster;
+    private readonly int _driftPerMille;
+    private TimeSpan _wallOffset;
+
+    // How far its wall clock is off, besides, until somebody sets it right.
+    private TimeSpan _wallError;
+    private TimeSpan _stalledUntil;
+    private TimeSpan _slowUntil;
+    private TimeSpan? _lastJoining;
+    private MemoryReading _memory = MemoryReading.Unlimited;
+    private StoreRouter? _store;
+
+    public SimDatacenter(SimCluster cluster, int number)
+    {
+        _cluster = cluster;
+        Machine = cluster.Machines.MachineOf(number);
+        _driftPerMille = cluster.World.Random.Next((2 * cluster.Faults.DriftPerMille) + 1) - cluster.Faults.DriftPerMille;
+        _wallOffset = cluster.World.Milliseconds(400);
+        _wallError = cluster.Faults.ClocksAreFastAtFirst ? TimeSpan.FromHours(1) : TimeSpan.Zero;
+    }
+
+    /// <summary>Raised before a process starts.</summary>
+    public event Action? Starting;
+
+    /// <summary>Raised after a process has died.</summary>
+    public event Action? Crashed;
+
+    public VirtualMachine Machine { get; }
+
+    public DatacenterId Id => Machine.Id;
+
+    public int Number => Id.Value;
+
+    public MemoryDisk Disk => Machine.Disk;
+
+    public VirtualProcess Process => Machine.Process;
+
+    /// <summary>The incarnation of the folder that it opened last.</summary>
+    public ReplicaId Replica { get; private set; }
+
+    /// <summary>Its buckets; null until they have their storage.</summary>
+    public BucketSilo? Silo { get; private set; }
+
+    /// <summary>The work keyspace; null until the process knows it and can decide who may use it.</summary>
+    public StoreRouter? Store => _store?.FindAccessControl() is { Mode: AccessMode.On, Freshness: TableFreshness.Stale } ? null : _store;
+
+    public bool IsUp => Silo is not null;
+
+    public bool IsPaused => Process.IsPaused;
+
+    /// <summary>Whether its folder was empty and not all replicas have been taken in since. This also holds while it is down.</summary>
+    public bool IsJoining { get; private set; }
+
+    /// <summary>Whether it says that it should get requests.</summary>
+    public bool IsReady => IsUp && Machine.Datacenter!.Store.Readiness.IsReady;
+
+    /// <summary>Whether its disk was made to fail and it was not restarted since.</summary>
+    public bool IsBroken { get; private set; }
+
+    /// <summary>Whether a file of its present incarnation was damaged.</summary>
+    public bool MayBeDamaged { get; private set; }
+
+    /// <summary>Whether the process or its buckets may stop.</summary>
+    public bool IsFailureExpected => MayBeDamaged || IsBroken;
+
+    public bool WasClockSetBack => _wallOffset < TimeSpan.Zero;
+
+    /// <summary>A complaint about its clock that the links report in addition to their own.</summary>
+    public string? ClockComplaint { get; set; }
+
+    /// <summary>Starts a process, unless one runs.</summary>
+    public void Start()
+    {
+        if (Machine.HasProcess)
+        {
+            return;
+        }
+
+        Starting?.Invoke();
+        Machine.Start(Machine.Settings with { AdaptEnvironment = Adapt });
+        var (world, process) = (_cluster.World, Process);
+        (process.DriftPerMille, process.Skew) = (_driftPerMille, _wallOffset + _wallError);
+        process.WallSyncInterval = TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30);
+        IsBroken = Disk.CapacityBytes < Unlimited;
+        Disk.Latency = _ => new ValueTask(world.Delay(DrawDiskTime(), process));
+        _cluster.Checks.Supervise(process.Start(FollowStartAsync));
+    }
+
+    /// <summary>Power fails: what is not synced may be lost, and nothing of the process runs any more.</summary>
+    public void Crash(CrashLoss loss)
+    {
+        _cluster.Reached("crash soon after joining", !IsJoining && _cluster.World.Time - _lastJoining < TimeSpan.FromSeconds(2));
+        (Silo, _store, Disk.Fails) = (null, null, null);
+        Machine.Kill(loss);
+        Crashed?.Invoke();
+    }
+
+    /// <summary>Gives the machine, which is down, an empty disk.</summary>
+    public void Wipe()
+    {
+        (IsJoining, MayBeDamaged) = (true, false);
+        Machine.Wipe();
+    }
+
+    /// <summary>Runs a call in the present process. The call fails if the process dies, as a connection would.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="mayWrite">Whether the death of the process leaves the outcome unknown.</param>
+    public async Task<T> CallAsync<T>(Func<IStoreService, ValueTask<T>> call, bool mayWrite = true)
+    {
+        var store = Machine.Datacenter?.Store ?? throw new StoreException(ErrorCode.Unavailable, $"dc{Number} does not run.", isTransient: true);
+        var answer = Process.Start(async () => await call(store));
+        return await Task.WhenAny(answer, Process.Death) == answer
+            ? await answer
+            : throw new StoreException(mayWrite ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable, $"dc{Number} died.", isTransient: true);
+    }
+
+    /// <summary>When the lease of its replica of a bucket ends, in the time of the world; the beginning of time where it holds none.</summary>
+    public TimeSpan LeaseEndOf(BucketId bucket) =>
+        Silo?.LeaseEndOf(bucket) is { } end ? _cluster.World.Time + ((end - Silo.Now) * (1000.0 / (1000 + _driftPerMille))) : TimeSpan.Zero;
+
+    /// <summary>Makes its wall clock wrong by as much as a mistyped date can.</summary>
+    /// <param name="error">How far it is ahead; zero sets it right.</param>
+    public void SetWallError(TimeSpan error)
+    {
+        Process.Skew = _wallOffset + error;
+        _wallError = error;
+    }
+
+    public void JumpWallClock(TimeSpan by)
+    {
+        if (_cluster.Faults.ClocksAreDaysOff)
+        {
+            var wrong = _cluster.Datacenters.FirstOrDefault(datacenter => datacenter._wallError != TimeSpan.Zero);
+            (wrong ?? this).SetWallError(wrong is null ? by * 100_000 : TimeSpan.Zero);
+            return;
+        }
+
+        if ((_wallOffset + by).Duration() > _cluster.Faults.MaxWallOffset)
+        {
+            by = -by;
+        }
+
+        _wallOffset += by;
+        Process.Skew += by;
+    }
+
+    public void SlowDisk(TimeSpan duration) => _slowUntil = _cluster.World.Time + duration;
+
+    public void StallDisk(TimeSpan duration) => _stalledUntil = _cluster.World.Time + duration;
+
+    /// <summary>Leaves less room than the reserve, of which there is 5 % of the whole.</summary>
+    public void FillDisk()
+    {
+        // What room is left is taken by what storage does to make room, and by what must not wait. If even that is used up the log fails as on a broken disk.
+        IsBroken = true;
+        Disk.CapacityBytes = (Disk.UsedBytes * 103 / 100) + 2_048;
+    }
+
+    /// <summary>Leaves its process no memory for more records, also after a start.</summary>
+    /// <param name="state">How little there is.</param>
+    public void FillMemory(MemoryState state) =>
+        _memory = new MemoryReading(state, IsCollecting: false, new MemoryUsage(state >= MemoryState.Critical ? 90 : 75, 100));
+
+    public void HealMemory() => _memory = MemoryReading.Unlimited;
+
+    public void FailDisk(DiskOperationKind kind)
+    {
+        IsBroken = true;
+        Disk.Fails = operation => operation.Kind == kind;
+    }
+
+    public void HealDisk()
+    {
+        _stalledUntil = _slowUntil = TimeSpan.Zero;
+        Disk.CapacityBytes = Unlimited;
+
+        // A process that is starting may have met the full disk already, and tell of it only later.
+        var isStarting = Silo is null && Machine.HasProcess;
+        if (Disk.Fails is null && Machine.Failure is null && !isStarting && Silo?.StorageFailure is null)
+        {
+            IsBroken = false;
+        }
+    }
+
+    /// <summary>Flips a bit in a log segment that is not the last one, or in a snapshot: what a torn write could not have done.</summary>
+    public bool TryFlipBit()
+    {
+        var files = Disk.Files().Where(file => file.Bytes > 0).ToList();
+        var segments = files.Where(file => file.Path.EndsWith(".wal", StringComparison.Ordinal)).ToList();
+        var targets = segments.SkipLast(2).Concat(files.Where(file => file.Path.EndsWith(".snap", StringComparison.Ordinal))).ToList();
+        if (targets.Count == 0)
+        {
+            return false;
+        }
+
+        var (path, bytes) = targets[_cluster.World.Random.Next(targets.Count)];
+        Disk.FlipBit(path, _cluster.World.Random.Next((int)bytes * 8));
+        return MayBeDamaged = true;
+    }
+
+    /// <summary>A write of the past went to the wrong place: in an old log segment or a snapshot stands what belongs into another one.</summary>
+    public bool TryMisdirectWrite()
+    {
+        const int sector = 512;
+        var files = Disk.Files().Where(file => file.Bytes > 0).ToList();
+        var segments = files.Where(file => file.Path.EndsWith(".wal", StringComparison.Ordinal)).SkipLast(2).ToList();
+        var snapshots = files.Where(file => file.Path.EndsWith(".snap", StringComparison.Ordinal)).ToList();
+        var alike = snapshots.Count >= 2 && (segments.Count < 2 || _cluster.World.Random.Next(2) == 0) ? snapshots : segments;
+        if (alike.Count < 2)
+        {
+            return false;
+        }
+
+        var place = _cluster.World.Random.Next(alike.Count);
+        var (path, source) = (alike[place], alike[(place + 1 + _cluster.World.Random.Next(alike.Count - 1)) % alike.Count]);
+        var length = (int)Math.Min(path.Bytes, source.Bytes);
+        var isAll = _cluster.World.Random.Next(2) == 0;
+        var offset = isAll ? 0 : _cluster.World.Random.Next((length + sector - 1) / sector) * sector;
+        Disk.Misdirect(path.Path, source.Path, offset, isAll ? length : Math.Min(sector * (1 + _cluster.World.Random.Next(8)), length - offset));
+        return MayBeDamaged = true;
+    }
+
+    public IEnumerable<string> Describe() =>
+    [
+        $"dc{Number}: {Replica}, {string.Join(' ', Machine.Datacenter?.Store.Readiness.Reasons.Select(static each => each.Text) ?? ["down"])}",
+        .. Machine.Log.Lines.Where(static line => line.Level >= LogLevel.Warning).TakeLast(3).Select(static line => $"  log: {line.Text}"),
+        .. Silo?.Placement.AllBuckets.Select(bucket => $"  bucket {bucket}: active {Silo.IsActive(bucket)}, {Silo.StatusOf(bucket)}") ?? [],
+    ];
+
+    // For two seconds of ten, each datacenter at times of its own.
+    private bool IsMemoryShort() => _cluster.Faults.MemoryIsShortAtTimes && ((long)_cluster.World.Time.TotalSeconds + (Number * 3)) % 10 < 2;
+
+    private TimeSpan DrawDiskTime()
+    {
+        var now = _cluster.World.Time;
+        return (_stalledUntil > now ? _stalledUntil - now : TimeSpan.Zero) + _cluster.World.Milliseconds(_slowUntil > now ? 400 : _cluster.Faults.MaxDiskMs);
+    }
+
+    private DatacenterEnvironment Adapt(DatacenterEnvironment environment) => environment with
+    {
+        // The steady clock of production would hide jumps of a few seconds for longer than a run lasts.
+        Time = _cluster.Faults.ClocksAreWrong
+            ? new SteadyTimeProvider(environment.Time, TimeSpan.FromSeconds(_cluster.Faults.ClocksAreFastAtFirst ? 1 : 60))
+            : environment.Time,
+        ReadMemory = () => _memory,
+        IsMachineMemoryShort = IsMemoryShort,
+        InterceptLinks = links => new LossyLinks(_cluster, this, links),
+        InterceptStorage = async (completions, open) =>
+        {
+            var storage = new SimStorage(_cluster, Id, completions);
+            storage.Inner = await open(storage);
+            _cluster.Reached("damaged records copied again", MayBeDamaged && storage.Replica != Replica);
+            MayBeDamaged &= storage.Replica == Replica;
+            (Replica, IsJoining) = (storage.Replica, Machine.Datacenter!.Uplink.IsJoining);
+            return storage;
+        },
+    };
+
+    /// <summary>Publishes the parts of a starting process as they become usable.</summary>
+    private async Task FollowStartAsync()
+    {
+        await UntilAsync(() => Machine.Datacenter is { } started && started.Buckets.StoreId != StoreId.None);
+        var datacenter = Machine.Datacenter!;
+        Silo = datacenter.Buckets;
+        _cluster.Observe(datacenter.Uplink.Topology);
+        datacenter.Uplink.TopologyChanged += (_, _) => _cluster.Observe(datacenter.Uplink.Topology);
+
+        await UntilAsync(() => !_cluster.Buckets.IsEmpty && Silo.Placement.In(_cluster.Buckets[0].Keyspace) is not null);
+        _store = (StoreRouter)await datacenter.Store.OpenKeyspaceAsync(_cluster.WorkKeyspace, CancellationToken.None);
+
+        while (datacenter.Uplink.IsJoining)
+        {
+            _lastJoining = _cluster.World.Time;
+            await _cluster.World.Delay(StartPollInterval);
+        }
+
+        IsJoining = false;
+    }
+
+    private async Task UntilAsync(Func<bool> condition)
+    {
+        while (!condition())
+        {
+            await _cluster.World.Delay(StartPollInterval);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using OrleansStore.Simulation.Cluster;
+
+namespace OrleansStore.Simulation;
+
+/// <summary>The states that the seeds must reach. Without them, the runs would test less than they seem to.</summary>
+internal static class RareStates
+{
+    /// <summary>The states that the seeds of CI must reach. Any change of the product changes the runs, so each must be common to several seeds.</summary>
+    public static readonly string[] Required =
+    [
+        .. Enum.GetValues<SimFaultKind>().Select(kind => $"fault {kind}"),
+        "get Found", "get NotFound", "put Applied", "put OutcomeUnknown", "put Unavailable", "put DiskFull", "put MemoryFull", "compare-and-set Applied",
+        "compare-and-set PreconditionFailed", "delete Applied",
+        "delete NotFound", "transaction Applied", "transaction PreconditionFailed", "outcome Applied", "outcome NeverApplied", "expiring put Applied",
+        "branching transaction Applied", "no answer at all", "leader change", "learner", "joint configuration",
+        "activated again", "activation refused", "damage found", "poisoned log", "flipped bit", "awake again in a partition", "awake again in memory",
+        "quorum without the others", "disks full everywhere", "leader parked beyond a lease", "follower parked beyond a lease",
+        "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found",
+        "past compared", "deletion by prefix Applied",
+        "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described", "local lease kept", "record released",
+        "abandoned under leader changes", "waiter cancelled before its turn",
+        "topology changed", "datacenter drained", "all buckets moved",
+        "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
+        "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
+        "ordered transaction Applied", "ordered transaction PreconditionFailed",
+        "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace", "watch ended with its keyspace",
+        "policy changed", "asynchronous datacenter", "replica without records", "transaction over keyspaces Applied",
+
+        // The features of a whole datacenter.
+        "crash during bootstrap", "damaged records copied again", "return to the older release", "upgrade finalized under faults",
+        "files read back", "copy of a block damaged",
+        "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored",
+        "encrypted disk searched", "data key rotated", "plaintext in unencrypted records", "plaintext in an unencrypted block",
+        "caller allowed", "caller Forbidden", "caller Unauthenticated", "revocation obeyed",
+        "HTTP answer lost", "HTTP request late", "HTTP clients cut off", "HTTP write repeated", "HTTP request Unknown", "HTTP request Failed", "watch resumed",
+
+        // Each of these is the setting of a bug that the simulation has found.
+        "newer snapshot offered soon after an older one", // It was installed under the index of the older one.
+        "crash soon after joining", // The datacenter had reported its join before the new configuration was durable.
+        "activation refused under a clock that was set back", // The retry followed the wall clock.
+        "lease kept without free space", // The lease lost its remaining time when its end could not be written.
+        "asleep soon after a lock ended", // The replica was woken again and again.
+        "list at a recent time", // It did not wait for commands in flight.
+        "leader without free space while members change", // It proposed the change in every tick, so no replica could take over.
+        "bucket moved back", // A datacenter with an outdated topology ignored it.
+        "message for a bucket that has left", // The replica woke and campaigned forever.
+        "joining while buckets move", // The datacenter reported ready while a departing bucket counted on its lost replica.
+        "reply lost during a read of all accounts", // The transaction missed a record.
+        "transaction over sleeping buckets", // It was aborted repeatedly before the new leaders received it.
+        "keyspace deleted while a datacenter joins", // The datacenter waited for the deleted buckets.
+        "former witness votes without records", // As the leader, it made itself the only voter.
+        "new witness dropped its records", // The group fell asleep before it had instructed the witness.
+        "departed replica dropped its records", // It tried only once.
+    ];
+
+    /// <summary>The states that only thousands of seeds must reach. <c>infra/simulate.sh</c> checks them.</summary>
+    public static readonly string[] InLongRuns =
+    [
+        "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "misdirected write", "outcome Expired",
+        "joint configuration during a crash", "snapshot resumed",
+    ];
+}

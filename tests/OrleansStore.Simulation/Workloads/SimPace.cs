@@ -1,0 +1,35 @@
+namespace OrleansStore.Simulation.Workloads;
+
+/// <summary>How busy the clients of a run are: how many there are, and when they rest.</summary>
+internal sealed class SimPace
+{
+    // One in so many goes on while the others rest: what wakes then is a single bucket.
+    private const int RestlessOneIn = 8;
+
+    private readonly SplitMix64 _random;
+    private TimeSpan _restFrom;
+    private TimeSpan _restEnd;
+
+    private SimPace(int clients, SplitMix64 random) => (Clients, _random) = (clients, random);
+
+    public int Clients { get; }
+
+    /// <summary>Many clients or few, who rest together at times: buckets fall asleep then, and are all wanted at once afterwards.</summary>
+    public static SimPace Draw(ulong seed)
+    {
+        var random = new SplitMix64(seed ^ 0xD1B5_4A32_D192_ED03);
+        return new SimPace(4 + random.Next(29), random);
+    }
+
+    /// <summary>How long a client rests that wants to go on now. Time must not go back from one call to the next.</summary>
+    public TimeSpan RestAt(TimeSpan now)
+    {
+        while (now >= _restEnd)
+        {
+            _restFrom = _restEnd + TimeSpan.FromMilliseconds(1_000 + _random.Next(9_000));
+            _restEnd = _restFrom + TimeSpan.FromMilliseconds(500 + _random.Next(6_000));
+        }
+
+        return now < _restFrom || _random.Next(RestlessOneIn) == 0 ? TimeSpan.Zero : _restEnd - now;
+    }
+}
