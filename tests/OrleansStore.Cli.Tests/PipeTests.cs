@@ -6,10 +6,12 @@ namespace OrleansStore.Cli.Tests;
 [Trait("Category", "Integration")]
 public sealed class PipeTests
 {
-    private const string Page = """{"items":[{"key":"a","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":"c"}""";
+    // One page fills the output buffer of an export.
+    private static readonly string Page =
+        $$"""{"items":[{"key":"a","revision":1,"size":300000,"contentType":"x","value":"{{new string('A', 400_000)}}"}],"next":"c"}""";
 
     [LinuxTheory]
-    [InlineData("export --keyspace default")]
+    [InlineData("export")]
     [InlineData("scan")]
     [InlineData("status --watch --interval 50ms")]
     [InlineData("get a")]

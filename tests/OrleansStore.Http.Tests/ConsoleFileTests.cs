@@ -7,13 +7,9 @@ namespace OrleansStore.Http.Tests;
 
 /// <summary>The static files of the web console. The tests in a browser are in OrleansStore.Integration.</summary>
 [Trait("Category", "Integration")]
-public sealed class ConsoleFileTests : IAsyncLifetime
+public sealed class ConsoleFileTests(HostFixture fixture) : IClassFixture<HostFixture>
 {
-    private TestHost _host = null!;
-
-    public async Task InitializeAsync() => _host = await TestHost.StartAsync();
-
-    public async Task DisposeAsync() => await _host.DisposeAsync();
+    private readonly TestHost _host = fixture.Host;
 
     [Fact]
     public async Task Page_HasAStrictPolicy_AndARelativeRedirect()

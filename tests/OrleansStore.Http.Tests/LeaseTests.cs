@@ -4,13 +4,9 @@ namespace OrleansStore.Http.Tests;
 
 // REST interface v1, "Leases and locks": the routes of leases, and lease= on writes.
 [Trait("Category", "Integration")]
-public sealed class LeaseTests : IAsyncLifetime
+public sealed class LeaseTests(HostFixture fixture) : IClassFixture<HostFixture>
 {
-    private TestHost _host = null!;
-
-    public async Task InitializeAsync() => _host = await TestHost.StartAsync();
-
-    public async Task DisposeAsync() => await _host.DisposeAsync();
+    private readonly TestHost _host = fixture.Host;
 
     [Fact]
     public async Task Lease_IsMadeKeptAndEnded()
@@ -56,6 +52,7 @@ public sealed class LeaseTests : IAsyncLifetime
         (await CompareAsync("c", $"\"{id}\"")).AssertProblem(412, "precondition-failed");
 
         await _host.SendAsync("DELETE", $"/v1/leases/{id}");
+        await Until.TrueAsync("the bucket of the records has ended the lease", async () => await StatusOf("a") == 404);
         Assert.Equal((404, 404, 200, 200), (await StatusOf("a"), await StatusOf("b"), await StatusOf("c"), await StatusOf("d")));
         (await _host.SendAsync("PUT", $"/v1/kv/{{{id}}}/a?lease={id}", "1")).AssertProblem(412, "lease-ended");
 

@@ -7,7 +7,7 @@ namespace OrleansStore.Http.Tests;
 
 // REST interface v1, "Routes": status and health; and how the process stops and protects itself.
 [Trait("Category", "Integration")]
-public sealed class OperationsTests
+public sealed class OperationsTests(HostFixture fixture) : IClassFixture<HostFixture>
 {
     [Fact]
     public async Task Status_TellsDatacentersLinksAndBuckets()
@@ -146,7 +146,7 @@ public sealed class OperationsTests
     [Fact]
     public async Task Root_LinksToEverythingElse()
     {
-        await using var host = await TestHost.StartAsync();
+        var host = fixture.Host;
         var reply = await host.GetAsync("/");
         Assert.Equal((200, "dc1"), (reply.Status, reply.Member("datacenter")));
         foreach (var (_, link) in reply.Json["links"]!.AsObject())
@@ -162,8 +162,8 @@ public sealed class OperationsTests
     [Fact]
     public async Task EveryAnswer_SaysHowItMayBeCached()
     {
-        await using var host = await TestHost.StartAsync();
-        await host.PutAsync("a", "1");
+        var host = fixture.Host;
+        var tag = (await host.PutAsync("a", "1")).Header("ETag")!;
         foreach (var path in
             (string[])["/v1/kv/none", "/v1/kv", "/v1/kv/%zz", "/v1/status", "/health/live", "/health/ready", "/metrics", "/openapi/v1.json", "/", "/none"])
         {
@@ -172,14 +172,14 @@ public sealed class OperationsTests
 
         Assert.Equal("no-store", (await host.PutAsync("a", "1", ("If-Match", "\"7\""))).Header("Cache-Control"));
         Assert.Equal("no-cache", (await host.GetAsync("/v1/kv/a")).Header("Cache-Control"));
-        var unchanged = await host.GetAsync("/v1/kv/a", ("If-None-Match", "\"1\""));
+        var unchanged = await host.GetAsync("/v1/kv/a", ("If-None-Match", tag));
         Assert.Equal((304, "no-cache"), (unchanged.Status, unchanged.Header("Cache-Control")));
     }
 
     [Fact]
     public async Task JsonAnswers_EndWithALineFeed_AndValuesAreAsTheyWerePut()
     {
-        await using var host = await TestHost.StartAsync();
+        var host = fixture.Host;
         Assert.EndsWith("}\n", (await host.PutAsync("a", "{}", ("Content-Type", "application/json"))).Text, StringComparison.Ordinal);
         foreach (var path in (string[])["/", "/v1/kv", "/v1/kv/none", "/v1/status", "/health/live", "/health/ready", "/openapi/v1.json"])
         {
@@ -199,7 +199,7 @@ public sealed class OperationsTests
     [InlineData("/openapi/v1.json")]
     public async Task Head_AnswersAsGetDoes_WithoutBody(string path)
     {
-        await using var host = await TestHost.StartAsync();
+        var host = fixture.Host;
         var get = await host.GetAsync(path);
         using var raw = await host.ConnectAsync();
         var head = await raw.ExchangeAsync($"HEAD {path} HTTP/1.1");

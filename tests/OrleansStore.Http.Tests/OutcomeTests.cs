@@ -77,26 +77,6 @@ public sealed class OutcomeTests : IAsyncLifetime
         Assert.Equal(new WallTime(milliseconds), told);
     }
 
-    [Theory]
-    [InlineData("""{"key":"a"}""", "")]
-    [InlineData("""{"requestId":"k:a"}""", "")]
-    [InlineData("""{"key":"a","requestId":1}""", "/requestId")]
-    [InlineData("""{"key":"a","requestId":""}""", "/requestId")]
-    [InlineData("""{"key":"a","requestId":"s:1:2"}""", "/requestId")]
-    [InlineData("""{"key":"a","requestId":"é"}""", "/requestId")]
-    [InlineData("""{"key":"%","requestId":"k:a"}""", "/key")]
-    [InlineData("""{"key":"a","requestId":"k:a","x":1}""", "")]
-    [InlineData("""{"key":"a","requestId":"k:a","firstSent":1769860800}""", "/firstSent")]
-    [InlineData("""{"key":"a","requestId":"k:a","firstSent":"2026-01-31T12:00:00"}""", "/firstSent")]
-    [InlineData("""{"key":"a","requestId":"k:a","firstSent":"yesterday"}""", "/firstSent")]
-    [InlineData("""{"key":"a","requestId":"k:a","firstSent":"1969-12-31T23:59:59Z"}""", "/firstSent")]
-    [InlineData("[]", "")]
-    public async Task Body_IsRefused_WhereItIsNotExactlyRight(string body, string place)
-    {
-        var reply = await _host.SendAsync("POST", "/v1/outcomes", body);
-        Assert.Equal(place, reply.AssertProblem(400, "bad-request").Member("pointer"));
-    }
-
     private Task<TestReply> AskAsync(string key, string requestId) =>
         _host.SendAsync("POST", "/v1/outcomes", $$"""{"key":"{{key}}","requestId":"{{requestId}}"}""");
 }

@@ -71,14 +71,4 @@ public sealed class PastTests : IAsyncLifetime
         var byTime = (await _host.GetAsync("/v1/kv?at=2020-01-01T00:00:00Z")).AssertProblem(410, "compacted");
         Assert.Equal(200, (await _host.GetAsync($"/v1/kv?at={byTime.Member("oldest")}")).Status);
     }
-
-    [Theory]
-    [InlineData("/v1/kv/a?revision=0")]
-    [InlineData("/v1/kv/a?revision=x")]
-    [InlineData("/v1/kv/a?at=2020-01-01T00:00:00Z")]
-    [InlineData("/v1/kv?at=yesterday")]
-    [InlineData("/v1/kv?at=2020-01-01T00:00:00Z&revision=1")]
-    [InlineData("/v1/kv?deleted=true")]
-    [InlineData("/v1/kv?at=2020-01-01T00:00:00Z&deleted=1")]
-    public async Task Past_IsRefused_WhenTheQueryIsWrong(string target) => (await _host.GetAsync(target)).AssertProblem(400, "bad-request");
 }

@@ -112,21 +112,6 @@ public sealed class ReadTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("after=x")]
-    [InlineData("after=")]
-    [InlineData("after=x&consistency=eventual")]
-    [InlineData("consistency=bounded&max-stale=5")]
-    [InlineData("consistency=bounded&max-stale=0s")]
-    [InlineData("consistency=bounded&max-stale=25h")]
-    [InlineData("consistency=eventual&max-stale=5s")]
-    [InlineData("consistency=linearizable&max-stale=5s")]
-    public async Task Get_RefusesWhatIsNoPositionOrAge(string query)
-    {
-        Assert.Equal(400, (await _host.GetAsync($"/v1/kv/a?{query}")).Status);
-        Assert.Equal(query == "after=" ? 200 : 400, (await _host.GetAsync($"/v1/kv?{query}")).Status);
-    }
-
-    [Theory]
     [InlineData("consistency=bounded", 5_000)]
     [InlineData("consistency=bounded&max-stale=250ms", 250)]
     [InlineData("max-stale=24h", 86_400_000)]

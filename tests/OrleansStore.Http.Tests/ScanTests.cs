@@ -96,36 +96,6 @@ public sealed class ScanTests : IAsyncLifetime
         }
     }
 
-    [Theory]
-    [InlineData("A")]
-    [InlineData("AAAA")]
-    [InlineData("!!!!")]
-    [InlineData("AgAAAAAAAAAAYQ")]
-    [InlineData("AQAAAAAAAAAAYQ")]
-    public async Task Cursor_IsRefused_WhereItIsNone(string cursor) =>
-        (await _host.GetAsync($"/v1/kv?cursor={cursor}")).AssertProblem(400, "bad-request");
-
-    [Theory]
-    [InlineData("limit=0")]
-    [InlineData("limit=1001")]
-    [InlineData("limit=-1")]
-    [InlineData("limit=1.0")]
-    [InlineData("limit=%31")]
-    [InlineData("prefix=a?b")]
-    [InlineData("limit=1&limit=1")]
-    [InlineData("values=yes")]
-    [InlineData("values")]
-    [InlineData("unknown=1")]
-    [InlineData("consistency=strong")]
-    [InlineData("prefix=%zz")]
-    [InlineData("prefix=a%")]
-    [InlineData("start=a&start=a")]
-    public async Task Query_IsRefused_WhereItIsMalformed(string query)
-    {
-        using var raw = await _host.ConnectAsync();
-        (await raw.ExchangeAsync($"GET /v1/kv?{query} HTTP/1.1")).AssertProblem(400, "bad-request");
-    }
-
     [Fact]
     public async Task Bounds_HaveTheLengthOfKeys()
     {

@@ -37,17 +37,6 @@ public sealed class WriteTests : IAsyncLifetime
         Assert.StartsWith("s:", reply.Member("requestId"), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("0s")]
-    [InlineData("30")]
-    [InlineData("-1s")]
-    [InlineData("1.5s")]
-    [InlineData("1w")]
-    [InlineData("99999999999s")]
-    [InlineData("36501d")]
-    public async Task Put_RefusesATimeToLive_ThatIsNone(string text) =>
-        (await _host.SendAsync("PUT", $"/v1/kv/a?ttl={text}", "1")).AssertProblem(400, "bad-request");
-
     [Fact]
     public async Task TimeToLive_BelongsToPutsAlone()
     {

@@ -16,9 +16,17 @@ public sealed class OwnClusterTests : IDisposable
     [LinuxFact]
     public async Task LastWordsOfAProcess_AreTold_WhenItCannotStart()
     {
-        var program = Write("echo 'the disk is on fire'; exit 4");
+        var program = Write("echo $$ > \"$0.$2\"; echo 'the disk is on fire'; exit 4");
+        var time = new SkippingClock();
 
-        var failed = (await new Ostore().RunAsync("verify", "--silo", program, "--faults", "none", "--recovery", "1s")).Ends(ExitCode.Unavailable);
+        var running = new Ostore { Time = time }.RunAsync("verify", "--silo", program, "--faults", "none", "--recovery", "10m");
+        await Until.TrueAsync("all processes have exited", () => Processes(program).Count(id => !Directory.Exists($"/proc/{id}")) == 3);
+        await Until.TrueAsync("the command has given up", () =>
+        {
+            time.Advance(TimeSpan.FromSeconds(10));
+            return running.IsCompleted;
+        });
+        var failed = (await running).Ends(ExitCode.Unavailable);
 
         Assert.Contains("dc1 exited unexpectedly with exit code 4:\nthe disk is on fire", failed.Errors);
     }

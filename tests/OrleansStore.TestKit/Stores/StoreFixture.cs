@@ -122,6 +122,7 @@ public class StoreFixture : IAsyncLifetime, IDisposable
             DataDirectory = "/memory",
             BucketCount = BucketCount,
             Links = Links,
+            Storage = new() { ZeroAheadBytes = 0 },
             Access = Mode is { } mode ? new() { Mode = mode, RootTokenFile = _folder.Child("root"), AuditLogFile = AuditLogOf(name) } : new(),
             AdaptEnvironment = environment => environment with { Files = new MemoryFileSystem(), ReadMemory = () => Memory },
         };
