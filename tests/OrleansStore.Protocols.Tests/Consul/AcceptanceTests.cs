@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using OrleansStore.TestKit.Processes;
 
 namespace OrleansStore.Consul.Tests;
 

@@ -1,5 +1,6 @@
 using OrleansStore.Client;
 using OrleansStore.S3.Tests.Support;
+using OrleansStore.TestKit.Processes;
 
 namespace OrleansStore.S3.Tests;
 

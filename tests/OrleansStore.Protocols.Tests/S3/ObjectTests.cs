@@ -8,6 +8,7 @@ using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.S3.Tests.Support;
+using OrleansStore.TestKit.Processes;
 using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
