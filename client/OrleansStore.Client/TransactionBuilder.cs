@@ -8,8 +8,7 @@ namespace OrleansStore.Client;
 /// Builds a <see cref="Transaction"/>. Not safe for concurrent use. It keeps its contents after building or committing, and can be used again.
 /// </summary>
 /// <remarks>
-/// A transaction is fastest if its keys share a bucket through a common <see cref="PartitionKey"/>. Only then can it have a second branch. Values are not
-/// copied.
+/// A transaction is fastest if its keys share a bucket through a common <see cref="PartitionKey"/>. Values are not copied.
 /// </remarks>
 public sealed class TransactionBuilder
 {

@@ -18,6 +18,9 @@ public sealed partial class Guard
     /// <summary>The keys of a guard that was created for a <see cref="KeyRange"/>; null for a key or a prefix. <see cref="Key"/> is then its start.</summary>
     public KeyRange? Range { get; private set; }
 
+    /// <summary>The keys that the guard covers, whether it names a key, a prefix or a range.</summary>
+    internal KeyRange Keys => Range ?? (Kind == GuardKind.CompareRange ? KeyRange.Of(Key.Namespace, Key.Bytes) : KeyRange.Of(Key));
+
     /// <summary>Creates a guard that compares a numeric field of the key's record with a number. The fields of a missing record are 0.</summary>
     /// <param name="key">The key.</param>
     /// <param name="field">
@@ -107,7 +110,7 @@ public sealed partial class Guard
         new(GuardKind.CompareRange, prefix, [], BytesOf(op, lease)) { Field = CompareField.Lease, Operator = op };
 
     /// <summary>As <see cref="CompareRange(StoreKey, CompareField, CompareOperator, ulong)"/>, for the records between two keys.</summary>
-    /// <remarks><see cref="Transaction"/> describes what a transaction with such a range can contain.</remarks>
+    /// <remarks><see cref="Transaction"/> describes what a transaction with such a range needs.</remarks>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     [OverloadResolutionPriority(-2)]
     public static Guard CompareRange(KeyRange range, CompareField field, CompareOperator op, ulong number) =>

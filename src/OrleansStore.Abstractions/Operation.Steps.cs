@@ -29,6 +29,12 @@ public sealed partial class Operation
     /// <summary>The keys of a step that was created for a <see cref="KeyRange"/>; null for a key or a prefix. <see cref="Key"/> is then its start.</summary>
     public KeyRange? Range { get; private set; }
 
+    /// <summary>The keys that the step covers, whether it names a key, a prefix or a range.</summary>
+    internal KeyRange Keys => Range ?? (Kind is OperationKind.GetRange or OperationKind.DeleteRange ? KeyRange.Of(Key.Namespace, Key.Bytes) : KeyRange.Of(Key));
+
+    /// <summary>Whether the step counts a range.</summary>
+    internal bool IsCount => Kind == OperationKind.GetRange && Limit == 0;
+
     /// <summary>Reads a record as it is before the transaction changes anything.</summary>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value.</exception>
     public static Operation Get(StoreKey key) => new(OperationKind.Get, key);
@@ -50,8 +56,7 @@ public sealed partial class Operation
     public static Operation CountRange(StoreKey prefix) => new(OperationKind.GetRange, prefix);
 
     /// <summary>
-    /// Removes the first records of a range, in key order. It must be the only operation of its transaction. <see cref="StepResult.HasMore"/> indicates whether
-    /// another transaction is needed for the rest.
+    /// Removes the first records of a range, in key order. <see cref="StepResult.HasMore"/> indicates whether another transaction is needed for the rest.
     /// </summary>
     /// <param name="prefix">As for <see cref="GetRange(StoreKey, int)"/>; not in the store's own namespace.</param>
     /// <param name="limit">
@@ -69,7 +74,7 @@ public sealed partial class Operation
     }
 
     /// <summary>Reads the first records between two keys, as they are before the transaction changes anything.</summary>
-    /// <param name="range">The keys. <see cref="Transaction"/> describes what a transaction with such a range can contain.</param>
+    /// <param name="range">The keys. <see cref="Transaction"/> describes what a transaction with such a range needs.</param>
     /// <param name="limit">The maximum number of records, in [1, <see cref="ScanRequest.MaxLimit"/>].</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     [OverloadResolutionPriority(-2)]

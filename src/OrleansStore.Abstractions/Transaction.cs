@@ -4,12 +4,12 @@ namespace OrleansStore;
 
 /// <summary>
 /// An atomic request. If all guards hold, all operations are applied at one revision. Otherwise nothing is applied, or the operations of
-/// <see cref="Otherwise"/> are. A transaction with that second branch must have all its keys in one bucket.
+/// <see cref="Otherwise"/> are. The keys may be in any buckets and keyspaces.
 /// </summary>
 /// <remarks>
 /// <para>Put, delete, compare-and-set and put-if-absent are its short forms. Guards and reads see the state before the operations. Immutable.</para>
-/// <para>A transaction with a <see cref="KeyRange"/> in a guard or an operation needs feature level 3. All its keys, ranges and leases must share a bucket, and
-/// it cannot have increments, locks, files or keys of other keyspaces.</para>
+/// <para>The keys of each range must share a partition key, unless the keyspace has one bucket. A <see cref="KeyRange"/> needs feature level 3. Level 4 is
+/// needed to combine it with increments, locks, files or other buckets, and for a second branch over several buckets.</para>
 /// </remarks>
 public sealed class Transaction
 {
@@ -44,6 +44,16 @@ public sealed class Transaction
         ImmutableArray<Operation> operations,
         ImmutableArray<Operation> otherwise,
         int maxValueBytes = StoreLimits.DefaultMaxValueBytes)
+        : this(guards, operations, otherwise, maxValueBytes, usesRanges: false)
+    {
+        if (HasOtherwise && Guards.IsEmpty)
+        {
+            throw new ArgumentException("A transaction with a second branch needs a guard that selects the branch.", nameof(otherwise));
+        }
+    }
+
+    private Transaction(
+        ImmutableArray<Guard> guards, ImmutableArray<Operation> operations, ImmutableArray<Operation> otherwise, int maxValueBytes, bool usesRanges)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(maxValueBytes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(maxValueBytes, StoreLimits.MaxValueBytes);
@@ -53,13 +63,13 @@ public sealed class Transaction
         CheckCounts(guards, AllOperations);
         CheckBytes(guards, AllOperations, maxValueBytes);
         CheckKeysDiffer(operations);
-        CheckOtherwise(guards, otherwise);
+        CheckKeysDiffer(otherwise.IsDefault ? [] : otherwise);
         UsesLocks = CheckLocks(guards, AllOperations);
         UsesLeases = CheckLeases(AllOperations);
         UsesFiles = FindFiles(guards, AllOperations);
         HasOtherwise = !otherwise.IsDefault;
         Otherwise = HasOtherwise ? otherwise : [];
-        IsExtended = HasOtherwise || FindExtension(guards, operations);
+        IsExtended = HasOtherwise || usesRanges || FindExtension(guards, operations);
         IsReadOnly = AllOperations.All(static operation => operation.IsRead);
         NamesKeyspaces = guards.Any(static guard => guard.Keyspace is not null) || AllOperations.Any(static operation => operation.Keyspace is not null);
         if (IsExtended && AllOperations.Any(static operation => operation.Kind == OperationKind.Lock || (!operation.IsRead && LeaseId.IsLease(operation.Key))))
@@ -68,19 +78,7 @@ public sealed class Transaction
                 nameof(operations));
         }
 
-        if (AllOperations.Length > 1 && AllOperations.Any(static operation => operation is { Kind: OperationKind.DeleteRange, Range: null }))
-        {
-            throw new ArgumentException("A range deletion must be the only operation of its transaction.", nameof(operations));
-        }
-
-        NeedsOrdering = IsExtended
-            && (guards.Any(static guard => guard.Range is not null) || AllOperations.Any(static step => step.Range is not null || step.UpperFlags != 0));
-        if (NeedsOrdering && (UsesLocks || UsesFiles || NamesKeyspaces || !AllOperations.All(SuitsRanges)))
-        {
-            throw new ArgumentException(
-                "A transaction that has a range with bounds, deletes a range or has wide flags cannot have increments, locks, files or other keyspaces.");
-        }
-
+        UsesRanges = IsExtended && (CheckRanges(guards, AllOperations) || usesRanges);
         Guards = guards;
         Operations = operations;
     }
@@ -120,8 +118,11 @@ public sealed class Transaction
     /// <summary>Whether it has a key, guard or mark that belongs to files, and so needs feature level 3.</summary>
     internal bool UsesFiles { get; }
 
-    /// <summary>Whether it has a <see cref="KeyRange"/> or wide flags. A bucket executes those only in an ordered transaction.</summary>
-    internal bool NeedsOrdering { get; }
+    /// <summary>
+    /// Whether it has a <see cref="KeyRange"/>, wide flags or a range deletion among other steps, or is a share of such a transaction. It then has the limits
+    /// of an <see cref="OrderedTransaction"/>, and its stored form needs feature level 4.
+    /// </summary>
+    internal bool UsesRanges { get; }
 
     /// <summary>The operations to apply if a guard fails; empty if there are none.</summary>
     public ImmutableArray<Operation> Otherwise { get; }
@@ -147,8 +148,47 @@ public sealed class Transaction
     /// <exception cref="ArgumentException">As for the constructor.</exception>
     public static Transaction Of(Operation operation, params ReadOnlySpan<Guard> guards) => new([.. guards], [operation]);
 
-    private static bool SuitsRanges(Operation operation) => operation is
-        { IsRead: true } or { Range: not null } or { Kind: OperationKind.Put or OperationKind.Delete, Owner: null or { Kind: RecordOwnerKind.Lease } };
+    /// <summary>Creates a subset of a transaction. It may have a second branch without a guard, because the guards may be in other shares.</summary>
+    internal static Transaction CreateShare(
+        ImmutableArray<Guard> guards, ImmutableArray<Operation> operations, ImmutableArray<Operation> otherwise, bool usesRanges = false) =>
+        new(guards, operations, otherwise, StoreLimits.MaxValueBytes, usesRanges);
+
+    internal ImmutableArray<Operation> BranchOf(bool succeeded) => succeeded ? Operations : Otherwise;
+
+    /// <summary>Whether the outcomes are reported as <see cref="WriteStatus.NotFound"/>: the transaction is plain, and only deleted missing keys.</summary>
+    internal bool IsNotFound(ReadOnlySpan<OperationOutcome> outcomes)
+    {
+        foreach (var outcome in outcomes)
+        {
+            if (outcome != OperationOutcome.Missing)
+            {
+                return false;
+            }
+        }
+
+        return !IsExtended && !outcomes.IsEmpty;
+    }
+
+    private static bool CheckRanges(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations)
+    {
+        var usesRanges = false;
+        foreach (var guard in guards)
+        {
+            usesRanges |= guard.Range is not null && Check(guard.Key.Namespace);
+        }
+
+        foreach (var step in operations)
+        {
+            usesRanges |= (step.Range is not null || step.UpperFlags != 0 || (step.Kind == OperationKind.DeleteRange && operations.Length > 1))
+                && Check(step.Key.Namespace);
+        }
+
+        return usesRanges;
+
+        static bool Check(NamespaceId space) => space != NamespaceId.System && !space.BelongsToFiles
+            ? true
+            : throw new ArgumentException("Ranges and wide flags cannot be used on the records of files or on the system records of the store.");
+    }
 
     private static bool CheckLocks(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations)
     {
@@ -227,21 +267,6 @@ public sealed class Transaction
         }
 
         return false;
-    }
-
-    private static void CheckOtherwise(ImmutableArray<Guard> guards, ImmutableArray<Operation> otherwise)
-    {
-        if (otherwise.IsDefault)
-        {
-            return;
-        }
-
-        if (guards.IsEmpty)
-        {
-            throw new ArgumentException("A transaction with a second branch needs a guard that selects the branch.", nameof(otherwise));
-        }
-
-        CheckKeysDiffer(otherwise);
     }
 
     private static void CheckCounts(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations)

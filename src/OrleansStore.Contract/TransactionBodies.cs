@@ -6,7 +6,7 @@ namespace OrleansStore.Contract;
 /// <param name="Guards">The conditions in the older format. Use either this member or <c>if</c>.</param>
 /// <param name="If">The conditions.</param>
 /// <param name="Then">The operations to apply if all conditions hold. No key may be changed twice.</param>
-/// <param name="Else">The operations to apply if a condition fails. Without this member, the transaction fails instead.</param>
+/// <param name="Else">The operations to apply if a condition fails, on any keys. Without this member, the transaction fails instead.</param>
 /// <param name="Lock">The tokens of locks that the caller must still hold.</param>
 internal sealed record TransactionBody(
     IReadOnlyList<GuardBody>? Guards = null, IReadOnlyList<CompareBody>? If = null, IReadOnlyList<StepBody>? Then = null, IReadOnlyList<StepBody>? Else = null,

@@ -104,7 +104,7 @@ internal static class StoreRoutes
         api.Post("/v1/txn", "transact", TransactionHandler.HandleAsync, "Runs an atomic transaction over any keys and files.")
             .With([.. Idempotency, BucketHeader, PositionHeader]).Body(typeof(TransactionBody)).Returns<TransactionAnswer>()
             .Fails(PreconditionFailed, LockLost, LeaseEnded, LeaseLimit, NotANumber, OutOfRange, QuotaExceeded, KeyspaceNotFound, KeyspaceDeleting)
-            .Fails(NotFound, UploadNotFound, FileChanged);
+            .Fails(NotFound, UploadNotFound, FileChanged, CrossBucket, RangeTooLarge);
         api.Post("/v1/outcomes", "getOutcome", OutcomeHandler.HandleAsync, "Finds out whether a write took effect.")
             .WithDescription("If the store does not know the request id, it records that the write never happened and refuses a delayed attempt.")
             .With(BucketHeader, PositionHeader).Body(typeof(OutcomeQueryBody)).Returns<OutcomeAnswer>().Fails(OutcomeUnknown);

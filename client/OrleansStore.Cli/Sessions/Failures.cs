@@ -61,8 +61,7 @@ internal static class Failures
         ErrorCode.Unauthenticated => "An administrator can register the certificate with `ostore access credential create USER --certificate NAME`.",
         ErrorCode.Forbidden => "`ostore access whoami` shows your rights. An administrator can add to them with `ostore access grant`.",
         ErrorCode.AccessStale => "Nothing changed. Try another datacenter, or run `ostore status` with the root token.",
-        ErrorCode.CrossBucket => "Keys and locks with the same {partition key} share a bucket, for example {cart-7}total and {cart-7}items. "
-            + "To write without the protection of a lock, unset OSTORE_LOCK.",
+        ErrorCode.CrossBucket => "Keys with the same {partition key} share a bucket, for example {cart-7}total and {cart-7}items.",
         ErrorCode.LeaseEnded => "Create a new lease with `ostore lease grant`.",
         ErrorCode.LeaseLimit => $"A lease can have at most {StoreLimits.MaxLeaseRecords} records in a bucket. Delete some, or use several leases.",
         ErrorCode.KeyspaceNotFound => "List the keyspaces with `ostore keyspace list`, or create one with `ostore keyspace create NAME`.",

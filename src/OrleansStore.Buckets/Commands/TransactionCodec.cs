@@ -14,6 +14,7 @@ namespace OrleansStore.Buckets.Commands;
 /// extended      255 | guard count 1 | operation count 1 | second branch 1: 0 for none, else its operation count + 1
 ///               | guards | operations | operations of the second branch
 /// ordered       254 | steps (OrderedTransactionCodec)
+/// ranged        253 | as extended, with guards and operations as in RangedStepCodec
 /// key           namespace 4 | length 2 (1..1,024) | bytes
 /// guard         kind 1 | key | RevisionIn, RevisionNotIn: count 1 (1..128), revisions 8 each
 ///                            | ValueEquals: length 4, bytes
@@ -36,6 +37,7 @@ public static class TransactionCodec
     // No transaction has so many guards.
     private const byte ExtendedFlag = 255;
     private const byte OrderedFlag = 254;
+    private const byte RangedFlag = 253;
 
     // The kind of an increment with an expiry. Release 0.2 refuses it as unknown.
     private const byte ExpiringIncrement = 0x80 | (byte)OperationKind.Increment;
@@ -55,6 +57,7 @@ public static class TransactionCodec
         var bytes = transaction.IsExtended ? 4 : 2;
         foreach (var guard in transaction.Guards)
         {
+            bytes += transaction.UsesRanges ? RangedStepCodec.MeasureHead(guard) : 0;
             bytes += 1 + KeyOverheadBytes + guard.Key.Bytes.Length + guard.Kind switch
             {
                 GuardKind.RevisionIn or GuardKind.RevisionNotIn => 1 + (sizeof(ulong) * guard.Revisions.Length),
@@ -67,7 +70,7 @@ public static class TransactionCodec
 
         foreach (var operation in transaction.AllOperations)
         {
-            bytes += MeasureOperation(operation);
+            bytes += transaction.UsesRanges ? RangedStepCodec.Measure(operation) : MeasureOperation(operation);
         }
 
         return bytes;
@@ -98,7 +101,7 @@ public static class TransactionCodec
 
         if (transaction.IsExtended)
         {
-            writer.Write(ExtendedFlag);
+            writer.Write(transaction.UsesRanges ? RangedFlag : ExtendedFlag);
         }
 
         writer.Write((byte)transaction.Guards.Length);
@@ -108,16 +111,7 @@ public static class TransactionCodec
             writer.Write((byte)(transaction.HasOtherwise ? 1 + transaction.Otherwise.Length : 0));
         }
 
-        foreach (var guard in transaction.Guards)
-        {
-            WriteGuard(ref writer, guard);
-        }
-
-        foreach (var operation in transaction.AllOperations)
-        {
-            WriteOperation(ref writer, operation);
-        }
-
+        WriteSteps(ref writer, transaction);
         writer.Finish();
     }
 
@@ -127,7 +121,10 @@ public static class TransactionCodec
     /// </param>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a transaction.</exception>
     /// <exception cref="UnknownCommandException">A guard, operation, expiry or owner is of a kind that this version does not know.</exception>
-    public static Transaction Decode(ReadOnlyMemory<byte> bytes)
+    public static Transaction Decode(ReadOnlyMemory<byte> bytes) => Decode(bytes, isShare: false);
+
+    /// <summary>Decodes a transaction, or a share of one, which may have a second branch without a guard.</summary>
+    internal static Transaction Decode(ReadOnlyMemory<byte> bytes, bool isShare)
     {
         try
         {
@@ -140,19 +137,20 @@ public static class TransactionCodec
                 return new Transaction(ordered);
             }
 
-            var isExtended = guardCount == ExtendedFlag;
+            var (isExtended, isRanged) = (guardCount is ExtendedFlag or RangedFlag, guardCount == RangedFlag);
             guardCount = isExtended ? reader.ReadByte("guard count") : guardCount;
             var operationCount = reader.ReadByte("operation count");
             var otherwiseCount = isExtended ? reader.ReadByte("size of the second branch") : 0;
             reader.Require(guardCount <= StoreLimits.MaxGuards, "guard count", guardCount);
             reader.Require(operationCount <= StoreLimits.MaxOperations, "operation count", operationCount);
             reader.Require(otherwiseCount <= 1 + StoreLimits.MaxOperations, "size of the second branch", otherwiseCount);
-            var guards = ReadGuards(ref reader, bytes, guardCount);
-            var operations = ReadOperations(ref reader, bytes, operationCount);
-            var otherwise = otherwiseCount == 0 ? default : ReadOperations(ref reader, bytes, otherwiseCount - 1);
+            var guards = ReadGuards(ref reader, bytes, guardCount, isRanged);
+            var operations = ReadOperations(ref reader, bytes, operationCount, isRanged);
+            var otherwise = otherwiseCount == 0 ? default : ReadOperations(ref reader, bytes, otherwiseCount - 1, isRanged);
             reader.RequireEnd();
-            var transaction = new Transaction(guards, operations, otherwise, StoreLimits.MaxValueBytes);
-            reader.Require(transaction.IsExtended == isExtended, "form for its content", isExtended ? 1 : 0);
+            reader.Require(isShare || otherwiseCount == 0 || guardCount > 0, "guard count", guardCount);
+            var transaction = Transaction.CreateShare(guards, operations, otherwise, isRanged);
+            reader.Require(transaction.IsExtended == isExtended && transaction.UsesRanges == isRanged, "form for its content", isExtended ? 1 : 0);
             return transaction;
         }
         catch (ArgumentException e)
@@ -179,6 +177,31 @@ public static class TransactionCodec
         1 + (put.Owner is null ? 0 : 16) +
         1 + put.ContentType.Length +
         sizeof(uint) + put.Value.Length;
+
+    private static void WriteSteps(ref SpanWriter writer, Transaction transaction)
+    {
+        foreach (var guard in transaction.Guards)
+        {
+            if (transaction.UsesRanges)
+            {
+                RangedStepCodec.WriteHead(ref writer, guard);
+            }
+
+            WriteGuard(ref writer, guard);
+        }
+
+        foreach (var operation in transaction.AllOperations)
+        {
+            if (transaction.UsesRanges)
+            {
+                RangedStepCodec.Write(ref writer, operation);
+            }
+            else
+            {
+                WriteOperation(ref writer, operation);
+            }
+        }
+    }
 
     private static void WriteKey(ref SpanWriter writer, StoreKey key)
     {
@@ -252,23 +275,23 @@ public static class TransactionCodec
         }
     }
 
-    private static ImmutableArray<Guard> ReadGuards(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count)
+    private static ImmutableArray<Guard> ReadGuards(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count, bool isRanged)
     {
         var guards = count == 0 ? [] : new Guard[count];
         for (var i = 0; i < count; i++)
         {
-            guards[i] = ReadGuard(ref reader, bytes);
+            guards[i] = isRanged ? RangedStepCodec.ReadGuard(ref reader, bytes) : ReadGuard(ref reader, bytes);
         }
 
         return ImmutableCollectionsMarshal.AsImmutableArray(guards);
     }
 
-    private static ImmutableArray<Operation> ReadOperations(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count)
+    private static ImmutableArray<Operation> ReadOperations(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count, bool isRanged)
     {
         var operations = new Operation[count];
         for (var i = 0; i < count; i++)
         {
-            operations[i] = ReadOperation(ref reader, bytes);
+            operations[i] = isRanged ? RangedStepCodec.ReadOperation(ref reader, bytes) : ReadOperation(ref reader, bytes);
         }
 
         return ImmutableCollectionsMarshal.AsImmutableArray(operations);
@@ -291,7 +314,7 @@ public static class TransactionCodec
     internal static ReadOnlyMemory<byte> ReadValue(ref SpanReader reader, ReadOnlyMemory<byte> bytes) =>
         TakeMemory(ref reader, bytes, reader.ReadLength("value length", 0, StoreLimits.MaxValueBytes), "value");
 
-    private static Guard ReadGuard(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
+    internal static Guard ReadGuard(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
     {
         var kind = (GuardKind)reader.ReadByte("guard kind");
         reader.Require(kind != default, "guard kind", 0);

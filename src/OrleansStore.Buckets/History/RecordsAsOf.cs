@@ -76,6 +76,9 @@ internal sealed class RecordsAsOf
         bool IsWanted(ChangeEvent change) => range?.Contains(change.StoreKey) ?? true;
     }
 
+    /// <summary>Whether the view has every earlier record of a range.</summary>
+    public bool Covers(KeyRange range) => _changed.Count == 0 || !_changed.Any(change => change.Value.First.LacksPrevious && range.Contains(change.Key));
+
     /// <summary>Returns the record of a key in a view that lacks no earlier record. It is not valid if the key had none.</summary>
     public PackedRecord Find(StoreKey key)
     {

@@ -8,8 +8,8 @@ internal sealed class KeyLocks
 {
     private readonly Dictionary<StoreKey, (int Readers, int Writers)> _keys = [];
 
-    // The prefixes of ranges that are read. Few transactions have one.
-    private readonly List<StoreKey> _ranges = [];
+    // The ranges that are read or deleted. Few transactions have one.
+    private readonly List<(KeyRange Keys, bool IsWritten)> _ranges = [];
 
     public bool IsEmpty => _keys.Count == 0 && _ranges.Count == 0;
 
@@ -42,7 +42,7 @@ internal sealed class KeyLocks
 
         foreach (var guard in transaction.Guards)
         {
-            if (guard.Kind == GuardKind.CompareRange ? AreWritten(guard.Key) : IsWritten(guard.Key))
+            if (guard.Kind == GuardKind.CompareRange ? AreWritten(guard.Keys) : IsWritten(guard.Key))
             {
                 return true;
             }
@@ -59,7 +59,7 @@ internal sealed class KeyLocks
         return false;
     }
 
-    public bool IsWritten(StoreKey key) => _keys.TryGetValue(key, out var locks) && locks.Writers > 0;
+    public bool IsWritten(StoreKey key) => (_keys.TryGetValue(key, out var locks) && locks.Writers > 0) || (_ranges.Count > 0 && IsInDeletedRange(key));
 
     public bool IsLocked(StoreKey key) => _keys.ContainsKey(key) || (_ranges.Count > 0 && IsInLockedRange(key));
 
@@ -74,30 +74,31 @@ internal sealed class KeyLocks
             }
         }
 
-        return false;
+        return _ranges.Exists(locked => locked.IsWritten && Overlap(locked.Keys, range));
     }
 
-    private bool IsInLockedRange(StoreKey key) => _ranges.Exists(range => IsIn(range, key));
+    /// <summary>Whether a key can be in both ranges.</summary>
+    public static bool Overlap(KeyRange left, KeyRange right) =>
+        left.Namespace == right.Namespace && !left.IsEmpty && !right.IsEmpty && StartsBeforeEnd(left, right) && StartsBeforeEnd(right, left);
 
-    private bool AreWritten(StoreKey prefix) => AreWritten(KeyRange.Of(prefix.Namespace, prefix.Bytes));
+    private static bool StartsBeforeEnd(KeyRange range, KeyRange other) => other.End.IsEmpty || range.Start.Span.SequenceCompareTo(other.End.Span) < 0;
+
+    private bool IsInLockedRange(StoreKey key) => _ranges.Exists(locked => locked.Keys.Contains(key));
+
+    private bool IsInDeletedRange(StoreKey key) => _ranges.Exists(locked => locked.IsWritten && locked.Keys.Contains(key));
 
     private bool Blocks(Operation operation) => operation.Kind switch
     {
         OperationKind.Get => IsWritten(operation.Key),
-        OperationKind.GetRange => AreWritten(operation.Key),
-        OperationKind.DeleteRange => AreLocked(operation.Key),
+        OperationKind.GetRange => AreWritten(operation.Keys),
+        OperationKind.DeleteRange => AreLocked(operation.Keys),
 
         // System records are locked only against removal: a lock or lease must not end while a prepared transaction depends on it.
         OperationKind.Put or OperationKind.Lock when operation.Key.Namespace == NamespaceId.System => false,
         _ => IsLocked(operation.Key),
     };
 
-    private bool AreLocked(StoreKey prefix) => AreLocked(KeyRange.Of(prefix.Namespace, prefix.Bytes));
-
-    private bool AreLocked(KeyRange range) => _keys.Keys.Any(range.Contains)
-        || _ranges.Exists(prefix => prefix.Namespace == range.Namespace && !KeyRange.Of(prefix.Namespace, prefix.Bytes, range.Start, range.End).IsEmpty);
-
-    private static bool IsIn(StoreKey prefix, StoreKey key) => key.Namespace == prefix.Namespace && key.Bytes.Span.StartsWith(prefix.Bytes.Span);
+    private bool AreLocked(KeyRange range) => _keys.Keys.Any(range.Contains) || _ranges.Exists(locked => Overlap(locked.Keys, range));
 
     private void Count(Transaction transaction, int change)
     {
@@ -105,7 +106,7 @@ internal sealed class KeyLocks
         {
             if (guard.Kind == GuardKind.CompareRange)
             {
-                CountRange(guard.Key, change);
+                CountRange(guard.Keys, isWritten: false, change);
             }
             else
             {
@@ -117,7 +118,7 @@ internal sealed class KeyLocks
         {
             if (operation.Kind is OperationKind.GetRange or OperationKind.DeleteRange)
             {
-                CountRange(operation.Key, change);
+                CountRange(operation.Keys, isWritten: !operation.IsRead, change);
             }
             else if (operation.IsRead)
             {
@@ -137,15 +138,15 @@ internal sealed class KeyLocks
         }
     }
 
-    private void CountRange(StoreKey prefix, int change)
+    private void CountRange(KeyRange range, bool isWritten, int change)
     {
         if (change > 0)
         {
-            _ranges.Add(prefix);
+            _ranges.Add((range, isWritten));
         }
         else
         {
-            _ranges.Remove(prefix);
+            _ranges.Remove((range, isWritten));
         }
     }
 

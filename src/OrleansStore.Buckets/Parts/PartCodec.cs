@@ -9,17 +9,26 @@ namespace OrleansStore.Buckets.Parts;
 /// <code>
 /// little-endian
 /// id      made 8, Unix milliseconds | attempt 16
-/// part    id | sender timeout 4, milliseconds | others | identity (RequestIdCodec) | transaction (TransactionCodec), to the end
+/// part    id | sender timeout 4, milliseconds | others | identity (RequestIdCodec) | [presumption] | transaction (TransactionCodec), to the end
 /// others  count 1 (1..127) | bucket 8, made 8 each, in ascending order
+///
+/// only with a second branch, from feature level 4 on:
+/// presumption  252 | branch 1: 1 first, 2 second, 3 second with a false guard here | rejection | own failure
+/// failure      status 1, 0 for none | index of the step + 1, 0 for none
 /// </code>
 /// </remarks>
 internal static class PartCodec
 {
     public const int IdBytes = 24;
     private const int ParticipantBytes = 16;
+    private const int PresumptionBytes = 6;
+
+    // No transaction begins with this byte.
+    private const byte PresumptionFlag = 252;
 
     public static int Measure(TransactionPart part) =>
-        IdBytes + sizeof(uint) + MeasureOthers(part.Others) + RequestIdCodec.Measure(part.Identity) + TransactionCodec.Measure(part.Transaction);
+        IdBytes + sizeof(uint) + MeasureOthers(part.Others) + RequestIdCodec.Measure(part.Identity) + TransactionCodec.Measure(part.Transaction)
+        + (part.Transaction.HasOtherwise ? PresumptionBytes : 0);
 
     public static int MeasureOthers(ImmutableArray<Participant> others) => 1 + (ParticipantBytes * others.Length);
 
@@ -29,6 +38,14 @@ internal static class PartCodec
         writer.Write((uint)part.Patience.TotalMilliseconds);
         WriteOthers(ref writer, part.Others);
         RequestIdCodec.Write(ref writer, part.Identity);
+        if (part.Transaction.HasOtherwise)
+        {
+            writer.Write(PresumptionFlag);
+            writer.Write((byte)(part.Presumed.HasFalseGuard ? 3 : part.Presumed.TakesOtherwise ? 2 : 1));
+            WriteFailure(ref writer, part.Presumed.Rejection);
+            WriteFailure(ref writer, part.Presumed.OwnFailure);
+        }
+
         TransactionCodec.Write(part.Transaction, writer.Next(TransactionCodec.Measure(part.Transaction)));
     }
 
@@ -64,9 +81,12 @@ internal static class PartCodec
         var timeout = TimeSpan.FromMilliseconds(reader.ReadUInt32("patience"));
         var others = ReadOthers(ref reader);
         var identity = RequestIdCodec.Read(ref reader);
+        Presumption? presumed = bytes.Span[reader.Offset..] is [PresumptionFlag, ..] ? ReadPresumption(ref reader) : null;
         var start = reader.Offset;
         _ = reader.Take(reader.Remaining, "transaction");
-        return new TransactionPart(id, others, timeout, identity, TransactionCodec.Decode(bytes[start..]));
+        var transaction = TransactionCodec.Decode(bytes[start..], isShare: true);
+        reader.Require(transaction.HasOtherwise == presumed.HasValue, "presumption", presumed.HasValue ? 1 : 0);
+        return new TransactionPart(id, others, timeout, identity, transaction) { Presumed = presumed ?? default };
     }
 
     public static ImmutableArray<Participant> ReadOthers(ref SpanReader reader)
@@ -80,5 +100,29 @@ internal static class PartCodec
         }
 
         return others.MoveToImmutable();
+    }
+
+    private static void WriteFailure(ref SpanWriter writer, BranchFailure? failure)
+    {
+        writer.Write((byte)(failure?.Status ?? 0));
+        writer.Write((byte)((failure?.Step ?? -1) + 1));
+    }
+
+    private static Presumption ReadPresumption(ref SpanReader reader)
+    {
+        _ = reader.ReadByte("presumption");
+        var branch = reader.ReadByte("presumed branch");
+        reader.Require(branch is >= 1 and <= 3, "presumed branch", branch);
+        return new Presumption(TakesOtherwise: branch > 1, HasFalseGuard: branch == 3, ReadFailure(ref reader), ReadFailure(ref reader));
+    }
+
+    private static BranchFailure? ReadFailure(ref SpanReader reader)
+    {
+        var (status, step) = ((WriteStatus)reader.ReadByte("presumed failure"), reader.ReadByte("failed step") - 1);
+        var isValid = step < 0
+            ? status is 0 or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge
+            : status is WriteStatus.OutOfRange or WriteStatus.NotANumber && step < StoreLimits.MaxOperations;
+        reader.Require(isValid, "presumed failure", (long)status);
+        return status == 0 ? null : new BranchFailure(status, step < 0 ? null : step);
     }
 }

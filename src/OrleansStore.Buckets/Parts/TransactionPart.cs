@@ -21,7 +21,7 @@ public sealed class TransactionPart
     /// <param name="patience">How long after the vote only the sender may force an outcome. Whole milliseconds, up to <see cref="MaxPatience"/>.</param>
     /// <param name="identity">The identity that all attempts of the request share.</param>
     /// <param name="transaction">
-    /// The guards and operations for this bucket. It must have no second branch and no single-bucket operations (<see cref="CanBePart"/>).
+    /// The guards and operations for this bucket. It must have no single-bucket operations (<see cref="CanBePart"/>).
     /// </param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public TransactionPart(PartId id, ImmutableArray<Participant> others, TimeSpan patience, RequestIdentity identity, Transaction transaction)
@@ -69,15 +69,19 @@ public sealed class TransactionPart
     /// </summary>
     internal Fingerprint Content => _content ??= Fingerprint.Of(EncodeContent());
 
+    /// <summary>The outcome that the attempt presumes if there is a second branch. Attempts differ in it, so <see cref="Content"/> omits it.</summary>
+    internal Presumption Presumed { get; init; }
+
+    internal bool NeedsLevel4 => Transaction.HasOtherwise || Transaction.UsesRanges;
+
     /// <summary>
-    /// Whether a transaction may span several buckets. It must have no second branch, because no bucket knows whether all guards hold. Taking locks, writing
-    /// leases and deleting ranges are single-bucket operations.
+    /// Whether a transaction can be prepared. It cannot take a lock, write a lease or another system record, or be one batch of a prefix deletion.
     /// </summary>
     public static bool CanBePart(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return !transaction.HasOtherwise && transaction.Operations.All(static operation =>
-            operation.Kind is not (OperationKind.Lock or OperationKind.DeleteRange) && (operation.IsRead || operation.Key.Namespace != NamespaceId.System));
+        return transaction.AllOperations.All(static step => step.IsRead || (step.Kind != OperationKind.Lock && step.Key.Namespace != NamespaceId.System))
+            && (transaction.UsesRanges || !transaction.AllOperations.Any(static step => step.Kind == OperationKind.DeleteRange));
     }
 
     private byte[] EncodeContent()

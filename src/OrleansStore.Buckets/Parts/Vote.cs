@@ -19,6 +19,12 @@ public sealed class Vote(VoteStatus status, WriteResult result, WallTime time = 
     /// <summary>The bucket's applied time, or <see cref="WallTime.Zero"/> if not reported.</summary>
     public WallTime Time => time;
 
+    /// <summary>
+    /// Whether a no vote only contradicts the attempt's <see cref="Presumption"/>. The result is then the false guard, the failure of the presumed branch, or
+    /// <see cref="WriteStatus.Throttled"/> if the bucket did not find the false guard or the failure that it should confirm.
+    /// </summary>
+    internal bool IsObjection { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() => $"{status} ({result.Status})";
 }

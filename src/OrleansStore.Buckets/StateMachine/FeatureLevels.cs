@@ -16,6 +16,7 @@ public static class FeatureLevels
     public const ushort Restore = 3;
 
     /// <summary>The level of release 0.4. From here on a compaction or a shortage of memory shortens the history, and revisions travel in pieces.</summary>
+    /// <remarks>Transactions can also combine ranges with any other steps, and have a second branch over several buckets.</remarks>
     public const ushort Trimming = 4;
 
     /// <summary>The highest level that this version knows; what a member announces.</summary>

@@ -28,13 +28,11 @@ internal sealed class StateParts
         Locks = new PreparedLocks(records, parts);
         Seal = new KeyspaceSeal(records, parts);
         Preconditions = new Preconditions(settings, journal, records, Leases);
-        var steps = new StepRunner(settings, journal, records, Writer);
-        var ordered = new OrderedRunner(settings, journal, records, Writer, Leases);
-        var transactions = new TransactionRunner(journal, records, Writer, Preconditions, steps, ordered);
+        var transactions = new TransactionRunner(settings, journal, records, Leases, Preconditions, new PlanApplier(settings, journal, records, Writer));
         Queries = new QueryRunner(journal, records, transactions);
         Loader = new BackupLoader(settings, journal, records, Writer, keys, parts);
         Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader);
-        Voter = new PartVoter(journal, Deduplicator, parts, Locks, Seal, Preconditions, steps, transactions, Loader);
+        Voter = new PartVoter(journal, Deduplicator, parts, Locks, Seal, Preconditions, transactions, Loader);
     }
 
     public BucketSettings Settings { get; }

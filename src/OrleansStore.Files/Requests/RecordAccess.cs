@@ -19,10 +19,6 @@ internal sealed class RecordAccess(ImmutableArray<Guard> guards, ImmutableArray<
 
     public void RequireAccess(AccessCheck access) => Request?.RequireAccess(access);
 
-    // The transaction is never performed. A second branch needs a guard, and the only guards may have been those on files.
-    private CommitRequest Create() => new(
-        otherwise.IsDefaultOrEmpty || !guards.IsEmpty
-            ? new Transaction(guards, steps, otherwise.IsDefaultOrEmpty ? default : otherwise, StoreLimits.MaxValueBytes)
-            : new Transaction([Guard.Exists(otherwise[0].Key).In(otherwise[0].Keyspace)], steps, otherwise, StoreLimits.MaxValueBytes),
-        default);
+    // The transaction is never performed.
+    private CommitRequest Create() => new(Transaction.CreateShare(guards, steps, otherwise.IsDefaultOrEmpty ? default : otherwise), default);
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -19,6 +20,9 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override string OperationName => "write";
 
     public override bool OutlivesCaller => _plan.Split is not null;
+
+    private bool HasLevel3Form =>
+        transaction.UsesRanges && _plan.Split is null && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Router.Map, _plan.Bucket);
 
     /// <remarks>Validation opens the keyspaces that the steps name. The refusal must be the same whether or not they exist.</remarks>
     public override void RequireEntry(AccessCheck access)
@@ -64,9 +68,19 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
             await router.RequireLevel3Async("A lease of more than one day, of etcd or of Consul", cancellationToken);
         }
 
-        _plan = await (transaction.NeedsOrdering
-            ? WritePlanner.PlanOrderedAsync(router, OrderedTranslation.Translate(transaction), cancellationToken)
-            : WritePlanner.PlanAsync(router, transaction, cancellationToken));
+        _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken);
+        if (HasLevel3Form)
+        {
+            await router.RequireLevel3Async("A transaction with ranges", cancellationToken);
+        }
+        else if (transaction.UsesRanges || _plan.Split?.Shares[0].Transaction.UsesRanges == true)
+        {
+            await router.Environment.RequireLevel4Async("Combining a range with increments, locks, leases, files or other buckets", cancellationToken);
+        }
+        else if (transaction.HasOtherwise && _plan.Split is not null)
+        {
+            await router.Environment.RequireLevel4Async("An else branch over several buckets", cancellationToken);
+        }
     }
 
     public override void RequireAccess(AccessCheck access)
@@ -74,7 +88,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         access.OwnId(identity.Id);
         if (_plan.Keyspaces is null)
         {
-            RequireAccess(access.In(_plan.Router.CheckedKeyspace), transaction.NeedsOrdering ? transaction : _plan.Transaction);
+            RequireAccess(access.In(_plan.Router.CheckedKeyspace), _plan.Transaction);
         }
 
         foreach (var (router, steps) in _plan.Keyspaces ?? [])
@@ -97,7 +111,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     }
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        transaction.NeedsOrdering ? WriteOrderedAsync(context, cancellationToken) : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
+        HasLevel3Form ? WriteRangesAsync(context, cancellationToken) : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
 
@@ -107,9 +121,20 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
     protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.Environment.ThrottledWrite());
 
-    private async ValueTask<StoreReply<WriteResult>> WriteOrderedAsync(RequestContext context, CancellationToken cancellationToken)
+    /// <summary>Performs a transaction that is stored as an ordered one until the upgrade to level 4 is finalized.</summary>
+    private async ValueTask<StoreReply<WriteResult>> WriteRangesAsync(RequestContext context, CancellationToken cancellationToken)
     {
-        var reply = await _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
+        // A mismatch can mean that the first attempt came before the upgrade, and is remembered in the older form.
+        var router = _plan.Router;
+        if (router.Environment.Client.FeatureFloor >= FeatureLevels.Trimming
+            && await router.Writer.WriteAsync(_plan, identity, context, cancellationToken) is
+            { Result.Status: not (WriteStatus.IdempotencyMismatch or WriteStatus.NotUpgraded) } answer)
+        {
+            return answer;
+        }
+
+        var plan = await WritePlanner.PlanOrderedAsync(router, OrderedTranslation.Translate(_plan.Transaction), cancellationToken);
+        var reply = await router.Writer.WriteAsync(plan, identity, context, cancellationToken);
         return reply with { Result = OrderedTranslation.TranslateBack(transaction, reply.Result) };
     }
 
@@ -134,7 +159,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
                 access.HeldLock(guard.Key);
                 break;
             case GuardKind.CompareRange:
-                access.Records(StoreAction.Scan, guard.Range ?? KeyRange.Of(guard.Key.Namespace, guard.Key.Bytes));
+                access.Records(StoreAction.Scan, guard.Keys);
                 break;
             default:
                 access.Record(StoreAction.Read, guard.Key);
@@ -152,7 +177,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
         if (step.Kind is OperationKind.GetRange or OperationKind.DeleteRange)
         {
-            access.Records(step.IsRead ? StoreAction.Scan : StoreAction.DeleteRange, step.Range ?? KeyRange.Of(step.Key.Namespace, step.Key.Bytes));
+            access.Records(step.IsRead ? StoreAction.Scan : StoreAction.DeleteRange, step.Keys);
             return;
         }
 

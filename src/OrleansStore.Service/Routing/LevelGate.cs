@@ -2,7 +2,7 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>Refuses the features of level 3 in a store whose upgrade is not finalized.</summary>
+/// <summary>Refuses newer features in a store whose upgrade is not finalized.</summary>
 internal static class LevelGate
 {
     // A new store reaches its feature level a moment after it begins to serve.
@@ -15,16 +15,20 @@ internal static class LevelGate
     /// <param name="subject">The action that needs the level, as the start of a sentence.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public static async ValueTask RequireAsync(IStoreStatusSource status, TimeProvider time, string subject, CancellationToken cancellationToken)
+    public static ValueTask RequireAsync(IStoreStatusSource status, TimeProvider time, string subject, CancellationToken cancellationToken) =>
+        RequireAsync(status, time, FeatureLevels.Restore, subject, cancellationToken);
+
+    /// <summary>Completes when the data are at the given level.</summary>
+    public static async ValueTask RequireAsync(IStoreStatusSource status, TimeProvider time, ushort level, string subject, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        while (await status.GetVersionAsync() is { Level: < FeatureLevels.Restore } version)
+        while (await status.GetVersionAsync() is var version && version.Level < level)
         {
             if (version.RisesAt is not null || time.GetElapsedTime(started) > Timeout)
             {
                 throw new StoreException(
                     ErrorCode.NotUpgraded,
-                    $"{subject} needs feature level {FeatureLevels.Restore}, but the data are at level {version.Level}. Finalize the upgrade first.");
+                    $"{subject} needs feature level {level}, but the data are at level {version.Level}. Finalize the upgrade first.");
             }
 
             await Task.Delay(Interval, time, cancellationToken);

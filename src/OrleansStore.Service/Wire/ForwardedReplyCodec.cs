@@ -19,7 +19,7 @@ namespace OrleansStore.Service.Wire;
 /// Read      read result (ResultCodec)
 /// Page      page (ResultCodec)
 /// History   history (HistoryCodec)
-/// Vote      status 1 | time of the bucket 8, Unix milliseconds | write result (ResultCodec)
+/// Vote      status 1, or 5 for an objection (feature level 5) | time of the bucket 8, Unix milliseconds | write result (ResultCodec)
 /// Query     write result (ResultCodec)
 /// Cut       answer (CutCodec)
 /// NotSent   nothing; no leader
@@ -28,6 +28,7 @@ namespace OrleansStore.Service.Wire;
 /// </remarks>
 public static class ForwardedReplyCodec
 {
+    private const byte Objection = 5;
     private const byte WithLeader = 1;
     private const byte WithExpiry = 2;
     private const byte WithApplied = 4;
@@ -113,9 +114,10 @@ public static class ForwardedReplyCodec
 
     private static Vote ReadVote(ref WireReader reader)
     {
-        var status = (VoteStatus)reader.Enum("vote", (byte)VoteStatus.No);
+        var status = reader.Enum("vote", Objection);
         var time = reader.Time("time of a bucket", allowZero: true);
-        return new Vote(status, ResultCodec.ReadWrite(ref reader), time);
+        var result = ResultCodec.ReadWrite(ref reader);
+        return status == Objection ? new Vote(VoteStatus.No, result, time) { IsObjection = true } : new Vote((VoteStatus)status, result, time);
     }
 
     private static CallResult Answered(BucketReply reply) => new(CallStatus.Answered, reply);
@@ -171,7 +173,7 @@ public static class ForwardedReplyCodec
                 HistoryCodec.Write(ref writer, answer.History!);
                 break;
             case ReplyKind.Vote:
-                writer.Byte((byte)answer.Vote!.Status);
+                writer.Byte(answer.Vote!.IsObjection ? Objection : (byte)answer.Vote.Status);
                 writer.Fixed64((ulong)answer.Vote.Time.UnixMilliseconds);
                 ResultCodec.Write(ref writer, answer.Vote.Result);
                 break;

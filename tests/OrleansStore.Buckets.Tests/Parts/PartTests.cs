@@ -293,7 +293,7 @@ public sealed class PartTests
     [Fact]
     public void Part_HasNoSecondBranch_AndNoLocksLeasesOrRangesOfItsOwn()
     {
-        Assert.False(TransactionPart.CanBePart(new Transaction([Guard.Exists(Make.Key("a"))], [Make.Put("a", "1")], otherwise: [])));
+        Assert.True(TransactionPart.CanBePart(new Transaction([Guard.Exists(Make.Key("a"))], [Make.Put("a", "1")], otherwise: [])));
         Assert.False(TransactionPart.CanBePart(Transaction.Of(Operation.DeleteRange(Make.Key("a")))));
         Assert.False(TransactionPart.CanBePart(Transaction.Of(Operation.Grant(new LeaseId(1), TimeSpan.FromSeconds(5)))));
         Assert.False(TransactionPart.CanBePart(Transaction.Of(Operation.Lock(new LockToken(Make.Key("job"), Revision.None, 1), TimeSpan.FromSeconds(1)))));

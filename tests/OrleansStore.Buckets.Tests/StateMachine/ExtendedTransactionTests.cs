@@ -94,11 +94,9 @@ public sealed class ExtendedTransactionTests
     }
 
     [Fact]
-    public void DeleteRange_StandsAlone_AndLeavesTheStoresOwnRecords()
+    public void DeleteRange_LeavesTheStoresOwnRecords()
     {
-        Assert.Throws<ArgumentException>(() => new Transaction([], [Operation.DeleteRange(Make.Key("p/")), Make.Put("p/a", "v")]));
-        Assert.Throws<ArgumentException>(
-            () => new Transaction([Guard.Exists(Make.Key("a"))], [Operation.DeleteRange(Make.Key("p/"))], otherwise: [Make.Put("p/a", "v")]));
+        Assert.Throws<ArgumentException>(() => Transaction.Of(Operation.DeleteRange(new KeyRange(NamespaceId.System))));
         Assert.Throws<ArgumentException>(() => Operation.DeleteRange(new StoreKey(NamespaceId.System, Make.Value("p"))));
     }
 

@@ -7,7 +7,7 @@ using OrleansStore.Buckets.Tests.Ordered;
 namespace OrleansStore.Buckets.Tests.StateMachine;
 
 /// <summary>Stored logs must replay to the same results, events and states in every release, or replicas diverge during an upgrade.</summary>
-/// <remarks>The digests were recorded with the three evaluators of release 0.3. Never record them again to make a change of the product pass.</remarks>
+/// <remarks>The digests were recorded with the separate evaluator that each form once had. Never record them again to make a change pass.</remarks>
 [Trait("Category", "Property")]
 public sealed class StoredLogTests
 {

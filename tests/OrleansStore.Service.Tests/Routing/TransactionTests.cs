@@ -157,8 +157,8 @@ public sealed class TransactionTests : IDisposable
     [Fact]
     public void Transaction_IsRefused_WhenItSaysWhatOnlyOneBucketCanDo()
     {
-        var branching = new Transaction([Guard.Exists(_keys[0])], [Put(1, "b")], otherwise: []);
-        Assert.Equal(ErrorCode.CrossBucket, Assert.Throws<StoreException>(() => Write(branching)).Code);
+        var grant = new Transaction([Guard.Exists(_keys[0])], [Put(1, "b"), Operation.Grant(new LeaseId(1), TimeSpan.FromSeconds(5))]);
+        Assert.Equal(ErrorCode.CrossBucket, Assert.Throws<StoreException>(() => Write(grant)).Code);
         Assert.Empty(_fixture.Copies);
     }
 

@@ -127,7 +127,18 @@ public abstract class RangeBehaviour
 
         Assert.Equal(1, Assert.IsType<WriteOutcome.PreconditionFailed>(outcome).FailedGuard);
         Assert.Equal(2, (await Store.CountAsync(_prefix)).Count);
-        Assert.Throws<ArgumentException>(() => Store.Transact().Increment(Key("n")).Then(Operation.DeleteRange(Range("a", "b"))).Build());
+    }
+
+    [Fact]
+    public async Task Transaction_CombinesARange_WithIncrementsOfAnyBucket()
+    {
+        await FillAsync("a", "b");
+
+        var outcome = await Store.Transact().Increment(Key("n")).Increment(StoreKey.FromText(TestKeys.Unique()), 5)
+            .Then(Operation.DeleteRange(Range("a", "c")).In("default")).CommitAsync();
+
+        Assert.Equal([1, 5, 2], Assert.IsType<WriteOutcome.Applied>(outcome).Results.Select(static step => step.Number));
+        Assert.Equal(1, (await Store.CountAsync(_prefix)).Count);
     }
 
     private StoreKey Key(string name) => StoreKey.FromText(_prefix + name);

@@ -119,16 +119,18 @@ public abstract partial class StoreBehaviour
     }
 
     [ContractFact]
-    public async Task Transaction_OverSeveralBuckets_HasNoSecondBranch()
+    public async Task Transaction_OverSeveralBuckets_TakesEitherBranch()
     {
-        var builder = Store.Transact().When(Guard.Exists(Key("spread0"))).Else(Operation.Delete(Key("spread0")));
+        var builder = Store.Transact().When(Guard.NotExists(Key("spread0"))).Else(Operation.Delete(Key("spread0")));
         for (var i = 0; i < Spread; i++)
         {
             builder.Put(Key($"spread{i}"), "x");
         }
 
-        var e = await Assert.ThrowsAsync<StoreException>(async () => await builder.CommitAsync());
-        Assert.Equal((ErrorCode.CrossBucket, false), (e.Code, e.IsTransient));
+        foreach (var succeeds in new[] { true, false, true })
+        {
+            Assert.Equal(succeeds, Assert.IsType<WriteOutcome.Applied>(await builder.CommitAsync()).Succeeded);
+        }
     }
 
     [ContractFact]

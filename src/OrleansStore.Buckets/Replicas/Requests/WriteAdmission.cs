@@ -29,7 +29,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>
         State.IsClosedFor(transaction) ? WriteStatus.Unavailable
-        : transaction.NeedsCoordination || RestoreStep.IsStep(transaction) ? FindUnsupported(transaction)
+        : transaction.NeedsCoordination || RestoreStep.IsStep(transaction) ? FindUnsupported(transaction, LevelOf(transaction))
         : null;
 
     /// <summary>Returns the reason the bucket cannot vote on its part of a cross-bucket transaction, or null if it can.</summary>
@@ -41,7 +41,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
         }
 
         // A retry of a request that has committed, or may commit, must learn that outcome instead of failing on the quota.
-        return FindUnsupported(part.Transaction) ?? (ExceedsQuota(request, part.Transaction) && !State.Knows(part) ? WriteStatus.QuotaExceeded : null);
+        return FindUnsupported(part.Transaction, part.NeedsLevel4 ? FeatureLevels.Trimming : LevelOf(part.Transaction))
+            ?? (ExceedsQuota(request, part.Transaction) && !State.Knows(part) ? WriteStatus.QuotaExceeded : null);
     }
 
     private static bool IsExempt(Transaction transaction) =>
@@ -51,7 +52,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     private static bool CountsForQuota(Operation operation) =>
         operation.Key.Namespace != NamespaceId.System && !(operation.Key.Namespace == NamespaceId.Fronts && operation.Owner is not null);
 
-    private static ushort LevelOf(Transaction transaction) => TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
+    private static ushort LevelOf(Transaction transaction) =>
+        transaction.UsesRanges ? FeatureLevels.Trimming : TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
 
     private bool NeedsCapacity(Transaction transaction, WriteStatus shortage) =>
         shortage == WriteStatus.MemoryFull ? StateGrowth.Grows(State, transaction) : !StateGrowth.OnlyDeletes(State, transaction);
@@ -60,8 +62,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     private WriteStatus ThrottleIfHandingOver(WriteStatus shortage) => leadership.ExpectsSuccessor() ? WriteStatus.Throttled : shortage;
 
     // This checks the store-wide floor, not just this bucket's level, because the other participants of a transaction must also support the protocol.
-    private WriteStatus? FindUnsupported(Transaction transaction) =>
-        settings.LevelOfProposals < LevelOf(transaction) ? WriteStatus.NotUpgraded
+    private WriteStatus? FindUnsupported(Transaction transaction, ushort level) =>
+        settings.LevelOfProposals < level ? WriteStatus.NotUpgraded
         : State.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
         : null;
 }

@@ -19,6 +19,9 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>The revision of the last change.</summary>
     public Revision Revision { get; private set; } = revision;
 
+    /// <summary>The revision that <see cref="BeginChange"/> would return.</summary>
+    public Revision RevisionOfNextChange => _isRevisionOpen ? Revision : Revision.Next;
+
     public HistoryLog History { get; } = new();
 
     /// <summary>Whether a command has begun and not ended. It stays true if the command throws.</summary>

@@ -15,7 +15,7 @@ namespace OrleansStore.Buckets.StateMachine.Changes;
 /// </remarks>
 internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox)
 {
-    public OperationOutcome Put(Operation put)
+    public OperationOutcome Put(Operation put, RecordExtension extension = default)
     {
         var replaces = records.Reader.TryGet(put.Key, out var previous);
         var isSilent = IsSilent(put.Key, put.Value.Span);
@@ -32,7 +32,8 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
             create: replaces ? previous.CreateRevision : revision,
             modify: revision,
             version: replaces && !isSilent ? previous.Version + 1 : 1,
-            settings.ExpiryOf(put).EndsAt(journal.Time));
+            settings.ExpiryOf(put).EndsAt(journal.Time),
+            extension);
         records.Put(record);
         journal.Add(ChangeKind.Put, record, previous, isSilent);
         FollowPut(put.Key, replaces);

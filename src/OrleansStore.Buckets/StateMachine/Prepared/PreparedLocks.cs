@@ -25,7 +25,7 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
     /// <summary>Returns the prepared parts that change a key in a range, directly or through the trash entries that they will cause.</summary>
     public ImmutableArray<PartId> FindChanges(KeyRange range) =>
         [.. parts.Prepared
-            .Where(prepared => prepared.Part.Transaction.Operations.Any(operation => !operation.IsRead && (range.Contains(operation.Key)
+            .Where(prepared => prepared.Part.Transaction.AllOperations.Any(operation => !operation.IsRead && (KeyLocks.Overlap(range, operation.Keys)
                 || (range.Namespace.BelongsToFiles && records.Reader.TryGet(operation.Key, out var ended)
                     && range.Contains(TrashRule.KeyOf(ended, operation))))))
             .Select(static prepared => prepared.Part.Id)];
@@ -59,7 +59,7 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
     }
 
     private bool UsesLockedRecordDueBy(Transaction transaction, WallTime time) =>
-        transaction.Guards.Select(static guard => guard.Key).Concat(transaction.Operations.Select(static operation => operation.Key))
+        transaction.Guards.Select(static guard => guard.Key).Concat(transaction.AllOperations.Select(static operation => operation.Key))
             .Any(key => parts.Locks.IsLocked(key) && records.Reader.TryGet(key, out var record) && record.ExpiresAt <= time);
 
     private bool EndsLockedRecords(Transaction transaction)

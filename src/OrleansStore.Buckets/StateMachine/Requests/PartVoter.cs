@@ -12,7 +12,7 @@ namespace OrleansStore.Buckets.StateMachine.Requests;
 /// <summary>Votes on this bucket's parts of cross-bucket transactions, and commits or aborts them.</summary>
 /// <remarks>A transaction commits if and only if all its buckets vote yes. Every vote is in a replicated log, so no coordinator is needed.</remarks>
 internal sealed class PartVoter(
-    ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, KeyspaceSeal seal, Preconditions preconditions, StepRunner steps,
+    ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, KeyspaceSeal seal, Preconditions preconditions,
     TransactionRunner transactions, BackupLoader loader)
 {
     /// <summary>Whether an earlier attempt of a part's request is prepared or answered.</summary>
@@ -26,7 +26,7 @@ internal sealed class PartVoter(
     public Vote? FindVote(PartId id, TransactionPart? part = null) => parts.Find(id) switch
     {
         null => null,
-        PartState.Prepared => CreateVote(VoteStatus.Yes, steps.Predict(parts.FindPrepared(id)!.Part.Transaction)),
+        PartState.Prepared => CreateVote(VoteStatus.Yes, Predict(parts.FindPrepared(id)!.Part)),
         PartState.Refused => CreateVote(VoteStatus.No, FindAnswer(part) ?? new WriteResult(WriteStatus.Throttled, journal.Revision)),
         _ => CreateVote(VoteStatus.Committed, FindAnswer(part) ?? new WriteResult(WriteStatus.RequestExpired, journal.Revision)),
     };
@@ -78,20 +78,9 @@ internal sealed class PartVoter(
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.KeyspaceDeleting, journal.Revision));
         }
 
-        var answer = preconditions.FindRejection(part.Transaction)
-            ?? (preconditions.FindLeaseObstacle(part.Transaction, part.Transaction.Operations) is { } obstacle
-                ? new WriteResult(obstacle, journal.Revision)
-                : steps.Predict(part.Transaction));
-        if (answer.Status != WriteStatus.Applied)
+        if (!TryConfirm(part, out var answer))
         {
-            // Remember the rejection so that it binds all attempts. Otherwise another attempt could commit after the caller saw a guard fail. An unknown lease
-            // is the exception, because the router registers it and retries.
-            if (answer.Status != WriteStatus.LeaseEnded)
-            {
-                requests.Remember(part.Identity, part.Content, answer);
-            }
-
-            return Refuse(part.Id, isInTime, answer);
+            return Reject(part, answer);
         }
 
         requests.Open(part.Identity);
@@ -133,6 +122,56 @@ internal sealed class PartVoter(
     /// <summary>Reserves a slot for the result of each prepared part, so that the part can commit even if the tables of results fill up.</summary>
     public void ReserveAnswers() => requests.Reserve(parts.CountPending(RequestIdForm.Session), parts.CountPending(RequestIdForm.Opaque));
 
+    /// <summary>Whether the bucket's records agree with the outcome that an attempt presumes.</summary>
+    /// <param name="part">The part.</param>
+    /// <param name="answer">The result of the part if they do, and otherwise the reason to vote no.</param>
+    private bool TryConfirm(TransactionPart part, out WriteResult answer)
+    {
+        var (transaction, presumed, succeeded) = (part.Transaction, part.Presumed, !part.Presumed.TakesOtherwise);
+        var rejection = preconditions.FindRejection(transaction);
+        if (rejection is not null && (succeeded || rejection.Status == WriteStatus.LockLost))
+        {
+            answer = rejection;
+            return false;
+        }
+
+        answer = preconditions.FindLeaseObstacle(transaction, succeeded) ?? transactions.Predict(transaction, succeeded);
+        if ((presumed.HasFalseGuard && rejection is null) || (presumed.OwnFailure is { } failure && failure != BranchFailure.Of(answer)))
+        {
+            answer = new WriteResult(WriteStatus.Throttled, journal.Revision);
+            return false;
+        }
+
+        answer = presumed.Rejection?.ToResult(journal.Revision) ?? answer;
+        return presumed.Rejection is not null || answer.Status == WriteStatus.Applied;
+    }
+
+    private WriteResult Predict(TransactionPart part) =>
+        part.Presumed.Rejection?.ToResult(journal.Revision) ?? transactions.Predict(part.Transaction, succeeded: !part.Presumed.TakesOtherwise);
+
+    private Vote Reject(TransactionPart part, WriteResult reason)
+    {
+        // One bucket cannot know which of two branches counts. Only a lost lock fails both.
+        if (part.Transaction.HasOtherwise && reason.Status != WriteStatus.LockLost)
+        {
+            parts.Refuse(part.Id);
+            return new Vote(VoteStatus.No, reason, journal.Time) { IsObjection = true };
+        }
+
+        // Remember the rejection so that it binds all attempts. Otherwise another attempt could commit after the caller saw a guard fail.
+        Remember(part, reason);
+        return Refuse(part.Id, isInTime: true, reason);
+    }
+
+    private void Remember(TransactionPart part, WriteResult answer)
+    {
+        // An unknown lease is not final, because the router registers it and retries.
+        if (answer.Status != WriteStatus.LeaseEnded)
+        {
+            requests.Remember(part.Identity, part.Content, answer);
+        }
+    }
+
     private Vote CommitOrAbort(PreparedPart prepared, PartVerdict verdict)
     {
         var part = prepared.Part;
@@ -143,15 +182,16 @@ internal sealed class PartVoter(
             return CreateVote(VoteStatus.No, new WriteResult(WriteStatus.Throttled, journal.Revision));
         }
 
-        var answer = steps.Perform(part.Transaction.Operations);
-        Invariant.Check(answer.Status == WriteStatus.Applied, $"a prepared part is {answer.Status}");
+        var rejection = part.Presumed.Rejection?.ToResult(journal.Revision);
+        var answer = rejection ?? transactions.Perform(part.Transaction, succeeded: !part.Presumed.TakesOtherwise);
+        Invariant.Check(rejection is not null || answer.Status == WriteStatus.Applied, $"a prepared part is {answer.Status}");
         parts.Commit(prepared);
         ReserveAnswers();
 
         // The session may have ended, or its client may already have learned of the commit from the votes.
         if (requests.Awaits(part.Identity.Id))
         {
-            requests.Remember(part.Identity, part.Content, answer);
+            Remember(part, answer);
         }
 
         return CreateVote(VoteStatus.Committed, answer);

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
@@ -43,7 +42,7 @@ internal sealed class Preconditions(BucketSettings settings, ChangeJournal journ
             : null;
     }
 
-    public bool HasLostLock(Transaction transaction)
+    private bool HasLostLock(Transaction transaction)
     {
         foreach (var guard in transaction.Guards)
         {
@@ -57,8 +56,10 @@ internal sealed class Preconditions(BucketSettings settings, ChangeJournal journ
     }
 
     /// <summary>Returns the reason the steps of a branch that use leases cannot be performed, or null if they can.</summary>
-    public WriteStatus? FindLeaseObstacle(Transaction transaction, ImmutableArray<Operation> branch) =>
-        transaction.UsesLeases && settings.FeatureLevel >= FeatureLevels.Coordination ? leases.FindObstacle(branch) : null;
+    public WriteResult? FindLeaseObstacle(Transaction transaction, bool succeeded) =>
+        transaction.UsesLeases && settings.FeatureLevel >= FeatureLevels.Coordination && leases.FindObstacle(transaction.BranchOf(succeeded)) is { } obstacle
+            ? new WriteResult(obstacle, journal.Revision)
+            : null;
 
     private bool Holds(Guard guard)
     {
@@ -72,14 +73,15 @@ internal sealed class Preconditions(BucketSettings settings, ChangeJournal journ
             return journal.Time < guard.Deadline;
         }
 
-        if (guard.Kind is GuardKind.Compare or GuardKind.CompareRange)
+        if (guard.Kind == GuardKind.CompareRange)
         {
-            return Compares.Hold(records.Reader, guard);
+            return FieldComparison.Of(guard).Holds(records.Reader.Range(guard.Keys));
         }
 
         var exists = records.Reader.TryGet(guard.Key, out var record);
         return guard.Kind switch
         {
+            GuardKind.Compare => FieldComparison.Of(guard).Holds(exists ? record : default),
             GuardKind.Exists => exists,
             GuardKind.NotExists => !exists,
             GuardKind.RevisionIn => exists && guard.Revisions.Contains(record.ModifyRevision),

@@ -17,14 +17,17 @@ internal sealed class QueryRunner(ChangeJournal journal, RecordTable records, Tr
             : transactions.Run(transaction);
     }
 
-    /// <summary>Whether a range that a transaction compares or counts has more than <see cref="StoreLimits.MaxRangeRecords"/> records.</summary>
+    /// <summary>Whether the ranges that a transaction compares or counts have too many records.</summary>
     /// <remarks>
     /// The leader checks this before it proposes, and the check is not repeated at apply time. The limit only bounds the replicas' work, so a few extra records
     /// do no harm.
     /// </remarks>
-    public bool HasTooLargeRange(Transaction transaction) => transaction.IsExtended && (
-        transaction.Guards.Any(guard => guard.Kind == GuardKind.CompareRange && guard.Field != CompareField.Count && IsTooLarge(guard.Key))
-        || transaction.AllOperations.Any(step => step.Kind == OperationKind.GetRange && step.Limit == 0 && IsTooLarge(step.Key)));
+    public bool HasTooLargeRange(Transaction transaction) => transaction.UsesRanges
+        ? transaction.Guards.Where(VisitsRange).Sum(guard => (long)records.Reader.CountIn(guard.Keys)) > OrderedTransaction.MaxVisitedRecords
+        : transaction.IsExtended && (transaction.Guards.Any(guard => VisitsRange(guard) && IsTooLarge(guard.Key))
+            || transaction.AllOperations.Any(step => step.IsCount && IsTooLarge(step.Key)));
+
+    private static bool VisitsRange(Guard guard) => guard.Kind == GuardKind.CompareRange && guard.Field != CompareField.Count;
 
     private bool IsTooLarge(StoreKey prefix) => records.Reader.Range(prefix).Skip(StoreLimits.MaxRangeRecords).Any();
 

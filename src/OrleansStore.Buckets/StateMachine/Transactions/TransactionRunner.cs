@@ -1,94 +1,152 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.Steps;
 
 namespace OrleansStore.Buckets.StateMachine.Transactions;
 
-/// <summary>Runs a transaction of any form on the records. It does not look at request ids or at the locks of prepared parts.</summary>
+/// <summary>Runs a transaction of any form: decodes it to a plan, evaluates and applies that, and returns the result in the form of the request.</summary>
+/// <remarks>It does not look at request ids or at the locks of prepared parts.</remarks>
 internal sealed class TransactionRunner(
-    ChangeJournal journal, RecordTable records, RecordWriter writer, Preconditions preconditions, StepRunner steps, OrderedRunner ordered)
+    BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases, Preconditions preconditions, PlanApplier applier)
+    : IEvaluatedBucket
 {
+    public Revision CompactionMark => records.Own.CompactionMark;
+
     public WriteResult Run(Transaction transaction)
     {
-        if (transaction.IsExtended)
+        if (transaction.Ordered is { } ordered)
         {
-            return transaction.Ordered is { } inOrder ? ordered.Run(inOrder) : RunExtended(transaction);
+            return Run(Plan.Of(ordered));
         }
 
-        if (preconditions.FindRejection(transaction) is { } rejection)
+        var rejection = preconditions.FindRejection(transaction);
+        if (rejection is not null && !(transaction.HasOtherwise && rejection.Status == WriteStatus.PreconditionFailed))
         {
             return rejection;
         }
 
-        if (transaction.Operations is [{ Kind: OperationKind.Lock } request])
-        {
-            return TakeLock(request);
-        }
-
-        if (preconditions.FindLeaseObstacle(transaction, transaction.Operations) is { } obstacle)
-        {
-            return new WriteResult(obstacle, journal.Revision);
-        }
-
-        var outcomes = ImmutableArray.CreateBuilder<OperationOutcome>(transaction.Operations.Length);
-        var missing = 0;
-        foreach (var operation in transaction.Operations)
-        {
-            var outcome = operation.Kind == OperationKind.Put ? writer.Put(operation) : writer.Delete(operation.Key, operation);
-            missing += outcome == OperationOutcome.Missing ? 1 : 0;
-            outcomes.Add(outcome);
-        }
-
-        // NotFound means that every operation found its key missing. A transaction with only guards counts as applied.
-        var status = missing > 0 && missing == outcomes.Count ? WriteStatus.NotFound : WriteStatus.Applied;
-        return new WriteResult(status, journal.Revision) { Operations = outcomes.MoveToImmutable() };
+        var result = preconditions.FindLeaseObstacle(transaction, succeeded: rejection is null) ?? Perform(transaction, succeeded: rejection is null);
+        return transaction.IsNotFound(result.Operations.AsSpan()) ? result with { Status = WriteStatus.NotFound } : result;
     }
 
-    /// <summary>Adds the results of its reads, which are not stored, to the remembered result of a transaction.</summary>
+    /// <summary>Performs all steps of a branch, or none if one of them fails. The caller has checked the guards and leases.</summary>
+    public WriteResult Perform(Transaction transaction, bool succeeded) =>
+
+        // A single put or delete cannot fail, so it needs no plan.
+        !transaction.UsesRanges && transaction.BranchOf(succeeded) is [{ Kind: OperationKind.Put or OperationKind.Delete } only]
+            ? Applied([applier.Write(only)], [], succeeded)
+            : RunBranch(transaction, succeeded, applies: true);
+
+    /// <summary>Computes the result of <see cref="Perform"/> without changing anything. It cannot change while the keys are locked.</summary>
+    public WriteResult Predict(Transaction transaction, bool succeeded) => RunBranch(transaction, succeeded, applies: false);
+
+    /// <summary>Adds the records, which are not stored, to the remembered result of a transaction. They are read from the state before it.</summary>
     public WriteResult ReadAgain(Transaction transaction, WriteResult answer) => transaction.Ordered is { } original && answer.Ordered is { } remembered
-        ? ordered.Replay(original, answer, remembered)
-        : steps.ReadAgain(transaction, answer);
+        ? answer with { Ordered = ReplaySteps(original, answer, remembered with { CompactionMark = CompactionMark, LacksRecords = false }) }
+        : ReplayReads(transaction, answer);
 
-    private WriteResult RunExtended(Transaction transaction)
+    WriteStatus? IEvaluatedBucket.FindAttachObstacle(LeaseId lease, StoreKey key) => leases.FindAttachObstacle(lease, key);
+
+    bool IEvaluatedBucket.IsLockFree(Operation request) => LockQueue.Of(records.Reader, request.Key).HasCapacityFor(request.Permits);
+
+    Expiry IEvaluatedBucket.ExpiryOf(Operation put) => settings.ExpiryOf(put);
+
+    // Release 0.2 gives a permanent record the default time to live, and all replicas must compute the same state.
+    Expiry IEvaluatedBucket.KeepExpiry(PackedRecord record) =>
+        record.ExpiresAt is { } end ? Expiry.At(end) : settings.FeatureLevel >= FeatureLevels.Restore ? Expiry.Permanent : Expiry.Never;
+
+    RecordsAsOf? IEvaluatedBucket.ReadPast(Revision revision, KeyRange range) =>
+        RecordsAsOf.At(records.Reader, journal.History.Current, revision, range, journal.UnloggedEvents);
+
+    private Evaluation Begin(Plan plan) =>
+        new(plan, this, new RecordsAsOf(records.Reader), plan.MayOverlap ? journal.Revision.Next : journal.RevisionOfNextChange, journal.Time);
+
+    private WriteResult Run(Plan plan)
     {
-        if (transaction.UsesLocks && preconditions.HasLostLock(transaction))
+        var (before, evaluation) = (journal.Revision, Begin(plan));
+        var steps = evaluation.Run();
+        if (evaluation.HasFailed)
         {
-            return new WriteResult(WriteStatus.LockLost, journal.Revision);
+            var failures = new OrderedResult(WithoutRecords(steps)) { CompactionMark = CompactionMark };
+            return new WriteResult(WriteStatus.PreconditionFailed, before) { FailedGuard = 0, Ordered = failures };
         }
 
-        var failed = preconditions.FindFailedGuard(transaction);
-        if (failed >= 0 && !transaction.HasOtherwise)
+        applier.Apply(plan, evaluation, outcomes: []);
+        return new WriteResult(WriteStatus.Applied, journal.Revision)
         {
-            return new WriteResult(WriteStatus.PreconditionFailed, journal.Revision) { FailedGuard = failed };
-        }
-
-        var operations = failed < 0 ? transaction.Operations : transaction.Otherwise;
-        if (preconditions.FindLeaseObstacle(transaction, operations) is { } obstacle)
-        {
-            return new WriteResult(obstacle, journal.Revision);
-        }
-
-        if (operations is [{ Kind: OperationKind.DeleteRange } deletion])
-        {
-            return steps.DeleteRange(deletion) with { Succeeded = failed < 0 };
-        }
-
-        var answer = steps.Perform(operations);
-        return answer with { Succeeded = failed < 0 || answer.Status != WriteStatus.Applied };
+            Ordered = new OrderedResult(steps) { HasChanged = journal.Revision != before, CompactionMark = CompactionMark },
+        };
     }
 
-    /// <summary>Adds an entry to the wait queue of a lock. The entry is a record, and deleting it passes the lock to the next entry.</summary>
-    private WriteResult TakeLock(Operation request)
+    private WriteResult RunBranch(Transaction transaction, bool succeeded, bool applies)
     {
-        var isFree = LockQueue.Of(records.Reader, request.Key).HasCapacityFor(request.Permits);
-        var revision = journal.BeginChange();
-        var requested = LockToken.OfKey(request.Key);
-        var entry = new LockToken(requested.Name, revision, requested.Nonce).Key;
-        var value = LockState.Encode(journal.Time, TimeSpan.FromMilliseconds(request.Expiry.Milliseconds), request.Value.Span);
-        var record = PackedRecord.Pack(
-            Operation.Put(entry, value, flags: (uint)request.Permits), create: revision, modify: revision, version: 1, expiresAt: null);
-        writer.Store(record);
-        return new WriteResult(WriteStatus.Applied, revision) { Operations = [isFree ? OperationOutcome.Created : OperationOutcome.Waiting] };
+        var branch = transaction.BranchOf(succeeded);
+        var plan = Plan.Of(transaction, branch);
+        var evaluation = Begin(plan);
+        var steps = evaluation.Run();
+        if (evaluation.HasFailed)
+        {
+            return evaluation.FailedIncrement is var (status, step)
+                ? new WriteResult(status, journal.Revision) { FailedStep = step }
+                : new WriteResult(WriteStatus.RangeTooLarge, journal.Revision);
+        }
+
+        var outcomes = BranchResults.OutcomesOf(branch, steps);
+        if (applies)
+        {
+            applier.Apply(plan, evaluation, outcomes);
+        }
+
+        ImmutableArray<StepResult> data = Array.Exists(outcomes, StepResult.IsGivenWith) ? [.. branch.Zip(steps, BranchResults.DataOf)] : [];
+        return Applied(ImmutableCollectionsMarshal.AsImmutableArray(outcomes), data, succeeded);
     }
+
+    private WriteResult Applied(ImmutableArray<OperationOutcome> outcomes, ImmutableArray<StepResult> steps, bool succeeded) =>
+        new(WriteStatus.Applied, journal.Revision) { Operations = outcomes, Steps = steps, Succeeded = succeeded };
+
+    private OrderedResult ReplaySteps(OrderedTransaction transaction, WriteResult answer, OrderedResult remembered)
+    {
+        if (answer.Status != WriteStatus.Applied || !transaction.ReturnsRecords)
+        {
+            return remembered;
+        }
+
+        var before = remembered.HasChanged ? new Revision(answer.Revision.Value - 1) : answer.Revision;
+        var history = journal.History.Current;
+        var steps = RecordsAsOf.At(records.Reader, history, before, range: null, journal.UnloggedEvents) is { } past
+            ? new Evaluation(Plan.Of(transaction), this, past, before.Next, history.FindTime(answer.Revision) ?? journal.Time) { IsReplay = true }.Run()
+            : [];
+
+        // The steps differ if the history is too short for one of them.
+        return WithoutRecords(steps).SequenceEqual(remembered.Steps) ? remembered with { Steps = steps } : remembered with { LacksRecords = true };
+    }
+
+    private WriteResult ReplayReads(Transaction transaction, WriteResult answer)
+    {
+        var branch = transaction.BranchOf(answer.Succeeded);
+        if (answer.Operations.Length != branch.Length || !answer.Operations.Contains(OperationOutcome.Read))
+        {
+            return answer;
+        }
+
+        var hasChanged = answer.Operations.Zip(answer.Steps).Any(
+            static step => step is not ((OperationOutcome.Read or OperationOutcome.Missing, _) or (OperationOutcome.RangeDeleted, { Number: 0 })));
+        if (RecordsAsOf.Begin(records.Reader, journal.History.Current, answer.Revision, hasChanged, journal.UnloggedEvents) is not { } past)
+        {
+            // A remembered result already marks its reads as compacted.
+            return answer;
+        }
+
+        var plan = Plan.Of(transaction, branch.RemoveAll(static step => !step.IsRead));
+        var reads = new Queue<OrderedStepResult>(new Evaluation(plan, this, past, answer.Revision.Next, journal.Time) { IsReplay = true }.Run());
+        return answer with { Steps = [.. branch.Zip(answer.Steps, (step, stored) => step.IsRead ? BranchResults.DataOf(step, reads.Dequeue()) : stored)] };
+    }
+
+    private static ImmutableArray<OrderedStepResult> WithoutRecords(ImmutableArray<OrderedStepResult> steps) =>
+        ImmutableArray.CreateRange(steps, static step => step.WithoutRecords());
 }

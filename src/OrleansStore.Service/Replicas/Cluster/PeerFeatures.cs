@@ -24,6 +24,9 @@ internal sealed class PeerFeatures(DatacenterId local, IPeerLinks links)
     // The first link level that supports increments with an expiry, files and backups.
     private const uint FilesLevel = 4;
 
+    // The first link level that supports ranges in any transaction, and a second branch over several buckets.
+    private const uint CombinedStepsLevel = 5;
+
     public static bool NeedsCoordination(BucketRequest request) =>
         request is WriteRequest { Transaction.NeedsCoordination: true } or PartRequest or QueryRequest;
 
@@ -38,6 +41,8 @@ internal sealed class PeerFeatures(DatacenterId local, IPeerLinks links)
 
     public bool CanRead(DatacenterId to, BucketRequest request) => to == local || links.FeatureLevelOf(to) >= request switch
     {
+        WriteRequest { Transaction.UsesRanges: true } or QueryRequest { Transaction.UsesRanges: true } => CombinedStepsLevel,
+        PartRequest { Command: PrepareCommand { Part.NeedsLevel4: true } } => CombinedStepsLevel,
         CutRequest => FilesLevel,
         WriteRequest write when TransactionCodec.NeedsLevel3(write.Transaction) => FilesLevel,
         PartRequest { Command: PrepareCommand prepare } when TransactionCodec.NeedsLevel3(prepare.Part.Transaction) => FilesLevel,

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Routing.Transactions;
@@ -65,29 +66,23 @@ internal static class WritePlanner
     }
 
     /// <summary>Returns the steps that are in one keyspace, with its name removed from them.</summary>
-    /// <exception cref="StoreException">
-    /// Two steps change the same key, one with and one without the keyspace name. Or the transaction has an else branch and spans keyspaces.
-    /// </exception>
+    /// <exception cref="StoreException">Two steps change the same key, one with and one without the keyspace name.</exception>
     private static Transaction SelectSteps(Transaction transaction, Func<string?, bool> isHere)
     {
-        if (transaction.HasOtherwise
-            && !(transaction.Guards.All(guard => isHere(guard.Keyspace)) && transaction.AllOperations.All(operation => isHere(operation.Keyspace))))
-        {
-            throw new StoreException(ErrorCode.CrossBucket, "A transaction over several keyspaces cannot have an else branch.");
-        }
-
         try
         {
-            return new Transaction(
+            return Transaction.CreateShare(
                 [.. transaction.Guards.Where(guard => isHere(guard.Keyspace)).Select(static guard => guard.In(null))],
-                [.. transaction.Operations.Where(operation => isHere(operation.Keyspace)).Select(static operation => operation.In(null))],
-                transaction.HasOtherwise ? [.. transaction.Otherwise.Select(static operation => operation.In(null))] : default,
-                StoreLimits.MaxValueBytes);
+                Select(transaction.Operations),
+                transaction.HasOtherwise ? Select(transaction.Otherwise) : default);
         }
         catch (ArgumentException reason)
         {
             throw new StoreException(ErrorCode.BadRequest, "Two operations change the same key.", innerException: reason);
         }
+
+        ImmutableArray<Operation> Select(ImmutableArray<Operation> branch) =>
+            [.. branch.Where(operation => isHere(operation.Keyspace)).Select(static operation => operation.In(null))];
     }
 
     /// <summary>Whether all keys of a transaction are in one bucket.</summary>
@@ -101,26 +96,26 @@ internal static class WritePlanner
         var isShared = true;
         foreach (var guard in transaction.Guards)
         {
-            Join(guard.Key, guard.Kind == GuardKind.CompareRange);
+            Join(guard.Key, guard.Range, guard.Kind == GuardKind.CompareRange);
         }
 
         foreach (var operation in transaction.AllOperations)
         {
-            Join(operation.Key, operation.Kind is OperationKind.GetRange or OperationKind.DeleteRange);
+            Join(operation.Key, operation.Range, operation.Kind is OperationKind.GetRange or OperationKind.DeleteRange);
         }
 
         // A transaction has at least one guard or operation.
         first = bucket!.Value;
         return isShared;
 
-        void Join(StoreKey key, bool isPrefix)
+        void Join(StoreKey key, KeyRange? range, bool isRange)
         {
             // Keys are spread by hash: without a partition key a range lies in all buckets.
-            if (isPrefix && map.BucketCount.Value > 1 && !KeyHash.IsFixedBy(key.Namespace, key.Bytes.Span))
+            if (isRange && range?.IsOneKey != true && map.BucketCount.Value > 1 && !KeyHash.IsFixedBy(key.Namespace, (range?.CommonPrefix ?? key.Bytes).Span))
             {
                 throw new StoreException(
                     ErrorCode.CrossBucket,
-                    "The keys of a range are spread over all buckets, unless their prefix names a partition key in braces, such as {cart-7}/.");
+                    "The keys of a range are spread over all buckets, unless its prefix or both bounds name one partition key in braces, such as {cart-7}/.");
             }
 
             var own = map.BucketOf(key.Namespace, key.Bytes.Span);

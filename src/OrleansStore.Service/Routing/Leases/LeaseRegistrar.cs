@@ -24,9 +24,27 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
 
     /// <summary>Registers the bucket of a write with all leases that the write names.</summary>
     /// <returns>The first failure, which is <see cref="WriteStatus.PreconditionFailed"/> if the lease does not exist; null if there is none.</returns>
-    public async ValueTask<WriteResult?> RegisterAsync(PendingWrite write)
+    public ValueTask<WriteResult?> RegisterAsync(PendingWrite write) => RegisterAsync(write, write.Transaction.AllOperations);
+
+    /// <summary>Registers the leases of a write. A lease that has ended is no failure if only the branch that the guards do not choose names it.</summary>
+    private async ValueTask<WriteResult?> RegisterTakenBranchAsync(PendingWrite write)
     {
-        foreach (var lease in LeasesOf(write.Transaction))
+        var failure = await RegisterAsync(write);
+        if (failure is not { Status: WriteStatus.PreconditionFailed } || !write.Transaction.HasOtherwise)
+        {
+            return failure;
+        }
+
+        var guards = Transaction.CreateShare(write.Transaction.Guards, [], otherwise: default, write.Transaction.UsesRanges);
+        var choice = await environment.Caller.CallAsync(write.Plan, new QueryTracker(guards, since: null, environment.Options), write.Context, write.Clock);
+        return choice.Status is WriteStatus.Applied or WriteStatus.PreconditionFailed
+            ? await RegisterAsync(write, write.Transaction.BranchOf(choice.Status == WriteStatus.Applied))
+            : choice;
+    }
+
+    private async ValueTask<WriteResult?> RegisterAsync(PendingWrite write, IEnumerable<Operation> steps)
+    {
+        foreach (var lease in LeasesOf(write.Transaction, steps))
         {
             if (await RegisterBucketAsync(lease, write) is { Status: not WriteStatus.Applied } failure)
             {
@@ -40,7 +58,7 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
     /// <summary>Whether a write that was never applied names an ended lease. A repeated request then gets the same result as the first.</summary>
     private async ValueTask<bool> HasEndedLeaseAsync(PendingWrite write)
     {
-        foreach (var lease in LeasesOf(write.Transaction))
+        foreach (var lease in LeasesOf(write.Transaction, write.Transaction.AllOperations))
         {
             var found = await environment.Caller.CallAsync(
                 routes.ToLeader(routes.BucketOf(lease.Key)), new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options),
@@ -54,16 +72,15 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
         return false;
     }
 
-    private static IEnumerable<LeaseId> LeasesOf(Transaction transaction) => !transaction.UsesLeases ? []
-        : transaction.AllOperations.Where(static step => step.Owner is { Kind: RecordOwnerKind.Lease }).Select(static step => new LeaseId(step.Owner!.Value.Id))
-            .Distinct();
+    private static IEnumerable<LeaseId> LeasesOf(Transaction transaction, IEnumerable<Operation> steps) => !transaction.UsesLeases ? []
+        : steps.Where(static step => step.Owner is { Kind: RecordOwnerKind.Lease }).Select(static step => new LeaseId(step.Owner!.Value.Id)).Distinct();
 
     private async ValueTask<WriteResult> RegisterAndRetryAsync(PendingWrite write, WriteTracker tracker, WriteResult refusal)
     {
         var result = refusal;
         for (var pause = FirstPause; result.Status == WriteStatus.LeaseEnded; pause *= 2)
         {
-            if ((pause == FirstPause || pause >= LongPause) && await RegisterAsync(write) is { } failure)
+            if ((pause == FirstPause || pause >= LongPause) && await RegisterTakenBranchAsync(write) is { } failure)
             {
                 return failure.Status == WriteStatus.PreconditionFailed ? refusal
                     : tracker.MayBeInFlight || failure.Status == WriteStatus.OutcomeUnknown ? tracker.GiveUp()

@@ -88,6 +88,10 @@ internal sealed class RouterEnvironment : IDisposable
     public ValueTask RequireLevel3Async(string subject, CancellationToken cancellationToken) =>
         Client.FeatureFloor >= FeatureLevels.Restore ? default : LevelGate.RequireAsync(Status, Time, subject, cancellationToken);
 
+    /// <summary>As <see cref="RequireLevel3Async"/>, for level 4.</summary>
+    public ValueTask RequireLevel4Async(string subject, CancellationToken cancellationToken) =>
+        Client.FeatureFloor >= FeatureLevels.Trimming ? default : LevelGate.RequireAsync(Status, Time, FeatureLevels.Trimming, subject, cancellationToken);
+
     /// <summary>Whether a majority of a bucket's voters is directly reachable.</summary>
     public bool ReachesMajority(PlacementMap map, BucketId bucket)
     {

@@ -1,15 +1,26 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using OrleansStore.Buckets.Steps;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
-/// <summary>Expresses a <see cref="Transaction"/> as an ordered one with the same meaning, and translates the result back.</summary>
+/// <summary>Expresses a <see cref="Transaction"/> as an ordered one, which is the only stored form with ranges below feature level 4.</summary>
 /// <remarks>
 /// Ordered steps see earlier steps, so the reads of each branch are moved to its front. Ordered conditions treat an empty range as one missing key, so the
 /// comparisons that hold for such a range get an alternative.
 /// </remarks>
 internal static class OrderedTranslation
 {
+    /// <summary>Whether ordered steps can express a transaction whose keys are all in the given bucket.</summary>
+    public static bool CanTranslate(Transaction transaction, PlacementMap map, BucketId bucket) => !transaction.UsesFiles
+        && transaction.Guards.All(static guard => guard.Key.Namespace != NamespaceId.System)
+        && transaction.AllOperations.All(step => step.Key.Namespace != NamespaceId.System && step switch
+        {
+            { Owner: { Kind: RecordOwnerKind.Lease } owner } => map.BucketOf(NamespaceId.System, new LeaseId(owner.Id).Key.Bytes.Span) == bucket,
+            _ => step is { IsRead: true } or { Range: not null } or { Kind: OperationKind.Put or OperationKind.Delete, Owner: null },
+        });
+
     /// <exception cref="ArgumentException">The transaction exceeds a limit of ordered transactions, or names system records.</exception>
     public static OrderedTransaction Translate(Transaction transaction)
     {
@@ -63,19 +74,13 @@ internal static class OrderedTranslation
         OperationKind.Delete => OrderedStep.Delete(step.Key),
         OperationKind.DeleteRange => OrderedStep.Delete(step.Range!.Value),
         OperationKind.Get => OrderedStep.Read(step.Key),
-        OperationKind.GetRange =>
-            OrderedStep.Read(step.Range ?? KeyRange.Of(step.Key.Namespace, step.Key.Bytes), new RangeQuery { Limit = step.Limit, CountOnly = step.Limit == 0 }),
+        OperationKind.GetRange => OrderedStep.Read(step.Keys, new RangeQuery { Limit = step.Limit, CountOnly = step.Limit == 0 }),
         _ => throw new UnreachableException($"A transaction with a range cannot have an operation of kind {step.Kind}."),
     };
 
-    private static (OperationOutcome Outcome, StepResult Result) ResultOf(Operation step, OrderedStepResult result, bool lacksRecords) => step switch
-    {
-        { Kind: OperationKind.Put } => (result.Outcome == StepOutcome.Created ? OperationOutcome.Created : OperationOutcome.Replaced, default),
-        { Kind: OperationKind.Delete } => (result.Count > 0 ? OperationOutcome.Deleted : OperationOutcome.Missing, default),
-        { Kind: OperationKind.DeleteRange } => (OperationOutcome.RangeDeleted, new StepResult { Number = result.Count }),
-        { Kind: OperationKind.GetRange, Limit: 0 } => (OperationOutcome.Read, new StepResult { Number = result.Count }),
-        _ => (OperationOutcome.Read, lacksRecords ? new() { IsCompacted = true } : new StepResult { Records = result.Records, HasMore = result.HasMore }),
-    };
+    private static (OperationOutcome Outcome, StepResult Result) ResultOf(Operation step, OrderedStepResult result, bool lacksRecords) => (
+        BranchResults.OutcomeOf(step, result),
+        lacksRecords && step is { IsRead: true, IsCount: false } ? new StepResult { IsCompacted = true } : BranchResults.DataOf(step, result));
 
     private static int GuardOf(Transaction transaction, int condition) =>
         transaction.Guards.SelectMany(static (guard, index) => ConditionsOf(guard).Select(_ => index)).ElementAt(condition);
@@ -92,7 +97,7 @@ internal static class OrderedTranslation
         GuardKind.Compare when guard is { Field: CompareField.Value, Operator: CompareOperator.NotEqual } =>
             [StepCondition.Missing(guard.Key).Or(Compare(guard, KeyRange.Of(guard.Key)))],
         GuardKind.Compare => [Compare(guard, KeyRange.Of(guard.Key))],
-        GuardKind.CompareRange when (guard.Range ?? KeyRange.Of(guard.Key.Namespace, guard.Key.Bytes)) is var range =>
+        GuardKind.CompareRange when guard.Keys is var range =>
             [guard.Field == CompareField.Count ? Compare(guard, range) : StepCondition.Count(range, CompareOperator.Equal, 0).Or(Compare(guard, range))],
         _ => throw new UnreachableException($"A transaction with a range cannot have a guard of kind {guard.Kind}."),
     };

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Steps;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Routing.Transactions;
@@ -21,15 +22,14 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     /// <exception cref="StoreException">As for one keyspace.</exception>
     public static SplitTransaction Create(Func<string?, PlacementMap> mapOf, Transaction transaction)
     {
-        if (!TransactionPart.CanBePart(transaction))
+        if (transaction.AllOperations.Any(static step => !step.IsRead && step.Key.Namespace == NamespaceId.System))
         {
             throw new StoreException(
-                ErrorCode.CrossBucket,
-                "A transaction over several buckets cannot have an else branch, acquire a lock or grant a lease. " +
-                "Keys share a bucket if they name the same partition key in braces, such as {cart-7}/total.");
+                ErrorCode.CrossBucket, "A transaction over several buckets cannot acquire or release a lock, or grant or revoke a lease. Do that separately.");
         }
 
-        var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations)>();
+        var usesRanges = transaction.UsesRanges || transaction.AllOperations.Any(static step => step.Kind == OperationKind.DeleteRange);
+        var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations, List<int> Otherwise)>();
         for (var i = 0; i < transaction.Guards.Length; i++)
         {
             Of(transaction.Guards[i].Key, transaction.Guards[i].Keyspace).Guards.Add(i);
@@ -40,23 +40,30 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             Of(transaction.Operations[i].Key, transaction.Operations[i].Keyspace).Operations.Add(i);
         }
 
+        for (var i = 0; i < transaction.Otherwise.Length; i++)
+        {
+            Of(transaction.Otherwise[i].Key, transaction.Otherwise[i].Keyspace).Otherwise.Add(i);
+        }
+
         return buckets.Count <= TransactionPart.MaxBuckets
             ? new SplitTransaction(transaction, [.. buckets.Select(bucket => new TransactionShare(
                 bucket.Key,
-                new Transaction(
+                Transaction.CreateShare(
                     [.. bucket.Value.Guards.Select(place => transaction.Guards[place])],
                     [.. bucket.Value.Operations.Select(place => transaction.Operations[place])],
-                    StoreLimits.MaxValueBytes),
+                    transaction.HasOtherwise ? [.. bucket.Value.Otherwise.Select(place => transaction.Otherwise[place])] : default,
+                    usesRanges),
                 [.. bucket.Value.Guards],
-                [.. bucket.Value.Operations]))])
+                [.. bucket.Value.Operations],
+                [.. bucket.Value.Otherwise]))])
             : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in {buckets.Count} buckets, but the limit is {TransactionPart.MaxBuckets}.");
 
-        (List<int> Guards, List<int> Operations) Of(StoreKey key, string? keyspace)
+        (List<int> Guards, List<int> Operations, List<int> Otherwise) Of(StoreKey key, string? keyspace)
         {
             var bucket = mapOf(keyspace).BucketOf(key.Namespace, key.Bytes.Span);
             if (!buckets.TryGetValue(bucket, out var places))
             {
-                buckets.Add(bucket, places = ([], []));
+                buckets.Add(bucket, places = ([], [], []));
             }
 
             return places;
@@ -66,27 +73,29 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     /// <summary>Merges the results of all shares. The outcome is unknown if a share's result is no longer available.</summary>
     /// <param name="results">The results, in the order of the shares.</param>
     /// <param name="revision">The revision of the changes if there is an <see cref="OnlyWriter"/>. Several buckets have no common revision.</param>
-    public WriteResult Merge(IReadOnlyList<WriteResult> results, Revision revision = default)
+    /// <param name="succeeded">Whether the results are those of the first branch.</param>
+    public WriteResult Merge(IReadOnlyList<WriteResult> results, Revision revision = default, bool succeeded = true)
     {
-        var outcomes = new OperationOutcome[Whole.Operations.Length];
+        var outcomes = new OperationOutcome[Whole.BranchOf(succeeded).Length];
         var steps = new StepResult[outcomes.Length];
         for (var i = 0; i < results.Count; i++)
         {
-            if (results[i].Operations.Length != Shares[i].Operations.Length)
+            var indexes = Shares[i].IndexesOf(succeeded);
+            if (results[i].Operations.Length != indexes.Length)
             {
                 return new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
             }
 
-            for (var at = 0; at < Shares[i].Operations.Length; at++)
+            for (var at = 0; at < indexes.Length; at++)
             {
-                outcomes[Shares[i].Operations[at]] = results[i].Operations[at];
-                steps[Shares[i].Operations[at]] = results[i].Steps.IsEmpty ? default : results[i].Steps[at];
+                outcomes[indexes[at]] = results[i].Operations[at];
+                steps[indexes[at]] = results[i].Steps.IsEmpty ? default : results[i].Steps[at];
             }
         }
 
-        var isNotFound = !Whole.IsExtended && outcomes.Length > 0 && outcomes.All(static outcome => outcome == OperationOutcome.Missing);
-        return new WriteResult(isNotFound ? WriteStatus.NotFound : WriteStatus.Applied, revision)
+        return new WriteResult(Whole.IsNotFound(outcomes) ? WriteStatus.NotFound : WriteStatus.Applied, revision)
         {
+            Succeeded = succeeded,
             Operations = [.. outcomes],
             Steps = outcomes.Any(StepResult.IsGivenWith) ? Bound(steps) : [],
             DurableCopies = results.Min(static result => result.DurableCopies),
@@ -94,25 +103,31 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     }
 
     /// <summary>Converts the failure of a share into the failure of the whole transaction.</summary>
-    public WriteResult Explain(int share, WriteResult result) => result with
+    public WriteResult Explain(int share, WriteResult result, bool succeeded = true) => result with
     {
         FailedGuard = result.FailedGuard is { } guard ? Shares[share].Guards[guard] : null,
-        FailedStep = result.FailedStep is { } step ? Shares[share].Operations[step] : null,
+        FailedStep = result.FailedStep is { } step ? Shares[share].IndexesOf(succeeded)[step] : null,
         Revision = Revision.None,
     };
 
-    // Apply the read limits, which each share already meets, to the whole result.
-    private static ImmutableArray<StepResult> Bound(StepResult[] steps)
+    /// <summary>Orders the failures of the whole transaction as a single bucket would find them: locks, guards, leases, and then steps.</summary>
+    public static (int Stage, int Index) RankOf(WriteResult failure) => failure switch
     {
-        var (records, bytes) = (0, 0L);
-        for (var i = 0; i < steps.Length; i++)
+        { FailedGuard: { } guard } => (1, guard),
+        { Status: WriteStatus.LeaseLimit } => (2, 0),
+        { FailedStep: { } step } => (3, step),
+        { Status: WriteStatus.RangeTooLarge } => (4, 0),
+        _ => (0, 0),
+    };
+
+    // Apply the read limits, which each share already meets, to the whole result.
+    private ImmutableArray<StepResult> Bound(StepResult[] steps)
+    {
+        ReadBudget budget = Whole.UsesRanges ? new(int.MaxValue, OrderedTransaction.MaxResultBytes) : new(StoreLimits.MaxReadRecords, StoreLimits.MaxReadBytes);
+        foreach (ref var step in steps.AsSpan())
         {
-            records += steps[i].Records.Length;
-            bytes += steps[i].Records.Sum(static record => (long)record.Key.Bytes.Length + record.ContentType.Length + record.Value.Length);
-            if (!steps[i].Records.IsEmpty && records > steps[i].Records.Length && (records > StoreLimits.MaxReadRecords || bytes > StoreLimits.MaxReadBytes))
-            {
-                steps[i] = new StepResult { HasMore = true };
-            }
+            var fitting = step.Records.TakeWhile(record => budget.TryTake(record.Key.Bytes.Length + record.ContentType.Length + record.Value.Length)).Count();
+            step = fitting == step.Records.Length ? step : new StepResult { Records = step.Records[..fitting], HasMore = true };
         }
 
         return [.. steps];

@@ -15,8 +15,9 @@ internal sealed class TransactionCoordinator(RouterEnvironment environment, Part
     public async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync(
         SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
     {
-        // A caller may later query the outcome of its own id, so such a transaction must go through the logs.
-        if (split.Whole.IsReadOnly && callersId.Id.Form != RequestIdForm.Opaque && await ReadAsync(split, context, clock) is { } read)
+        // A caller may later query the outcome of its own id, so such a transaction must go through the logs. Only votes can choose a branch.
+        if (split.Whole is { IsReadOnly: true, HasOtherwise: false } && callersId.Id.Form != RequestIdForm.Opaque
+            && await ReadAsync(split, context, clock) is { } read)
         {
             return (callersId.Id, read);
         }

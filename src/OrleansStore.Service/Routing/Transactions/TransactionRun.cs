@@ -10,6 +10,7 @@ namespace OrleansStore.Service.Routing.Transactions;
 /// prevents deadlock and starvation.</para>
 /// <para>An attempt is aborted only if a bucket can never vote yes: its no is in its log, or no prepare request can reach it. A missing response is not
 /// enough.</para>
+/// <para>With two branches, each attempt presumes an outcome, and the objections of the participants correct it (<see cref="BranchChoice"/>).</para>
 /// </remarks>
 /// <param name="split">The transaction.</param>
 /// <param name="identity">The identity that all attempts share.</param>
@@ -24,13 +25,14 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     private static readonly Vote Unsent = new(VoteStatus.None, new WriteResult(WriteStatus.Unavailable, Revision.None));
 
     private readonly int _count = split.Shares.Length;
+    private readonly BranchChoice _branch = new(split);
 
     /// <summary>Performs the transaction.</summary>
     /// <param name="cancellationToken">Prevents further attempts. An attempt that has begun is finished.</param>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<WriteResult> RunAsync(CancellationToken cancellationToken)
     {
-        var isInTurn = false;
+        var (isInTurn, conflicts) = (false, 0);
         for (var attempt = 0; ; attempt++)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -41,7 +43,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             {
                 var revision = CommitOnlyWriterAsync(ids);
                 port.SendDecision(split, ids, PartVerdict.Commit);
-                return split.Merge(Array.ConvertAll(votes, static vote => vote.Result), await revision);
+                return Merge(votes, await revision);
             }
 
             if (Array.TrueForAll(votes, static vote => vote.Status != VoteStatus.No && !IsDead(vote)))
@@ -51,16 +53,22 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             }
 
             port.SendDecision(split, ids, PartVerdict.Abort);
-            var result = await ExplainAsync(votes);
-            if (result is not null)
+            var isCorrected = _branch.TryCorrect(votes);
+            if ((FindFinalResult(votes) ?? await ExplainAsync(votes, opensLeases: !isCorrected)) is { } result)
             {
                 return result;
             }
 
+            if (isCorrected && attempt == 0)
+            {
+                continue;
+            }
+
             // If an earlier attempt has committed, ask all buckets concurrently for its result. The second attempt is concurrent too, because the first may
             // have failed only while buckets were waking.
-            isInTurn = attempt > 0 && !Array.Exists(votes, IsDone);
-            if (!await port.PauseAsync(attempt))
+            conflicts += isCorrected ? 0 : 1;
+            isInTurn = conflicts > 1 && !Array.Exists(votes, IsDone);
+            if (!await port.PauseAsync(isCorrected ? 0 : conflicts - 1))
             {
                 return Array.Exists(votes, IsDone) ? new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) : port.Throttled;
             }
@@ -71,6 +79,9 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     // No prepare request is in flight, so the bucket will never vote.
     private static bool IsDead(Vote vote) => vote.Status == VoteStatus.None && vote.Result.Status != WriteStatus.OutcomeUnknown;
+
+    private WriteResult Merge(Vote[] votes, Revision revision) =>
+        _branch.Rejection ?? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision, _branch.Succeeded);
 
     private PartId[] BeginAttempt()
     {
@@ -152,7 +163,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     /// <returns>No revision if several buckets change, or if the bucket does not answer in time. The transaction is committed in either case.</returns>
     private async Task<Revision> CommitOnlyWriterAsync(PartId[] ids)
     {
-        if (split.OnlyWriter is not { } writer)
+        if (split.OnlyWriter is not { } writer || _branch.Rejection is not null)
         {
             return Revision.None;
         }
@@ -180,11 +191,15 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         }
 
         return new PrepareCommand(
-            WallTime.Zero, new TransactionPart(ids[share], others.MoveToImmutable(), ResolveAfter, identity, split.Shares[share].Transaction));
+            WallTime.Zero,
+            new TransactionPart(ids[share], others.MoveToImmutable(), ResolveAfter, identity, split.Shares[share].Transaction)
+            {
+                Presumed = _branch.For(share),
+            });
     }
 
-    /// <summary>Returns the final failure, or the result of an earlier attempt that committed; null if another attempt may succeed.</summary>
-    private async ValueTask<WriteResult?> ExplainAsync(Vote[] votes)
+    /// <summary>Returns the final failure, or the result of an earlier attempt that committed; null if the votes have neither.</summary>
+    private WriteResult? FindFinalResult(Vote[] votes)
     {
         // Another request with this id may have had the same steps in some of the buckets.
         if (Array.FindIndex(votes, static vote => vote is { Status: VoteStatus.No, Result.Status: WriteStatus.IdempotencyMismatch }) is >= 0 and var other)
@@ -195,15 +210,24 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         if (Array.Exists(votes, IsDone))
         {
             var revision = split.OnlyWriter is { } writer ? votes[writer].Result.Revision : Revision.None;
-            return Array.TrueForAll(votes, IsDone) ? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision) : null;
+            return Array.TrueForAll(votes, IsDone)
+                ? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision, votes[0].Result.Succeeded)
+                : null;
         }
 
-        // A final failure of the request takes precedence over a transient failure of this attempt.
-        var final = Array.FindIndex(
-            votes, static vote => vote is { Status: VoteStatus.No, Result.Status: not (WriteStatus.Throttled or WriteStatus.LeaseEnded) });
-        if (final >= 0)
+        // With two branches, the buckets remember the failure of the whole transaction.
+        return Enumerable.Range(0, _count)
+            .Where(i => votes[i] is { Status: VoteStatus.No, IsObjection: false, Result.Status: not (WriteStatus.Throttled or WriteStatus.LeaseEnded) })
+            .Select(i => split.Whole.HasOtherwise ? votes[i].Result with { Revision = Revision.None } : split.Explain(i, votes[i].Result))
+            .MinBy(SplitTransaction.RankOf);
+    }
+
+    /// <summary>Removes the transient obstacles of an attempt. Returns the failure if one remains; null if another attempt may succeed.</summary>
+    private async ValueTask<WriteResult?> ExplainAsync(Vote[] votes, bool opensLeases)
+    {
+        if (Array.Exists(votes, IsDone))
         {
-            return split.Explain(final, votes[final].Result);
+            return null;
         }
 
         for (var i = 0; i < votes.Length; i++)
@@ -211,7 +235,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             var (bucket, vote) = (split.Shares[i].Bucket, votes[i]);
             if (vote is { Status: VoteStatus.No, Result.Status: WriteStatus.LeaseEnded })
             {
-                if (await port.OpenLeasesAsync(split.Shares[i]) is { } refusal)
+                if (opensLeases && await OpenLeasesAsync(i) is { } refusal)
                 {
                     return refusal;
                 }
@@ -226,6 +250,21 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             }
         }
 
+        return null;
+    }
+
+    private async ValueTask<WriteResult?> OpenLeasesAsync(int index)
+    {
+        var share = split.Shares[index];
+        var branch = new Transaction([], share.Transaction.BranchOf(_branch.Succeeded), StoreLimits.MaxValueBytes);
+        var refusal = await port.OpenLeasesAsync(share with { Transaction = branch });
+        if (refusal is not { Status: WriteStatus.LeaseEnded } || !split.Whole.HasOtherwise)
+        {
+            return refusal;
+        }
+
+        // The lease counts only if its branch is taken, which the next attempt confirms.
+        _branch.PresumeFailure(index, refusal);
         return null;
     }
 }

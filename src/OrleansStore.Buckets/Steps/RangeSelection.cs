@@ -1,6 +1,6 @@
 using OrleansStore.Buckets.Records;
 
-namespace OrleansStore.Buckets.Ordered;
+namespace OrleansStore.Buckets.Steps;
 
 /// <summary>The records that a <see cref="RangeQuery"/> selects from a range.</summary>
 /// <param name="Records">The records after filters, sorting and limit.</param>

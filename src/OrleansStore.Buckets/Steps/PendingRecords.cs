@@ -1,11 +1,12 @@
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 
-namespace OrleansStore.Buckets.Ordered;
+namespace OrleansStore.Buckets.Steps;
 
-/// <summary>The records as the steps of an ordered transaction see them: the state before it, overlaid with the changes of earlier steps.</summary>
+/// <summary>The records as the steps of a plan see them: the state before it, overlaid with the changes of earlier steps.</summary>
 /// <param name="before">The state before the transaction. It must have every earlier record.</param>
-internal sealed class PendingRecords(RecordsAsOf before)
+/// <param name="mayOverlap">Whether a step can use a key that an earlier one has changed. If not, the changes need no index.</param>
+internal sealed class PendingRecords(RecordsAsOf before, bool mayOverlap)
 {
     private readonly List<PendingChange> _changes = new(1);
 
@@ -38,25 +39,25 @@ internal sealed class PendingRecords(RecordsAsOf before)
     }
 
     /// <summary>Adds a put. If an earlier step has put the key, the new record takes the place of that one, so that watchers see one event.</summary>
-    public void Put(StoreKey key, PackedRecord record, PackedRecord previous)
+    public void Put(PendingChange put)
     {
-        if (previous.IsValid && FindChange(key) is { } position)
+        if (put.Previous.IsValid && FindChange(put.Key) is { } position)
         {
-            _changes[position] = _changes[position] with { Record = record };
+            _changes[position] = _changes[position] with { Record = put.Record };
         }
         else
         {
-            _changes.Add(new PendingChange(record, previous));
+            _changes.Add(put);
         }
     }
 
-    public void Delete(PackedRecord record) => _changes.Add(new PendingChange(default, record));
+    public void Delete(PendingChange deletion) => _changes.Add(deletion);
 
     private int? FindChange(StoreKey key) => Index() is { } latest && latest.TryGetValue(key, out var position) ? position : null;
 
     private SortedDictionary<StoreKey, int>? Index()
     {
-        for (; _indexed < _changes.Count; _indexed++)
+        for (; mayOverlap && _indexed < _changes.Count; _indexed++)
         {
             (_latest ??= [])[_changes[_indexed].Key] = _indexed;
         }

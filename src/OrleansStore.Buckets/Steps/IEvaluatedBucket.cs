@@ -1,9 +1,10 @@
 using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Records;
 
-namespace OrleansStore.Buckets.Ordered;
+namespace OrleansStore.Buckets.Steps;
 
-/// <summary>The parts of a bucket's state that the steps of an ordered transaction consult besides the records.</summary>
-internal interface IOrderedBucket
+/// <summary>The parts of a bucket's state that the steps of a plan consult besides the records.</summary>
+internal interface IEvaluatedBucket
 {
     /// <summary>The revision below which reads of the past fail.</summary>
     Revision CompactionMark { get; }
@@ -13,6 +14,12 @@ internal interface IOrderedBucket
 
     /// <summary>Returns the expiry of a put, with the default time to live of the keyspace applied.</summary>
     Expiry ExpiryOf(Operation put);
+
+    /// <summary>Returns the expiry with which a put keeps that of a record.</summary>
+    Expiry KeepExpiry(PackedRecord record);
+
+    /// <summary>Whether a request for a lock would be granted at once.</summary>
+    bool IsLockFree(Operation request);
 
     /// <summary>Returns a view in which a range is as it was at a revision, or null if the history no longer covers that revision.</summary>
     RecordsAsOf? ReadPast(Revision revision, KeyRange range);
