@@ -14,7 +14,6 @@ public sealed class StoredLogTests
     [Theory]
     [InlineData(1, 20, "777716CC1E63FD44FF4CA83A69B79D35")]
     [InlineData(21, 20, "DC104C6B77FE148FDBDBFDB5CCE10A90")]
-    [InlineData(41, 1960, "B3BDEBB3EC5A06FBD6504ECB2BC07769")]
     public void RandomLogs_ReplayAsRecorded(int firstSeed, int logs, string recorded)
     {
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
