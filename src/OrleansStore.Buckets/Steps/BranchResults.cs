@@ -26,6 +26,17 @@ internal static class BranchResults
         _ => OperationOutcome.Read,
     };
 
+    public static ImmutableArray<StepResult> DataOf(ImmutableArray<Operation> branch, ImmutableArray<OrderedStepResult> results)
+    {
+        var data = ImmutableArray.CreateBuilder<StepResult>(branch.Length);
+        for (var i = 0; i < branch.Length; i++)
+        {
+            data.Add(DataOf(branch[i], results[i]));
+        }
+
+        return data.MoveToImmutable();
+    }
+
     public static StepResult DataOf(Operation step, OrderedStepResult result) => step switch
     {
         _ when result.IsFailure => new StepResult { IsCompacted = true },

@@ -16,7 +16,10 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
     // The content type that clients use for text. A counter is stored as text.
     private const string NumberContentType = "text/plain; charset=utf-8";
 
-    private readonly PendingRecords _records = new(before, plan.MayOverlap);
+    private static readonly OrderedStepResult Created = new(StepOutcome.Created);
+    private static readonly OrderedStepResult Replaced = new(StepOutcome.Replaced);
+
+    private readonly PendingRecords _records = new(before, plan);
     private ReadBudget _pages = new(StoreLimits.MaxReadRecords, StoreLimits.MaxReadBytes);
     private List<LeaseId>? _endedLeases;
     private long _resultBytes;
@@ -100,10 +103,8 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
             _records.Put(new PendingChange(record, previous) { Source = put, Step = index });
         }
 
-        return new OrderedStepResult(isSkipped ? StepOutcome.Unchanged : previous.IsValid ? StepOutcome.Replaced : StepOutcome.Created)
-        {
-            Records = previous.IsValid && Has(step, PutOptions.ReturnPrevious) ? Return([previous], withValues: true) : [],
-        };
+        var result = isSkipped ? new OrderedStepResult(StepOutcome.Unchanged) : previous.IsValid ? Replaced : Created;
+        return previous.IsValid && Has(step, PutOptions.ReturnPrevious) ? result with { Records = Return([previous], withValues: true) } : result;
     }
 
     private PackedRecord Pack(PlanStep.Put step, Operation put, PackedRecord previous)

@@ -5,10 +5,10 @@ namespace OrleansStore.Buckets.Steps;
 
 /// <summary>The records as the steps of a plan see them: the state before it, overlaid with the changes of earlier steps.</summary>
 /// <param name="before">The state before the transaction. It must have every earlier record.</param>
-/// <param name="mayOverlap">Whether a step can use a key that an earlier one has changed. If not, the changes need no index.</param>
-internal sealed class PendingRecords(RecordsAsOf before, bool mayOverlap)
+/// <param name="plan">The plan. Unless its steps may overlap, the changes need no index.</param>
+internal sealed class PendingRecords(RecordsAsOf before, Plan plan)
 {
-    private readonly List<PendingChange> _changes = new(1);
+    private readonly List<PendingChange> _changes = new(plan.Steps.Length);
 
     // The position of the last change of each key among the first _indexed changes. It is built on demand, because most transactions have one step.
     private SortedDictionary<StoreKey, int>? _latest;
@@ -57,7 +57,7 @@ internal sealed class PendingRecords(RecordsAsOf before, bool mayOverlap)
 
     private SortedDictionary<StoreKey, int>? Index()
     {
-        for (; mayOverlap && _indexed < _changes.Count; _indexed++)
+        for (; plan.MayOverlap && _indexed < _changes.Count; _indexed++)
         {
             (_latest ??= [])[_changes[_indexed].Key] = _indexed;
         }

@@ -102,7 +102,7 @@ internal sealed class TransactionRunner(
             applier.Apply(plan, evaluation, outcomes);
         }
 
-        ImmutableArray<StepResult> data = Array.Exists(outcomes, StepResult.IsGivenWith) ? [.. branch.Zip(steps, BranchResults.DataOf)] : [];
+        var data = Array.Exists(outcomes, StepResult.IsGivenWith) ? BranchResults.DataOf(branch, steps) : [];
         return Applied(ImmutableCollectionsMarshal.AsImmutableArray(outcomes), data, succeeded);
     }
 
