@@ -67,9 +67,10 @@ internal sealed record OutcomeQueryBody(StoreKey Key, string RequestId, WallTime
 /// <param name="RequestId">The request id of the write.</param>
 /// <param name="Operations">If the write was applied or rejected: the outcome of each operation.</param>
 /// <param name="Code">If the write was rejected: the error code.</param>
+/// <param name="Succeeded">False if a transaction ran its <c>else</c> branch; otherwise absent.</param>
 internal sealed record OutcomeAnswer(
     string Outcome, StoreKey? Key = null, Revision? Revision = null, ulong? Bucket = null, int? Durability = null, string? RequestId = null,
-    IReadOnlyList<OperationOutcome>? Operations = null, string? Code = null)
+    IReadOnlyList<OperationOutcome>? Operations = null, string? Code = null, bool? Succeeded = null)
 {
     public const string Applied = "applied";
     public const string Rejected = "rejected";

@@ -22,7 +22,7 @@ internal static class OutcomeHandler
         await (ProblemTypes.Of(outcome.Status) is null
             ? Reply.JsonAsync(exchange, new OutcomeAnswer(
                 NameOf(outcome.Status), query.Key, write?.Revision, bucket.Packed, write?.DurableCopies, exchange.RequestId, write?.Operations,
-                write is null ? null : ProblemTypes.Of(write.Status)?.Code))
+                write is null ? null : ProblemTypes.Of(write.Status)?.Code, write is { Succeeded: false } ? false : null))
             : Reply.ProblemAsync(exchange, ProblemDetails.Of(outcome.Status)));
     }
 

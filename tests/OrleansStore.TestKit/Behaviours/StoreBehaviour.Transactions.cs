@@ -129,7 +129,9 @@ public abstract partial class StoreBehaviour
 
         foreach (var succeeds in new[] { true, false, true })
         {
-            Assert.Equal(succeeds, Assert.IsType<WriteOutcome.Applied>(await builder.CommitAsync()).Succeeded);
+            var applied = Assert.IsType<WriteOutcome.Applied>(await builder.CommitAsync());
+            var outcome = await Store.GetOutcomeAsync(Key("spread1"), applied.RequestId);
+            Assert.Equal((succeeds, succeeds), (applied.Succeeded, outcome.Result!.Succeeded));
         }
     }
 

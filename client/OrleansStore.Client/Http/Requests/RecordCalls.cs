@@ -36,7 +36,8 @@ internal static class RecordCalls
         var answer = ContractJson.Read<OutcomeAnswer>(body);
         return answer.Outcome switch
         {
-            OutcomeAnswer.Applied => new OutcomeResult(OutcomeStatus.Applied, ResultOf(answer, WriteStatus.Applied)),
+            OutcomeAnswer.Applied =>
+                new OutcomeResult(OutcomeStatus.Applied, ResultOf(answer, WriteStatus.Applied) with { Succeeded = answer.Succeeded ?? true }),
             OutcomeAnswer.Rejected => new OutcomeResult(OutcomeStatus.Rejected, ResultOf(answer, StatusOf(answer.Code))),
             OutcomeAnswer.NeverApplied => new OutcomeResult(OutcomeStatus.NeverApplied),
             OutcomeAnswer.Expired => new OutcomeResult(OutcomeStatus.Expired),
