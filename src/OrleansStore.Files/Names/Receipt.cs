@@ -69,6 +69,12 @@ internal sealed class Receipt
         }
 
         var name = await records.GetAsync(_name, cancellationToken);
+        if (name is null || name.CreateRevision > receipt.CreateRevision)
+        {
+            // The file was deleted since. Only the history still shows whether the request created it.
+            name = await new FileVersions(_scope, _name).FindInHistoryAsync(receipt.CreateRevision, name, cancellationToken);
+        }
+
         var file = name?.ModifyRevision == receipt.CreateRevision
             ? FileRecordLayout.Decode(name)
             : FileRecordLayout.Decode(_name.GetText(), value.Span[FixedBytes..], receipt.ContentType, receipt.CreateRevision);

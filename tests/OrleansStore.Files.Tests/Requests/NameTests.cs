@@ -39,6 +39,20 @@ public sealed class NameTests : IDisposable
         Assert.Equal(Bytes(size), _store.Read("p6"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void RepeatedWrite_StillSaysWhetherItCreatedTheFile_AfterTheFileWasDeleted(bool isCreatedAgain)
+    {
+        Assert.Equal((true, false), (Creates("first"), Creates("second")));
+        _store.Run(new DeleteFileRequest("f", FileTerms.None));
+        Assert.True(!isCreatedAgain || Creates("third"));
+
+        Assert.Equal((true, false), (Creates("first"), Creates("second")));
+
+        bool Creates(string key) => _store.Put("f", Bytes(10), new FileTerms { IdempotencyKey = key }).Created;
+    }
+
     [Fact]
     public void Copy_OutlivesItsSource()
     {
