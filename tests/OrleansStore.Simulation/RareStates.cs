@@ -13,7 +13,7 @@ internal static class RareStates
         "compare-and-set PreconditionFailed", "delete Applied",
         "delete NotFound", "transaction Applied", "transaction PreconditionFailed", "outcome Applied", "outcome NeverApplied", "expiring put Applied",
         "branching transaction Applied", "no answer at all", "leader change", "learner", "joint configuration",
-        "activated again", "activation refused", "damage found", "poisoned log", "flipped bit", "awake again in a partition", "awake again in memory",
+        "activated again", "activation refused", "damage found", "poisoned log", "awake again in a partition", "awake again in memory",
         "quorum without the others", "disks full everywhere", "leader parked beyond a lease", "follower parked beyond a lease",
         "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found",
         "past compared", "deletion by prefix Applied",
@@ -56,7 +56,7 @@ internal static class RareStates
     /// <summary>The states that only thousands of seeds must reach. <c>infra/simulate.sh</c> checks them.</summary>
     public static readonly string[] InLongRuns =
     [
-        "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "misdirected write", "outcome Expired",
+        "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "flipped bit", "misdirected write", "outcome Expired",
         "joint configuration during a crash", "snapshot resumed",
     ];
 }

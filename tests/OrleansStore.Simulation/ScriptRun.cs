@@ -9,7 +9,7 @@ namespace OrleansStore.Simulation;
 /// <param name="Ran">The lines that the stand-in left in the file that <c>RAN</c> names.</param>
 internal sealed record ScriptRun(int Exit, string Output, string Errors, string[] Ran)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     /// <summary>Runs a script to its end.</summary>
     /// <param name="script">Its name in <c>infra</c>.</param>

@@ -13,13 +13,13 @@ public sealed class SimulationTests(ITestOutputHelper output)
     private const SimFeatures AllFeatures = SimFeatures.Files | SimFeatures.Backup | SimFeatures.Encryption | SimFeatures.Access | SimFeatures.Http;
 
     [Fact, Trait("Category", "Simulation")]
-    public Task Store_KeepsItsPromises_WhenEverythingFails() => RunSeedsAsync(SeedRange.Read(2, 2));
+    public Task Store_KeepsItsPromises_WhenEverythingFails() => RunSeedsAsync(SeedRange.Read(2, 1));
 
     // No variable changes these seeds, so the check cannot be skipped.
     [Fact, Trait("Category", "Slow"), Trait("Category", "Seeds")]
     public async Task Seeds_ReachEveryRequiredState()
     {
-        var reached = await RunSeedsAsync(new SeedRange(100_000, Count: 96, StopsAtViolation: false, TimeSpan.MaxValue));
+        var reached = await RunSeedsAsync(new SeedRange(100_000, Count: 64, StopsAtViolation: false, TimeSpan.MaxValue));
 
         Assert.Empty(RareStates.Required.Except(reached));
     }

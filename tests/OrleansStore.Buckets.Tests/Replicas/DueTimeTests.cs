@@ -108,6 +108,20 @@ public sealed class DueTimeTests
         Assert.Equal(HibernationPhase.Asleep, group[1].Replica.Status.Hibernation);
     }
 
+    [Fact]
+    public void Bucket_SleepsOnADistantExpiry_WhenItIsAheadOfTheWallClock()
+    {
+        var group = new ReplicaGroup();
+        group.SetWallClocks(TimeSpan.FromHours(1));
+        group.Elect(1);
+        group.Write(1, Transaction.Of(Operation.Put(Key("a"), "1"u8.ToArray(), expiry: Expiry.After(TimeSpan.FromDays(1000)))));
+        group.SetWallClocks(TimeSpan.FromHours(-1));
+
+        group.Tick(30 * 20);
+
+        Assert.Equal(HibernationPhase.Asleep, group[1].Replica.Status.Hibernation);
+    }
+
     // It came with the first entries of a group that then fell asleep without it (seed 17010300 of the simulation).
     [Fact]
     public void NewMember_IsNotWokenByWhatIsDue_BeforeItHasAVote()

@@ -15,7 +15,7 @@ public sealed class BucketAdministrationTests : IDisposable
 {
     private const string Name = "orders";
 
-    private readonly VirtualCluster _store = new(new() { BucketCount = 4 });
+    private readonly VirtualCluster _store = new(new() { BucketCount = 4, Buckets = new() { UnloadAfter = TimeSpan.FromMinutes(3) } });
 
     public void Dispose() => _store.Dispose();
 
@@ -70,7 +70,7 @@ public sealed class BucketAdministrationTests : IDisposable
     [InlineData(3, 0)]
     [InlineData(1, 120)]
     [InlineData(2, 120)]
-    [InlineData(3, 7200)]
+    [InlineData(3, 240)]
     public void Transfer_ReturnsWhenTheTargetLeads_AndThePrimaryTakesOverAgain(int through, int idleSeconds)
     {
         Create();

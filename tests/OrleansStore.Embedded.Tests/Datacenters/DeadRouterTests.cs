@@ -17,7 +17,7 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     /// <param name="leads">Whether the router's datacenter leads one of the buckets, which then first needs another leader.</param>
-    [Theory, Trait("Category", "Simulation")]
+    [Theory, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public void Keys_AreSoonFree_OnceTheirBucketsHaveLeaders(bool leads)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
@@ -51,9 +52,14 @@ public sealed class MasterKeySourceTests : IDisposable
     {
         var file = Path.Combine(_key.Folder, "pid");
 
-        var message = await RefuseAsync(new() { KeyCommand = $"sleep 600 & echo $! >{file}; wait", KeyCommandTimeout = TimeSpan.FromSeconds(1) });
+        var time = new FakeTimeProvider();
+        var options = new EncryptionOptions { KeyCommand = $"sleep 600 & echo $! >{file}.new; mv {file}.new {file}; wait" };
+        var reading = new MasterKeySource(options, "dc1", time).ReadAsync(CancellationToken.None);
+        await Eventually.HoldsAsync(() => File.Exists(file), static () => "the child has started");
 
-        Assert.Contains("did not finish within 1 s", message);
+        time.Advance(options.KeyCommandTimeout);
+
+        Assert.Contains("did not finish within 30 s", (await Assert.ThrowsAsync<MasterKeyException>(() => reading)).Message);
         var status = $"/proc/{int.Parse(await File.ReadAllTextAsync(file), CultureInfo.InvariantCulture)}/status";
         await Eventually.HoldsAsync(() => HasEnded(status), static () => "the child has ended");
     }

@@ -16,14 +16,14 @@ internal sealed class SocketLinks : IAsyncDisposable
         HandshakeTimeout = TimeSpan.FromSeconds(30) };
 
     private readonly Dictionary<DatacenterId, PeerAddress> _addresses;
+    private readonly TaskScheduler _scheduler = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
     private SocketLinks(int number, SocketPeerTransport transport, Dictionary<DatacenterId, PeerAddress> addresses, FixedExchange exchange, LinkOptions options)
     {
         _addresses = addresses;
         Exchange = exchange;
         Port = ((IPEndPoint)transport.LocalEndPoint).Port;
-        var environment = new LinkEnvironment(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, TimeProvider.System, new SplitMix64((ulong)number),
-            Logger);
+        var environment = new LinkEnvironment(_scheduler, TimeProvider.System, new SplitMix64((ulong)number), Logger);
         Links = new PeerLinks(Identities.PeersOf(number, exchange.Own.Founders.Length), transport, exchange, options, environment);
     }
 
@@ -59,8 +59,12 @@ internal sealed class SocketLinks : IAsyncDisposable
 
     public LinkStatus Status(int peer) => Links.Status().Single(status => status.Peer == Identities.Dc(peer));
 
-    public Task UntilAsync(int peer, LinkState state) => Eventually.HoldsAsync(
-        () => Status(peer).State == state, () => $"{state}, but: {Status(peer)}");
+    /// <summary>Waits for a state, and for the end of the turn that has set it. The log and the handler know of the state then, too.</summary>
+    public async Task UntilAsync(int peer, LinkState state)
+    {
+        await Eventually.HoldsAsync(() => Status(peer).State == state, () => $"{state}, but: {Status(peer)}");
+        await Task.Factory.StartNew(static () => { }, CancellationToken.None, TaskCreationOptions.None, _scheduler);
+    }
 
     public async ValueTask DisposeAsync()
     {

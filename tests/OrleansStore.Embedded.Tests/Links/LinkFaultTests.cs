@@ -9,6 +9,22 @@ namespace OrleansStore.Embedded.Tests.Links;
 public sealed class LinkFaultTests
 {
     [Fact]
+    public void TrySend_Declines_WhenTheQueueIsFull_AndTakesAgainAfterwards()
+    {
+        using var links = new VirtualLinks(2);
+        links.RunUntilAllUp();
+        var payload = new byte[1 << 20];
+
+        Assert.Equal(31, Enumerable.Range(0, 64).TakeWhile(_ => links[1].Links.TrySend(Dc(2), LinkClass.Bulk, payload)).Count());
+
+        Assert.InRange(links.Status(1, 2).QueuedBytes, 31 << 20, 32 << 20);
+        Assert.Equal(1, links.Status(1, 2).Refused);
+        Assert.True(links[1].Links.TrySend(Dc(2), LinkClass.Control, [1]));
+        links.World.RunUntil(() => links[2].Handler.Count >= 3, TimeSpan.FromSeconds(5));
+        Assert.True(links[1].Links.TrySend(Dc(2), LinkClass.Bulk, payload));
+    }
+
+    [Fact]
     public void Links_ComeUp_WhenAllStart()
     {
         using var links = new VirtualLinks(3);

@@ -57,6 +57,23 @@ public sealed class SnapshotOfferTests
         Assert.Equal(newer, host.Snapshots.Sendable);
     });
 
+    // The storage returns the leader's newer snapshot if that has replaced the one that was being written.
+    [Fact]
+    public void LeadersSnapshot_IsNotTakenForTheOwnOne_ThatItHasReplaced() => _time.Run(async () =>
+    {
+        WriterEpoch writer = default;
+        var lone = await LoneSilo.StartAsync(_time, storage => new ScriptedStorage(storage) { Opened = log => writer = log.Writer });
+        var own = SnapshotAt(lone.Silo, (await lone.FollowAsync())[1]);
+        var leaders = SnapshotAt(lone.Silo, new Entry(LoneSilo.Term, new LogIndex(450), EntryType.Normal, default));
+        var host = lone.Silo.HostOf(LoneSilo.Bucket)!;
+
+        host.Post(new HostInput.Snapshotted(writer, own.Metadata, leaders));
+        await Task.Delay(TimeSpan.FromMilliseconds(50), _time);
+
+        Assert.Null(host.Failure);
+        Assert.Null(host.Snapshots.Sendable);
+    });
+
     // A bucket that is taken out of memory while its snapshot is being written may be back, with less applied, before that is done.
     [Fact]
     public void SnapshotOfAnEarlierActivation_CanBeSent_AndStopsNothing() => _time.Run(async () =>

@@ -11,11 +11,6 @@ namespace OrleansStore.Simulation.Activations;
 /// </summary>
 public sealed class TwoActivationsTests
 {
-    [Theory, Trait("Category", "Simulation")]
-    [InlineData(1UL)]
-    [InlineData(2UL)]
-    public void Store_StaysLinearizable_WhenTwoActivationsOfOneReplicaLive(ulong seed) => RunChecked(seed);
-
     // With SIM_SEED, SIM_SEEDS and SIM_STOP as for the whole store.
     [Fact, Trait("Category", "Slow")]
     public async Task Store_StaysLinearizable_WhenManySeedsOfTwoActivationsAreTried()

@@ -28,7 +28,6 @@ internal sealed class SimDatacenter
     private TimeSpan _wallError;
     private TimeSpan _stalledUntil;
     private TimeSpan _slowUntil;
-    private TimeSpan? _lastJoining;
     private MemoryReading _memory = MemoryReading.Unlimited;
     private StoreRouter? _store;
 
@@ -63,8 +62,9 @@ internal sealed class SimDatacenter
     /// <summary>Its buckets; null until they have their storage.</summary>
     public BucketSilo? Silo { get; private set; }
 
-    /// <summary>The work keyspace; null until the process knows it and can decide who may use it.</summary>
-    public StoreRouter? Store => _store?.FindAccessControl() is { Mode: AccessMode.On, Freshness: TableFreshness.Stale } ? null : _store;
+    /// <summary>The work keyspace; null while the process does not know it, or may soon refuse callers because its users and roles are old.</summary>
+    public StoreRouter? Store =>
+        _store?.FindAccessControl() is { Mode: AccessMode.On } access && !(access.TableAge < AccessControl.MaxTableAge / 2) ? null : _store;
 
     public bool IsUp => Silo is not null;
 
@@ -85,7 +85,7 @@ internal sealed class SimDatacenter
     /// <summary>Whether the process or its buckets may stop.</summary>
     public bool IsFailureExpected => MayBeDamaged || IsBroken;
 
-    public bool WasClockSetBack => _wallOffset < TimeSpan.Zero;
+    public bool WasClockSetBack { get; private set; }
 
     /// <summary>A complaint about its clock that the links report in addition to their own.</summary>
     public string? ClockComplaint { get; set; }
@@ -111,7 +111,6 @@ internal sealed class SimDatacenter
     /// <summary>Power fails: what is not synced may be lost, and nothing of the process runs any more.</summary>
     public void Crash(CrashLoss loss)
     {
-        _cluster.Reached("crash soon after joining", !IsJoining && _cluster.World.Time - _lastJoining < TimeSpan.FromSeconds(2));
         (Silo, _store, Disk.Fails) = (null, null, null);
         Machine.Kill(loss);
         Crashed?.Invoke();
@@ -144,6 +143,7 @@ internal sealed class SimDatacenter
     /// <param name="error">How far it is ahead; zero sets it right.</param>
     public void SetWallError(TimeSpan error)
     {
+        WasClockSetBack |= error < _wallError;
         Process.Skew = _wallOffset + error;
         _wallError = error;
     }
@@ -164,6 +164,7 @@ internal sealed class SimDatacenter
 
         _wallOffset += by;
         Process.Skew += by;
+        WasClockSetBack |= by < TimeSpan.Zero;
     }
 
     public void SlowDisk(TimeSpan duration) => _slowUntil = _cluster.World.Time + duration;
@@ -290,13 +291,12 @@ internal sealed class SimDatacenter
         await UntilAsync(() => !_cluster.Buckets.IsEmpty && Silo.Placement.In(_cluster.Buckets[0].Keyspace) is not null);
         _store = (StoreRouter)await datacenter.Store.OpenKeyspaceAsync(_cluster.WorkKeyspace, CancellationToken.None);
 
-        while (datacenter.Uplink.IsJoining)
+        if (IsJoining)
         {
-            _lastJoining = _cluster.World.Time;
-            await _cluster.World.Delay(StartPollInterval);
+            await UntilAsync(() => !datacenter.Uplink.IsJoining);
+            IsJoining = false;
+            _cluster.Nemesis.OnJoined(this);
         }
-
-        IsJoining = false;
     }
 
     private async Task UntilAsync(Func<bool> condition)

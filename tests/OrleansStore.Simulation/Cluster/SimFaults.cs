@@ -23,18 +23,18 @@ internal sealed class SimFaults
     public required int ReplicationFactor { get; init; }
 
     /// <summary>Per mille of payloads that are lost, and that arrive twice.</summary>
-    public required int LossPerMille { get; init; }
+    public int LossPerMille { get; private set; }
 
     public required int DuplicatePerMille { get; init; }
 
     /// <summary>Payloads take up to this long, each on its own, so they overtake each other.</summary>
-    public required int MaxDelayMs { get; init; }
+    public int MaxDelayMs { get; private set; }
 
     /// <summary>A write or sync of the disk takes up to this long.</summary>
     public required int MaxDiskMs { get; init; }
 
     /// <summary>Mean time between two faults.</summary>
-    public required int FaultEveryMs { get; init; }
+    public int FaultEveryMs { get; private set; }
 
     /// <summary>Monotonic clocks run up to this much too fast or slow; within the drift bound.</summary>
     public required int DriftPerMille { get; init; }
@@ -126,10 +126,10 @@ internal sealed class SimFaults
             MaxAppendBytes = seed % 5 == 0 ? 1 : 256 * 1024,
             ClientsAreImpatient = seed % 5 == 0,
             ReturnsAtOnce = seed % 5 == 1,
-            MisdirectsWrites = seed % 16 == 13,
+            MisdirectsWrites = seed % 4 == 3,
             UnloadAfter = seed % 4 == 2 ? TimeSpan.Zero : seed % 4 == 3 ? TimeSpan.FromSeconds(2) : TimeSpan.FromHours(1),
             MemoryIsShortAtTimes = seed % 8 == 4,
-            ReleasesDiffer = seed % 16 == 6,
+            ReleasesDiffer = seed % 8 == 6,
             ClocksAreDaysOff = seed % 16 == 3,
             ClocksAreFastAtFirst = seed % 16 == 11,
             ClocksAgree = seed % 2 == 0,
@@ -148,7 +148,18 @@ internal sealed class SimFaults
         }
         while (faults._weights.Count(weight => weight > 0) < 3);
 
+        // Some faults matter most together with a variation, so those runs always have them.
+        faults._weights[(int)SimFaultKind.Replacement] += moves ? 6 : 0;
+        faults._weights[(int)SimFaultKind.ClockJump] += seed % 4 == 3 ? 8 : 0;
+
         faults.Features = faults.DrawFeatures(random);
+        if (faults.Uses(SimFeatures.Backup))
+        {
+            // A backup needs all buckets at once. In a harsher run, hardly any would succeed and be checked.
+            (faults.LossPerMille, faults.MaxDelayMs) = (faults.LossPerMille / 20, Math.Min(faults.MaxDelayMs, 16));
+            faults.FaultEveryMs += 1_500;
+        }
+
         return faults;
     }
 
@@ -160,8 +171,8 @@ internal sealed class SimFaults
         // The first release has none of the features. Most checks of features rely on leases, and on clocks that are less than a minute apart.
         var areClocksUsable = !DriftIsBeyondBound && !ClocksAreWrong;
         return ReleasesDiffer ? SimFeatures.None
-            : If(random.Next(5) == 0 && areClocksUsable, SimFeatures.Files)
-            | If(random.Next(4) == 0 && areClocksUsable, SimFeatures.Backup)
+            : If(random.Next(4) == 0 && areClocksUsable, SimFeatures.Files)
+            | If(random.Next(3) == 0 && areClocksUsable, SimFeatures.Backup)
             | If(random.Next(3) == 0, SimFeatures.Encryption)
             | If(random.Next(4) == 0 && areClocksUsable, SimFeatures.Access)
             | If(random.Next(3) == 0 && areClocksUsable && KeyRetention == BucketLimits.Default.KeyRetention, SimFeatures.Http)

@@ -109,6 +109,16 @@ internal sealed class SimNemesis(SimCluster cluster)
         }
     }
 
+    /// <summary>Often fails the power of a datacenter right after it has reported that it has joined. That report must have been durable.</summary>
+    public void OnJoined(SimDatacenter datacenter)
+    {
+        if (cluster.IsHostile && World.Random.Next(2) == 0)
+        {
+            cluster.Reached("crash soon after joining");
+            Restart(datacenter, CrashLoss.All, World.Milliseconds(300));
+        }
+    }
+
     /// <summary>Runs until the scrub has found any damage that still exists, so that it does not disturb the final checks.</summary>
     public void AwaitRepair() => World.Poll(() => !Datacenters.Any(static each => each.MayBeDamaged), 3 * ScrubInterval);
 
@@ -148,7 +158,7 @@ internal sealed class SimNemesis(SimCluster cluster)
             case SimFaultKind.Crash:
                 Restart(datacenter, (CrashLoss)(1 + World.Random.Next(3)), cluster.Faults.ReturnsAtOnce ? duration / 15 : duration);
                 return true;
-            case SimFaultKind.CrashAll when World.Random.Next(3) == 0:
+            case SimFaultKind.CrashAll when World.Random.Next(2) == 0:
                 foreach (var each in Datacenters.Where(each => each.IsUp))
                 {
                     Restart(each, (CrashLoss)(1 + World.Random.Next(3)), World.Milliseconds(1_000));

@@ -3,7 +3,7 @@ using OrleansStore.Consensus.Driving;
 namespace OrleansStore.Simulation.Mutations;
 
 /// <summary><c>infra/mutation-tests.sh</c> with a stand-in for build and simulation: what it plants, counts and says.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Slow")]
 public sealed class MutationScriptTests
 {
     [LinuxFact]

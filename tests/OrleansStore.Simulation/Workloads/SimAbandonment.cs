@@ -31,7 +31,7 @@ internal sealed class SimAbandonment(SimCluster cluster) : SimUser(cluster)
     private readonly List<(string What, VerifiedProperty Property, StoreKey Key)> _abandoned = [];
     private ulong _lastNonce = 0xD000UL << 32;
 
-    private RequestContext Context => new(Timeout, Coordinator);
+    private RequestContext Context => new(Timeout, Insider);
 
     public override void Finish()
     {

@@ -158,7 +158,7 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
             return null;
         }
 
-        var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Coordinator), CancellationToken.None).AsTask();
+        var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
         if (await Task.WhenAny(call, World.Delay(Timeout + Grace)) != call)
         {
             return null;
@@ -174,7 +174,7 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
             return null;
         }
 
-        var call = store.WriteAsync(transaction, default, new RequestContext(Timeout, Coordinator), CancellationToken.None).AsTask();
+        var call = store.WriteAsync(transaction, default, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
         return await Task.WhenAny(call, World.Delay(Timeout + Grace)) == call ? (await call).Result : null;
     }
 }

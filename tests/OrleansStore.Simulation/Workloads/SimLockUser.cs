@@ -118,7 +118,7 @@ internal sealed class SimLockUser(SimCluster cluster, int number) : SimUser(clus
             return null;
         }
 
-        var call = store.ReadAsync(token.Key, ReadConsistency.Linearizable, new RequestContext(timeout, Coordinator), CancellationToken.None).AsTask();
+        var call = store.ReadAsync(token.Key, ReadConsistency.Linearizable, new RequestContext(timeout, Insider), CancellationToken.None).AsTask();
         if (await Task.WhenAny(call, World.Delay(timeout + Grace)) != call)
         {
             return null;
@@ -140,7 +140,7 @@ internal sealed class SimLockUser(SimCluster cluster, int number) : SimUser(clus
             return null;
         }
 
-        var call = store.WriteAsync(transaction, default, new RequestContext(timeout, Coordinator), CancellationToken.None).AsTask();
+        var call = store.WriteAsync(transaction, default, new RequestContext(timeout, Insider), CancellationToken.None).AsTask();
         return await Task.WhenAny(call, World.Delay(timeout + Grace)) == call ? (await call).Result : null;
     }
 }

@@ -35,7 +35,7 @@ internal sealed partial class SimTenant
         }
 
         var puts = EntriesOf(number).Select(static key => Operation.Put(key, "booked"u8.ToArray())).ToArray();
-        var call = ledger.WriteAsync(new Transaction([], [.. puts, puts[0].In(Name)]), default, new RequestContext(Timeout, Principal), CancellationToken.None)
+        var call = ledger.WriteAsync(new Transaction([], [.. puts, puts[0].In(Name)]), default, new RequestContext(Timeout, Insider), CancellationToken.None)
             .AsTask();
         try
         {
@@ -71,7 +71,7 @@ internal sealed partial class SimTenant
     {
         for (; ; await World.Delay(TimeSpan.FromMilliseconds(200)))
         {
-            var call = (await FindAsync(Ledger))?.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Principal), CancellationToken.None)
+            var call = (await FindAsync(Ledger))?.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Insider), CancellationToken.None)
                 .AsTask();
             if (call is not null && await IsAnsweredAsync(call) && (await call).Result is { Status: ReadStatus.Found or ReadStatus.NotFound } read)
             {

@@ -91,7 +91,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
     {
         var number = ++_lastNumber;
         var put = Operation.Put(KeyOf(key), Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
-        var call = store.WriteAsync(Transaction.Of(put), default, new RequestContext(Timeout, Principal), CancellationToken.None).AsTask();
+        var call = store.WriteAsync(Transaction.Of(put), default, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
         var status = await IsAnsweredAsync(call) ? (await call).Result.Status : WriteStatus.OutcomeUnknown;
         Cluster.Reached($"put in a keyspace {status}");
         if (status == WriteStatus.Applied)
@@ -106,7 +106,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
 
     private async Task ReadAsync(IStoreService store, int key)
     {
-        var call = store.ReadAsync(KeyOf(key), ReadConsistency.Linearizable, new RequestContext(Timeout, Principal), CancellationToken.None).AsTask();
+        var call = store.ReadAsync(KeyOf(key), ReadConsistency.Linearizable, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
         if (!await IsAnsweredAsync(call) || (await call).Result is not { Status: ReadStatus.Found or ReadStatus.NotFound } read
             || Cluster.Faults.DriftIsBeyondBound)
         {
@@ -143,7 +143,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
     /// <summary>Also whoever has not heard that it was deleted serves nobody.</summary>
     private async Task CheckGoneAsync(IStoreService store)
     {
-        var call = store.ReadAsync(KeyOf(0), ReadConsistency.Linearizable, new RequestContext(Timeout, Principal), CancellationToken.None).AsTask();
+        var call = store.ReadAsync(KeyOf(0), ReadConsistency.Linearizable, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
         if (await IsAnsweredAsync(call) && (await call).Result.Status is ReadStatus.Found or ReadStatus.NotFound && !Cluster.Faults.DriftIsBeyondBound)
         {
             Report("a keyspace that was deleted still answers reads");

@@ -29,7 +29,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         async () =>
         {
             var (counted, lost) = (Cluster.Checks.Transfers.ToldCount, Cluster.Checks.States.LostReplies);
-            Cluster.Reached("transaction over sleeping buckets", Cluster.Datacenters.All(each => each.Silo is { } silo && !Cluster.Buckets.Any(silo.IsAwake)));
+            Cluster.Reached("transaction over sleeping buckets", Cluster.Buckets.Any(IsAsleep));
             var result = (await CallAsync(store, ReadAll, default, timeout))?.Result;
             if (result is { Status: WriteStatus.Applied })
             {
@@ -49,6 +49,8 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     // Everything that counts puts a mark beside the number, by which it is recognised.
     private static Operation Mark(StoreKey sum, ulong mark) =>
         Operation.Put(StoreKey.FromText(Encoding.ASCII.GetString(sum.Bytes.Span).Replace("/sum", "/last", StringComparison.Ordinal)), SimMarks.ToValue(mark));
+
+    private bool IsAsleep(BucketId bucket) => Cluster.Datacenters.All(each => each.Silo?.IsAwake(bucket) == false);
 
     private ulong NextMark() => ((ulong)(0xD000 + number) << 32) | ++_lastMark;
 

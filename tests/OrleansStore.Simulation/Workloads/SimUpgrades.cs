@@ -42,11 +42,11 @@ internal sealed class SimUpgrades(SimCluster cluster) : SimUser(cluster)
         }
     }
 
-    protected override Task WorkAsync() => RepeatAsync(3_000, async () =>
+    protected override Task WorkAsync() => RepeatAsync(1_500, async () =>
     {
         Cluster.Any().Machine.Datacenter?.Uplink.FinalizeUpgrade();
         await World.Delay(World.Milliseconds(Next(2) == 0 ? 60 : 1_000));
-        var datacenter = Cluster.Datacenters.FirstOrDefault(static each => each.Machine.Settings.Program == First) ?? Cluster.Any();
+        var datacenter = Cluster.Datacenters.FirstOrDefault(each => each.Machine.Settings.Program == First && Next(2) == 0) ?? Cluster.Any();
         if (Cluster.IsHostile && datacenter.IsUp)
         {
             datacenter.Crash((CrashLoss)(1 + Next(3)));

@@ -24,8 +24,8 @@ internal abstract class SimUser(SimCluster cluster)
 
     protected ClaimsPrincipal Principal { get; } = new(new ClaimsIdentity());
 
-    /// <summary>The caller for the records of locks and leases. With access control on, only the store itself may name them.</summary>
-    protected ClaimsPrincipal Coordinator => cluster.Faults.Uses(SimFeatures.Access) ? InternalPrincipal.OnBehalfOf(Principal) : Principal;
+    /// <summary>A caller that access control does not check. No other may name the records of locks and leases while it is on.</summary>
+    protected ClaimsPrincipal Insider => cluster.Faults.Uses(SimFeatures.Access) ? InternalPrincipal.OnBehalfOf(Principal) : Principal;
 
     protected bool IsStopped { get; private set; }
 

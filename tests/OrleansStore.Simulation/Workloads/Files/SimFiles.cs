@@ -62,7 +62,8 @@ internal sealed class SimFiles : SimUser
         var policy = new KeyspacePolicy { History = KeyspacePolicy.MinHistory, InlineBytes = InlineBytes, FileCopies = Copies };
         Cluster.Machines.PutKeyspace(new KeyspaceWish(SimulatedFiles.Keyspace) { Buckets = 4, Policy = policy });
 
-        // The random bytes keep compression from hiding the text that SimEncryption searches for.
+        // SimEncryption searches for this text. The random bytes prevent compression, and a writer that does not know all disks yet always encrypts.
+        Cluster.Machines.AwaitDisks();
         Cluster.Machines.Put(1, "secret", [.. ClusterCalls.RandomBytes(1024), .. SimMarks.Secret], SimulatedFiles.Keyspace);
     }
 
