@@ -109,8 +109,7 @@ for patch in "${patches[@]}"; do
     echo "$name: FOUND BY ${others[0]} seeds, not by $checker, $took s"
     missed=$((missed + 1)) seed="by ${others[0]}"
   else
-    # Rare states that a bug keeps from being reached are not found by a checker.
-    [ "$code" -eq 0 ] || grep -q 'was never reached' "$log" || fail "$name cannot be run"
+    [ "$code" -eq 0 ] || fail "$name cannot be run"
     echo "$name: NOT FOUND in $seeds seeds, $took s"
     missed=$((missed + 1)) seed="not found in $seeds"
   fi

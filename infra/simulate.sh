@@ -5,7 +5,7 @@
 #   infra/simulate.sh --hours H [--first-seed S] [--batch B]
 #
 # Seeds are taken in order from S (default: 1,000,000) in batches of B (default: 500), all cores at a time. What a violation says goes to standard error, with the command that replays its seed, and the next
-# batch goes on. At the end, or after Ctrl-C, it prints which seeds were covered, how often each fault and each rare state was reached, and which seeds failed. Exit code: 0 no violation, 1 violations, or a state that
+# batch goes on. At the end, or after Ctrl-C, it prints which seeds were covered, how many of them reached each fault and each rare state, and which seeds failed. Exit code: 0 no violation, 1 violations, or a state that
 # was never reached in 3,000 seeds or more, 2 usage, or the simulation could not be built.
 set -uo pipefail
 
@@ -81,8 +81,8 @@ while [ -z "$stopped" ]; do
   if [ ${#found[@]} -gt 0 ]; then
     failed+=("${found[@]}")
     grep -E -A 60 'seed [0-9]+ at ' "$log" >&2
-  elif [ "$code" -ne 0 ] && ! grep -q 'was never reached' "$log"; then
-    # Neither a violation nor a rare state that so few seeds did not reach: it did not run.
+  elif [ "$code" -ne 0 ]; then
+    # It failed without a violation, so it did not run.
     cat "$log" >&2
     report
     exit 2

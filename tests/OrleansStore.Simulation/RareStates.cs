@@ -22,7 +22,7 @@ internal static class RareStates
         "topology changed", "datacenter drained", "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
         "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
-        "ordered transaction Applied", "ordered transaction PreconditionFailed",
+        "ordered transaction Applied", "ordered transaction PreconditionFailed", "first branch over buckets", "second branch over buckets",
         "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace", "watch ended with its keyspace",
         "policy changed", "asynchronous datacenter", "replica without records", "transaction over keyspaces Applied",
 

@@ -36,7 +36,7 @@ public sealed class SimulateScriptTests
     [InlineData(3000, 1)]
     public async Task Script_Fails_WhenSomethingWasNeverReached_InAllItsSeeds(int seeds, int exit)
     {
-        const string missing = "; echo \"'a full disk' was never reached in 1000 runs\"; echo \"'fault Crash' was never reached in 1000 runs\"; exit 1";
+        const string missing = "; echo \"'a full disk' was never reached in 1000 runs\"; echo \"'fault Crash' was never reached in 1000 runs\"";
 
         var run = await RunAsync(Right + missing, "--seeds", $"{seeds}", "--batch", "1000");
 

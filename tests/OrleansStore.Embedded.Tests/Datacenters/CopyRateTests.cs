@@ -8,7 +8,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>How fast buckets move, and what the store says of it.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class CopyRateTests(ITestOutputHelper output)
 {
     private const string Orders = "orders";

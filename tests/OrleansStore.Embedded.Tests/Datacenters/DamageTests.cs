@@ -12,7 +12,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>A datacenter whose log or snapshot is damaged copies its records from the others, but never while a bucket needs it.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class DamageTests
 {
     private const string Default = "default";

@@ -8,9 +8,10 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>The cost of adding a datacenter, in virtual time. <c>JOIN_BUCKETS=1024,4096</c> measures two other sizes.</summary>
+[Trait("Category", "Slow")]
 public sealed class JoinTrafficTests(ITestOutputHelper output)
 {
-    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [Fact, Trait("Category", "Long")]
     public void Traffic_GrowsInProportionToTheBuckets()
     {
         var sizes = (Environment.GetEnvironmentVariable("JOIN_BUCKETS") ?? "512,2048").Split(',').Select(int.Parse).ToArray();

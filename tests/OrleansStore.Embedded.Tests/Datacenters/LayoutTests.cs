@@ -9,7 +9,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>Keyspaces that name their datacenters: synchronous ones, asynchronous ones, a witness.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class LayoutTests(ITestOutputHelper output)
 {
     private const string Orders = "orders";

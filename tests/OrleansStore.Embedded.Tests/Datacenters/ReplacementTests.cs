@@ -10,7 +10,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>Machines are replaced by empty ones while clients write. What the store answers is all that the operator goes by.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class ReplacementTests
 {
     private readonly Dictionary<StoreKey, string> _acknowledged = [];

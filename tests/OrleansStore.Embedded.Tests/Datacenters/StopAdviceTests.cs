@@ -6,7 +6,7 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>An operator asks whether a datacenter may be stopped while somebody else changes the topology.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class StopAdviceTests
 {
     private const string Orders = "orders";

@@ -11,7 +11,7 @@ namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>A folder that takes the place of a lost one takes its place in the choice of topologies, too, and in keyspaces that were founded with the lost
 /// one.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class SuccessorTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -8,7 +8,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>Datacenters come and go while the store runs, in virtual time.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Slow")]
 public sealed class TopologyTests
 {
     private const int Keys = 60;

@@ -12,7 +12,7 @@ namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>Datacenters are upgraded one after the other, go back and are upgraded again while clients write. The old program is this one with a lower level:
 /// its replicas stop at what is above.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class UpgradeTests
 {
     private const int Buckets = 8;

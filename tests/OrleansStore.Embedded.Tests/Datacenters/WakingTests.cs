@@ -6,7 +6,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>What wakes buckets by the thousand does so a few at a time: the links between datacenters need the processors, too.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class WakingTests
 {
     private const int Buckets = 1024;

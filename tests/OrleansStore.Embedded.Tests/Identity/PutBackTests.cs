@@ -7,7 +7,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Embedded.Tests.Identity;
 
 /// <summary>Data folders that are put back to an earlier time: noticed by what the other datacenters remember, and by nothing else taken for it.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class PutBackTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

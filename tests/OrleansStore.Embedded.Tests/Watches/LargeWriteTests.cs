@@ -7,7 +7,7 @@ using static OrleansStore.Embedded.Tests.Watches.WatchScenario;
 namespace OrleansStore.Embedded.Tests.Watches;
 
 /// <summary>A watch that is up to date survives writes that are larger than the history of their bucket.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class LargeWriteTests : IDisposable
 {
     private const string Space = "documents";
@@ -41,7 +41,7 @@ public sealed class LargeWriteTests : IDisposable
         }
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public void Watch_Survives_TheDeletionOfManyLargeRecordsAtOneRevision()
     {
         Put(_store, 1, new KeyspaceWish(Space) { Buckets = 1 });

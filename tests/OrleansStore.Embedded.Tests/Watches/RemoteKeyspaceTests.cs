@@ -10,7 +10,7 @@ using static OrleansStore.Embedded.Tests.Watches.WatchScenario;
 namespace OrleansStore.Embedded.Tests.Watches;
 
 /// <summary>The keyspace of a front, as a datacenter without its records sees it.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class RemoteKeyspaceTests : IDisposable
 {
     private const string Name = "etcd";

@@ -7,7 +7,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class CollectionTests
 {
     [Fact]
@@ -86,7 +86,7 @@ public sealed class CollectionTests
     }
 
     // The steps: two for the unused parts; then the mark, the blocks, and the layout with the entry.
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public void Keeper_IsKilledAfterEveryStep_AndItsSuccessorFinishes()
     {
         var steps = 0;
@@ -125,7 +125,7 @@ public sealed class CollectionTests
     }
 
     // Ozone HDDS-10296: the blocks of overwritten keys stay.
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public void OnePath_IsReplacedAThousandTimes_AndTheDisksHoldExactlyTheLiveBlock()
     {
         using var cluster = Start();

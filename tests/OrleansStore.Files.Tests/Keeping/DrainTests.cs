@@ -9,7 +9,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class DrainTests
 {
     [Fact]
@@ -147,7 +147,7 @@ public sealed class DrainTests
         Assert.Single(cluster.CopyFilesOf(3));
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public void ThreeDatacenters_AreWipedInTurn_UnderSteadyUploads_AndNoFileIsLost()
     {
         using var cluster = Start(times: Times with { AbsenceTime = TimeSpan.FromHours(1) });

@@ -12,7 +12,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class RepairTests
 {
     // With these times, the keepers of the cluster never start.

@@ -9,7 +9,7 @@ using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>A store while a restore runs, and after its process has died.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class InterruptedRestoreTests : IDisposable
 {
     private static readonly byte[] FileBytes = ClusterCalls.RandomBytes(ClusterSettings.BlockBytes + 1);
@@ -79,7 +79,6 @@ public sealed class InterruptedRestoreTests : IDisposable
     public void Restore_IsResumedThroughAnotherDatacenter_AfterItsProcessDied(string step, int milliseconds) => KillAndResume(step, milliseconds);
 
     [Fact]
-    [Trait("Category", "Slow")]
     [Trait("Category", "Long")]
     public void Restore_IsResumed_AfterACrashAtAnyMoment()
     {

@@ -10,7 +10,7 @@ using static OrleansStore.Embedded.Testing.ClusterCalls;
 namespace OrleansStore.Files.Tests.Sweeping;
 
 /// <summary>The sweep and the scrub against real buckets and links.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class ClusterSweepTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -34,7 +34,7 @@ public sealed class ClusterSweepTests
         Assert.Equal(bytes, cluster.Read(3, "a"));
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact]
     public void Copy_Stays_WhenATransactionOverBucketsNamesItInTimeButIsPerformedLate()
     {
         using var cluster = Start(Second / 10);

@@ -33,7 +33,6 @@ public sealed class MutationScriptTests
     [LinuxTheory]
     [InlineData("echo 'seed 3 at 00:00:01, found by no checker: failed'; exit 1", "FOUND BY no checker after 3 seeds, not by LeaderPerTerm")]
     [InlineData("echo 'seed 3 at 00:00:01, found by LogMatching: failed'; exit 1", "FOUND BY LogMatching after 3 seeds, not by LeaderPerTerm")]
-    [InlineData("echo \"'leader change' was never reached in $SIM_SEEDS runs\"; exit 1", "NOT FOUND in 7 seeds")]
     [InlineData("echo 7 seeds", "NOT FOUND in 7 seeds")]
     public async Task Script_EndsWith1_WhenABugIsNotFoundByItsChecker(string command, string said)
     {

@@ -141,10 +141,11 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
         var place = $"{{{Encoding.UTF8.GetString(Keys[Next(Keys.Length)].Bytes.Span)}}}/branching/";
         var (record, other, count) = (StoreKey.FromText(place + "record"), StoreKey.FromText(place + "other"), StoreKey.FromText(place + "count"));
         var (mark, otherMark) = (NextMark(), NextMark());
+        var deletion = Next(2) == 0 ? Operation.Delete(record) : Operation.DeleteRange(KeyRange.OfPrefix(place + "rec"));
         var transaction = new Transaction(
             [Guard.NotExists(record)],
             [Operation.Get(count), Operation.Put(record, SimMarks.ToValue(mark)), Operation.Increment(count)],
-            otherwise: [Operation.Get(record), Operation.Delete(record), Operation.Put(other, SimMarks.ToValue(otherMark)), Operation.Increment(count)]);
+            otherwise: [Operation.Get(record), deletion, Operation.Put(other, SimMarks.ToValue(otherMark)), Operation.Increment(count)]);
         Cluster.Checks.ExpectOneOf(mark, otherMark);
         var identity = Next(3) == 0 ? new RequestIdentity(RequestId.ForKey($"client-{number}-{_lastValue}")) : default;
         var call = store.WriteAsync(transaction, identity, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();

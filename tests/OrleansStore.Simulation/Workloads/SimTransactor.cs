@@ -70,6 +70,9 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
                 case 0:
                     Cluster.Reached($"read of all accounts {await ReadAsync(store, timeout) ?? WriteStatus.OutcomeUnknown}");
                     break;
+                case 1 when Next(3) > 0:
+                    await BranchAsync(store, timeout);
+                    break;
                 case 1 or 2:
                     await TransferAsync(store, timeout);
                     break;
@@ -91,15 +94,40 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
 
     private async Task TransferAsync(StoreRouter store, TimeSpan timeout)
     {
+        var mark = NextMark();
+        var status = await WriteAsync(store, new Transaction([], [.. DrawTransfer(mark)]), mark, timeout);
+        Cluster.Reached($"transfer {status}");
+    }
+
+    private Operation[] DrawTransfer(ulong mark)
+    {
         var (from, amount) = (Next(AccountCount), 1 + Next(100));
         var (first, second) = (Sum(from), Sum((from + 1 + Next(AccountCount - 1)) % AccountCount));
-        var mark = NextMark();
-        var status = await WriteAsync(
-            store,
-            new Transaction([], [Mark(first, mark), Operation.Increment(first, -amount), Mark(second, mark), Operation.Increment(second, amount)]),
-            mark,
-            timeout);
-        Cluster.Reached($"transfer {status}");
+        return [Mark(first, mark), Operation.Increment(first, -amount), Mark(second, mark), Operation.Increment(second, amount)];
+    }
+
+    /// <summary>Makes one of two transfers, as a switch in another bucket says. Each branch turns the switch, so a repeat must not decide again.</summary>
+    private async Task BranchAsync(StoreRouter store, TimeSpan timeout)
+    {
+        var (prefix, mark, otherMark) = ($"{{switch-{Next(2)}}}/", NextMark(), NextMark());
+        var (key, then, otherwise) = (StoreKey.FromText(prefix + "on"), DrawTransfer(mark), DrawTransfer(otherMark));
+        var transaction = new Transaction(
+            [Guard.NotExists(key)],
+            [Operation.Put(key, SimMarks.ToValue(mark)), .. then],
+            otherwise: [Operation.DeleteRange(KeyRange.OfPrefix(prefix)), .. otherwise]);
+        Cluster.Checks.ExpectOneOf(mark, otherMark);
+        var identity = new RequestIdentity(RequestId.ForKey($"transactor-{number}-{_lastMark}"));
+        for (var copies = 1 + Next(2); copies > 0; copies--, store = AnyStore() ?? store)
+        {
+            if (await CallAsync(store, transaction, identity, timeout) is (_, var id, { Status: WriteStatus.Applied } result))
+            {
+                Cluster.Reached(result.Succeeded ? "first branch over buckets" : "second branch over buckets");
+                foreach (var bucket in (result.Succeeded ? then : otherwise).Select(step => Cluster.BucketOf(step.Key)).Distinct())
+                {
+                    Cluster.Checks.ObserveAnswer(bucket, id, result.Succeeded ? mark : otherMark, result with { Revision = Revision.None });
+                }
+            }
+        }
     }
 
     /// <summary>Counts in two buckets at a time; everybody wants these two keys.</summary>
