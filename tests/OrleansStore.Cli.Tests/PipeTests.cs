@@ -27,17 +27,17 @@ public sealed class PipeTests
         Assert.Equal(((int)ExitCode.Failed, "", ""), await RunAsync($"exec 3> >(:); wait $!; ostore {arguments} >&3", server.Address));
     }
 
-    [LinuxTheory]
-    [InlineData("get a")]
-    [InlineData("--help")]
-    public async Task Command_EndsWith1AndSaysWhy_WhenItsOutputIsFull(string arguments)
+    [FullDeviceFact]
+    public async Task Command_EndsWith1AndSaysWhy_WhenItsOutputIsFull()
     {
         await using var server = ScriptedServer.Answering(ScriptedReply.Value("x"));
+        foreach (var arguments in (string[])["get a", "--help"])
+        {
+            var (exit, _, errors) = await RunAsync($"ostore {arguments} > /dev/full", server.Address);
 
-        var (exit, _, errors) = await RunAsync($"ostore {arguments} > /dev/full", server.Address);
-
-        Assert.Equal((int)ExitCode.Failed, exit);
-        Assert.StartsWith("ostore: No space left", errors);
+            Assert.Equal((int)ExitCode.Failed, exit);
+            Assert.StartsWith("ostore: No space left", errors);
+        }
     }
 
     [LinuxFact]

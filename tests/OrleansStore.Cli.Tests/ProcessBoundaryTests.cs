@@ -34,7 +34,7 @@ public sealed class ProcessBoundaryTests
             server.Address);
     }
 
-    [LinuxFact]
+    [FullDeviceFact]
     public Task Server_RefusesSettingsThatAreNotUtf8() => BashScript.RunAsync("""
         exits 2 dotnet "$SILO" --data $'caf\xe9' --version 2> messages; grep 'Argument 2 is not valid UTF-8' messages
         ORLEANSSTORE__DATA=$'caf\xe9' exits 2 dotnet "$SILO" --version 2> messages; grep ORLEANSSTORE__DATA messages
@@ -42,7 +42,7 @@ public sealed class ProcessBoundaryTests
         exits 1 dotnet "$SILO" --version > /dev/full
         """);
 
-    [LinuxFact]
+    [FullDeviceFact]
     public async Task Server_ServesAndStopsWith0_WhenItsLogIsFullOrClosed()
     {
         foreach (var redirection in (string[])["> /dev/full 2>&1", ">&- 2>&-"])

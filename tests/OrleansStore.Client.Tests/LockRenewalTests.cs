@@ -9,13 +9,16 @@ public sealed class LockRenewalTests(StoreFixture real) : IClassFixture<StoreFix
     [Fact]
     public async Task Lock_OutlivesItsTime_OnlyWhileItIsKeptAlive()
     {
-        using var store = real.Connect();
+        var clock = new SkippingClock();
+        using var store = new HttpStore(new() { Endpoints = [.. real.Addresses], LearnsEndpoints = false, Timeout = StoreFixture.RequestTimeout }, clock);
         await using var held = await store.AcquireLockAsync("kept", Options);
         Assert.NotNull(await ((ILockSource)store).TakeLockAsync(StoreKey.FromText("abandoned"), Options, waits: false, timeout: null, default));
 
         for (var i = 0; i < 6; i++)
         {
+            await Until.TrueAsync("the next keep-alive is scheduled", () => clock.ListTimers().Any(left => left.TotalMinutes is > 15 and <= 20));
             real.Clock.Advance(Options.TimeToLive / 3);
+            clock.Advance(Options.TimeToLive / 3);
             await Until.TrueAsync("the lock is renewed", () => held.TimeLeft > Options.TimeToLive * 0.9);
         }
 

@@ -1,6 +1,6 @@
 namespace OrleansStore.TestKit;
 
-/// <summary>A test that needs Linux, for example for signals, a shell, <c>/proc</c> or <c>/dev/full</c>. Other systems skip it.</summary>
+/// <summary>A test that needs Linux, for example for signals, a shell or <c>/proc</c>. Other systems skip it.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class LinuxFactAttribute : FactAttribute
 {

@@ -28,6 +28,15 @@ internal sealed class SkippingClock : TimeProvider
         }
     }
 
+    /// <summary>Returns the time until each timer fires. Wait for a timer before you skip its time, because one that starts later runs in full.</summary>
+    public TimeSpan[] ListTimers()
+    {
+        lock (_lock)
+        {
+            return [.. _timers.Select(timer => timer.Left)];
+        }
+    }
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = new Timer(this, () => callback(state));
@@ -50,11 +59,9 @@ internal sealed class SkippingClock : TimeProvider
             _real = System.CreateTimer(_ => Fire(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
 
-        public void Arm()
-        {
-            var left = TimeSpan.FromTicks(Math.Max(0, _dueTicks - _clock.GetTimestamp()));
-            _real.Change(TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
-        }
+        public TimeSpan Left => TimeSpan.FromTicks(Math.Max(0, _dueTicks - _clock.GetTimestamp()));
+
+        public void Arm() => _real.Change(TimeSpan.FromMilliseconds(Math.Ceiling(Left.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {

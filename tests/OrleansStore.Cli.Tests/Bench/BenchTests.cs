@@ -201,7 +201,7 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
         Assert.Equal(JsonValueKind.Object, result.Json.GetProperty("latencyMs").ValueKind);
     }
 
-    // The clock stands still until the condition holds and a request has been counted.
+    // The clock does not advance until the condition holds and a request has been counted.
     private static async Task<JsonElement> RunUntilAsync(Func<bool> condition, ScriptedServer[] servers, params string[] options)
     {
         var (time, before) = (new FakeTimeProvider(), servers[0].Requests.Count);

@@ -9,7 +9,8 @@ namespace OrleansStore.Cli.Tests.Verify;
 [Trait("Category", "Integration")]
 public sealed class VerifyTests
 {
-    private static readonly string[] Short = ["verify", "--duration", WorkloadClock.Duration, "--clients", "12", "--keys", "24", "--rate", "500", "--seed", "7"];
+    private static readonly string[] Short =
+        ["verify", "--duration", WorkloadClock.Duration, "--clients", "12", "--keys", "24", "--rate", "500", "--seed", "7"];
 
     [Fact]
     public async Task RightStore_Passes_AndEverythingLeftOutIsSaid()

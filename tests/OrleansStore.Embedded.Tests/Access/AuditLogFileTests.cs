@@ -81,7 +81,7 @@ public sealed class AuditLogFileTests : IDisposable
         Assert.Equal(900, lines.Skip(1).Sum(static line => JsonSerializer.Deserialize<JsonElement>(line).GetProperty("count").GetInt32()));
     }
 
-    [LinuxFact]
+    [FullDeviceFact]
     public async Task FullDisk_DelaysChanges_AndCountsTheRest()
     {
         File.CreateSymbolicLink(FilePath, "/dev/full");

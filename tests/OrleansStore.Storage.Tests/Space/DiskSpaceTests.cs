@@ -402,7 +402,7 @@ public sealed class DiskSpaceTests
         Assert.NotNull(host.Recorder.Completions.Single().Failure);
     }
 
-    [LinuxFact, Trait("Category", "Unit")]
+    [FullDeviceFact, Trait("Category", "Unit")]
     public async Task LocalFile_TellsAFullDiskFromOneThatFailed()
     {
         // A device that is always full.

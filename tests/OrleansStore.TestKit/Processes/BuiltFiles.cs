@@ -40,7 +40,8 @@ internal static class BuiltFiles
     }
 
     // tests/<project>/ and then, as in every project, the output of this configuration.
-    private static IEnumerable<string> OwnOutput() => Path.GetRelativePath(Repository.Root, AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar).Skip(2);
+    private static IEnumerable<string> OwnOutput() =>
+        Path.GetRelativePath(Repository.Root, AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar).Skip(2);
 
     private static string Metadata(string key) =>
         typeof(BuiltFiles).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().First(attribute => attribute.Key == key).Value!;
