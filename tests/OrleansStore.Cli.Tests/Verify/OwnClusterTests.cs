@@ -34,7 +34,7 @@ public sealed class OwnClusterTests : IDisposable
     [LinuxFact, Trait("Category", "Slow")]
     public async Task NothingIsLeft_WhenTheTerminalCloses()
     {
-        var program = Write("echo $$ > \"$0.$2\"; exec sleep 600");
+        var program = Write("[ $1 = --help ] && exit; echo $$ > \"$0.$2\"; exec sleep 600");
         var temporary = Directory.CreateDirectory(Path.Combine(_folder.Path, "temporary")).FullName;
         var tool = Path.Combine(Path.GetDirectoryName(BuiltFiles.Output("client/OrleansStore.Cli"))!, "ostore.dll");
 
