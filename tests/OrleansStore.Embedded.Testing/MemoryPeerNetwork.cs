@@ -1,4 +1,3 @@
-using OrleansStore.Backup.Cuts;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Peers;
 

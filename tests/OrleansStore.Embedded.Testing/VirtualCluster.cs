@@ -1,10 +1,8 @@
 using System.Security.Claims;
-using OrleansStore.Backup.Cuts;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
-using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Testing;

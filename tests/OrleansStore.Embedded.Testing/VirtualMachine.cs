@@ -1,5 +1,4 @@
 using OrleansStore.Datacenters;
-using OrleansStore.Placement;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Testing;

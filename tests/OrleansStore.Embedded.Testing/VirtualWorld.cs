@@ -1,5 +1,3 @@
-using OrleansStore.Storage.Log;
-
 namespace OrleansStore.Embedded.Testing;
 
 /// <summary>Runs any number of processes on the calling thread in virtual time. The same program and seed give the same run.</summary>

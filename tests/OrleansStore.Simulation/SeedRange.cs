@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Service.Memory;
-using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Routing;

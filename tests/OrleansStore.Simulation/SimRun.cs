@@ -4,7 +4,6 @@ using OrleansStore.Simulation.Workloads;
 using OrleansStore.Simulation.Workloads.Backups;
 using OrleansStore.Simulation.Workloads.Files;
 using OrleansStore.Simulation.Workloads.Http;
-using OrleansStore.Storage.Log;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Reports;
 

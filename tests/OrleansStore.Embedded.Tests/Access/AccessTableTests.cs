@@ -1,5 +1,4 @@
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Changes;

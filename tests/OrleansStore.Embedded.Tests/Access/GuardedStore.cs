@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;

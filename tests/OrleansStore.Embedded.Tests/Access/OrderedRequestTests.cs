@@ -4,7 +4,6 @@ using System.Text;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using static OrleansStore.Embedded.Tests.Access.GuardedStore;

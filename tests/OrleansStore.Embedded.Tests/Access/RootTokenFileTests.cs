@@ -1,7 +1,6 @@
 using System.Text;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 
 namespace OrleansStore.Embedded.Tests.Access;
 

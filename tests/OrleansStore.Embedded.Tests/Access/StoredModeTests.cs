@@ -2,7 +2,6 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Modes;
 using OrleansStore.Service.Availability;

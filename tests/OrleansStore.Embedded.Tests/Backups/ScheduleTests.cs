@@ -8,7 +8,6 @@ using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Datacenters.Damage;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;

@@ -1,9 +1,5 @@
-using System.Security.Claims;
 using OrleansStore.Consensus;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Service;
-using OrleansStore.Service.Routing;
-using OrleansStore.Storage.Testing;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;

@@ -1,7 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 

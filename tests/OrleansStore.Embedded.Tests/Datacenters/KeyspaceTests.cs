@@ -1,9 +1,6 @@
-using System.Text;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
-using OrleansStore.Service;
 using OrleansStore.Service.Engine;
-using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;

@@ -1,7 +1,5 @@
 using System.Text;
-using OrleansStore.Consensus;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;

@@ -1,5 +1,4 @@
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;

@@ -2,7 +2,6 @@ using System.Text;
 using OrleansStore.Datacenters;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
-using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
 using OrleansStore.Storage.Testing;
@@ -24,7 +23,8 @@ public sealed class ReplacementTests
         using var store = new VirtualCluster(new() { Seed = seed, BucketCount = 8, DiskTime = TimeSpan.FromMilliseconds(3) });
         for (var number = 1; number <= 3; number++)
         {
-            ReplaceUnderLoad(store, number, () => store.World.RunUntil(() => store.Find(number) is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(30)));
+            ReplaceUnderLoad(
+                store, number, () => store.World.RunUntil(() => store.Find(number) is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(30)));
         }
 
         AssertNothingIsLost(store);

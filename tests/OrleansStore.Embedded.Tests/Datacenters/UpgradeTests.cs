@@ -2,7 +2,6 @@ using System.Text;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;

@@ -2,7 +2,6 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;

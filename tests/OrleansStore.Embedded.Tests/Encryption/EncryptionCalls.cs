@@ -1,6 +1,5 @@
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Testing;

@@ -1,6 +1,5 @@
 using System.Text;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Requests;

@@ -2,7 +2,6 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Peers;
-using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Identity;
 

@@ -1,5 +1,4 @@
 using OrleansStore.Datacenters.Identity;
-using OrleansStore.Embedded.Tests.Harness;
 using static OrleansStore.Embedded.Tests.Harness.Identities;
 
 namespace OrleansStore.Embedded.Tests.Identity;

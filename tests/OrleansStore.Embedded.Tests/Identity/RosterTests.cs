@@ -1,5 +1,4 @@
 using OrleansStore.Datacenters.Identity;
-using OrleansStore.Datacenters.Links;
 
 namespace OrleansStore.Embedded.Tests.Identity;
 

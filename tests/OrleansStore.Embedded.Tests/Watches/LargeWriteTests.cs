@@ -1,5 +1,4 @@
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 using static OrleansStore.Embedded.Tests.Watches.WatchScenario;

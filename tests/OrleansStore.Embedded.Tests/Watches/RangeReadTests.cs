@@ -1,5 +1,4 @@
 using System.Text;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;

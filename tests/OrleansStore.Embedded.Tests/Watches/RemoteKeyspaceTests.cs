@@ -1,5 +1,4 @@
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;

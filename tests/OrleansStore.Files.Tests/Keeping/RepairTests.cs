@@ -1,5 +1,4 @@
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Checks;
 using OrleansStore.Files.Keeping.Keepers;

@@ -1,4 +1,3 @@
-using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using static OrleansStore.Files.Tests.Requests.FileCalls;

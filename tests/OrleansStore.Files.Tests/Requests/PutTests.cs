@@ -1,4 +1,3 @@
-using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;

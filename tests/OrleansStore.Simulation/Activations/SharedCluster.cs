@@ -1,11 +1,9 @@
 using System.Security.Claims;
-using OrleansStore.Backup.Cuts;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Engine;
 using OrleansStore.Simulation.Cluster;
-using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Verification.Histories;
 

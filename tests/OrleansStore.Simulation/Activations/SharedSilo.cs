@@ -9,7 +9,6 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
-using OrleansStore.Service.Watches;
 using OrleansStore.Service.Wire;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Storage;

@@ -1,5 +1,4 @@
 using OrleansStore.Simulation.Cluster;
-using OrleansStore.Storage.Log;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Linearizability;
 

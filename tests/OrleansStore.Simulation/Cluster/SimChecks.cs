@@ -1,11 +1,9 @@
 using OrleansStore.Buckets.History;
-using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
-using OrleansStore.Service.Watches;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Histories;
 using OrleansStore.Verification.Invariants;
@@ -229,9 +227,9 @@ internal sealed partial class SimChecks
     /// Takes in that something stopped by itself. Where it calls its data damaged storage did not give back what was written: whoever looks from outside knows
     /// that nobody damaged them.
     /// </summary>
-    private void NoteFailure(string what, Exception reason)
+    public void NoteFailure(string what, Exception reason)
     {
-        if (reason is CorruptionException or { InnerException: CorruptionException })
+        if (reason is CorruptionException or { InnerException: CorruptionException } or StoreException { Code: ErrorCode.DataOutdated })
         {
             Report(new Violation(VerifiedProperty.Recovery, $"{what}, although nobody damaged its data: {reason}"));
         }

@@ -5,10 +5,10 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Memory;
-using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
+using OrleansStore.Storage;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Simulation.Cluster;
@@ -268,16 +268,28 @@ internal sealed class SimDatacenter
         ReadMemory = () => _memory,
         IsMachineMemoryShort = IsMemoryShort,
         InterceptLinks = links => new LossyLinks(_cluster, this, links),
-        InterceptStorage = async (completions, open) =>
-        {
-            var storage = new SimStorage(_cluster, Id, completions);
-            storage.Inner = await open(storage);
-            _cluster.Reached("damaged records copied again", MayBeDamaged && storage.Replica != Replica);
-            MayBeDamaged &= storage.Replica == Replica;
-            (Replica, IsJoining) = (storage.Replica, Machine.Datacenter!.Uplink.IsJoining);
-            return storage;
-        },
+        InterceptStorage = OpenStorageAsync,
     };
+
+    private async Task<IReplicaStorage> OpenStorageAsync(ILogCompletions completions, Func<ILogCompletions, Task<IReplicaStorage>> open)
+    {
+        var storage = new SimStorage(_cluster, Id, completions);
+        try
+        {
+            storage.Inner = await open(storage);
+        }
+        catch (CorruptionException damage) when (!MayBeDamaged)
+        {
+            // The datacenter would copy its records again, and so hide the bug that has damaged them.
+            _cluster.Checks.NoteFailure($"dc{Number} cannot open its log", damage);
+            throw;
+        }
+
+        _cluster.Reached("damaged records copied again", MayBeDamaged && storage.Replica != Replica);
+        MayBeDamaged &= storage.Replica == Replica;
+        (Replica, IsJoining) = (storage.Replica, Machine.Datacenter!.Uplink.IsJoining);
+        return storage;
+    }
 
     /// <summary>Publishes the parts of a starting process as they become usable.</summary>
     private async Task FollowStartAsync()

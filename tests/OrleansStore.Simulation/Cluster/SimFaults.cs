@@ -96,7 +96,8 @@ internal sealed class SimFaults
     public TimeSpan MaxWallOffset => TimeSpan.FromSeconds(KeyRetention < BucketLimits.Default.KeyRetention ? 5 : 20);
 
     /// <summary>The limits of buckets. The history is short, unless watches are compared with it.</summary>
-    public BucketLimits Limits => Uses(SimFeatures.Http) ? BucketLimits.Default : BucketLimits.Default with { MaxHistoryEvents = 50, KeyRetention = KeyRetention };
+    public BucketLimits Limits =>
+        Uses(SimFeatures.Http) ? BucketLimits.Default : BucketLimits.Default with { MaxHistoryEvents = 50, KeyRetention = KeyRetention };
 
     /// <summary>What routers go by: a client can ask for less time than its request is remembered.</summary>
     public RouterOptions Router { get; private set; } = new();

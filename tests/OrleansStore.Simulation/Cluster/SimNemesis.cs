@@ -101,8 +101,9 @@ internal sealed class SimNemesis(SimCluster cluster)
             var failure = datacenter.Machine.Failure;
             Log.Add($"{World.Time.TotalSeconds:0.00} s dc{datacenter.Number} exited");
             cluster.Reached("poisoned log", datacenter is { IsBroken: true, Silo.StorageFailure: not null });
-            cluster.Reached("damage found", failure is StoreException { Code: ErrorCode.DataOutdated });
-            if (failure is StoreException or IOException)
+            var isOutdated = failure is StoreException { Code: ErrorCode.DataOutdated };
+            cluster.Reached("damage found", isOutdated);
+            if (isOutdated ? datacenter.MayBeDamaged : failure is StoreException or IOException)
             {
                 Restart(datacenter, CrashLoss.Random, World.Milliseconds(500));
             }

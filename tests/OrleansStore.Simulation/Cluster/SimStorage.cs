@@ -1,7 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Consensus;
 using OrleansStore.Storage;
-using OrleansStore.Storage.Folders;
 using OrleansStore.Verification.Invariants;
 
 namespace OrleansStore.Simulation.Cluster;

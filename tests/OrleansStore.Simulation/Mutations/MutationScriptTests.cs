@@ -1,5 +1,3 @@
-using OrleansStore.Consensus.Driving;
-
 namespace OrleansStore.Simulation.Mutations;
 
 /// <summary><c>infra/mutation-tests.sh</c> with a stand-in for build and simulation: what it plants, counts and says.</summary>

@@ -1,11 +1,8 @@
-using System.Security.Claims;
-using OrleansStore.Consensus;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Verification;
-using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation.Workloads;
 

@@ -4,11 +4,9 @@ using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Requests;
-using OrleansStore.Service.Requests.Access;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Verification;
-using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation.Workloads;
 

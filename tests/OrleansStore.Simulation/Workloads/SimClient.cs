@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using System.Text;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing;

@@ -1,10 +1,7 @@
 using System.Security.Claims;
-using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Simulation.Cluster;
-using OrleansStore.Storage.Log;
 using OrleansStore.Verification;
-using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation.Workloads;
 

@@ -1,5 +1,4 @@
 using OrleansStore.Service;
-using OrleansStore.Service.Routing;
 using OrleansStore.Simulation.Cluster;
 
 namespace OrleansStore.Simulation.Workloads;

@@ -1,6 +1,4 @@
-using OrleansStore.Placement;
 using OrleansStore.Service;
-using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Simulation.Workloads;
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text;
-using OrleansStore.Consensus;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;

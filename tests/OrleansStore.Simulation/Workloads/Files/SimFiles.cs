@@ -3,7 +3,6 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Files;
 using OrleansStore.Files.Copies;
 using OrleansStore.Service;
-using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;

@@ -3,7 +3,6 @@ using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Uploads;
-using OrleansStore.Placement;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Simulation.Cluster;

@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using OrleansStore.Backup.Cuts;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Http;
 using OrleansStore.Simulation.Cluster;
