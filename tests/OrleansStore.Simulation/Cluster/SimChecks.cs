@@ -257,7 +257,7 @@ internal sealed partial class SimChecks
         var silo = datacenter.Silo!;
         if (silo.FailureOf(bucket) is { } failure)
         {
-            if (!datacenter.IsFailureExpected)
+            if (!datacenter.IsFailureExpected && !(datacenter.IsStopping && failure is StoreException { Code: ErrorCode.Closed }))
             {
                 NoteFailure($"bucket {bucket} of dc{datacenter.Number} failed", failure);
             }

@@ -68,6 +68,8 @@ internal sealed class SimDatacenter
 
     public bool IsUp => Silo is not null;
 
+    public bool IsStopping { get; private set; }
+
     public bool IsPaused => Process.IsPaused;
 
     /// <summary>Whether its folder was empty and not all replicas have been taken in since. This also holds while it is down.</summary>
@@ -108,10 +110,17 @@ internal sealed class SimDatacenter
         _cluster.Checks.Supervise(process.Start(FollowStartAsync));
     }
 
+    /// <summary>Begins a graceful shutdown. The process stays until <see cref="Crash"/> ends it.</summary>
+    public void BeginStop(TimeSpan timeout)
+    {
+        IsStopping = true;
+        _cluster.Checks.Supervise(Process.Start(() => Machine.Datacenter!.StopAsync(timeout)));
+    }
+
     /// <summary>Power fails: what is not synced may be lost, and nothing of the process runs any more.</summary>
     public void Crash(CrashLoss loss)
     {
-        (Silo, _store, Disk.Fails) = (null, null, null);
+        (Silo, _store, Disk.Fails, IsStopping) = (null, null, null, false);
         Machine.Kill(loss);
         Crashed?.Invoke();
     }

@@ -171,8 +171,7 @@ internal sealed class SimNemesis(SimCluster cluster)
                 World.After(duration, datacenter.Process.Resume);
                 return true;
             case SimFaultKind.Restart:
-                var running = datacenter.Machine.Datacenter!;
-                cluster.Checks.Supervise(datacenter.Process.Start(() => running.StopAsync(TimeSpan.FromMilliseconds(300))));
+                datacenter.BeginStop(TimeSpan.FromMilliseconds(300));
                 var stopping = datacenter.Process;
                 World.After(TimeSpan.FromMilliseconds(400), () =>
                 {

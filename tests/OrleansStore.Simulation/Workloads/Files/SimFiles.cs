@@ -2,7 +2,10 @@ using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Files;
 using OrleansStore.Files.Copies;
+using OrleansStore.Files.Keeping;
+using OrleansStore.Files.Keeping.Requests;
 using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
@@ -68,6 +71,8 @@ internal sealed class SimFiles : SimUser
 
     public override void Finish()
     {
+        ResumeDrainedDisks();
+
         // The first reading meets the damaged copies that remain. The second shows that collection has removed nothing that lives.
         ReadBack();
         Settle();
@@ -111,6 +116,18 @@ internal sealed class SimFiles : SimUser
                 Cluster.Reached("copy of a block damaged");
             }
         }
+    }
+
+    // A disk that has failed to store a block stays drained until an operator resumes it.
+    private void ResumeDrainedDisks()
+    {
+        var disks = Execute(new ListDisksRequest()).Disks.Select(static each => each.Disk);
+        foreach (var disk in disks.Where(each => each.Status == DiskStatus.Draining && !Cluster.Placement.Topology.Find(each.Datacenter)!.IsDraining))
+        {
+            Execute(new ChangeDiskRequest(disk.Id, DiskAction.Resume));
+        }
+
+        T Execute<T>(StoreRequest<T> request) => Cluster.Machines.Run(1, (store, _) => store.ExecuteAsync(request, Administrator, CancellationToken.None));
     }
 
     private void ReadBack()
