@@ -199,6 +199,11 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         var feeds = ImmutableArray.CreateBuilder<BucketFeed>(bucketIds.Length);
         lock (_gate)
         {
+            if (_stop.IsCancellationRequested)
+            {
+                throw new StoreException(ErrorCode.Unavailable, "This datacenter is stopping.", isTransient: true);
+            }
+
             if (_count >= buckets.MaxWatches)
             {
                 throw new StoreException(

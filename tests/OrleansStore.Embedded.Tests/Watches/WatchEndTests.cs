@@ -16,6 +16,17 @@ public sealed class WatchEndTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
+    [Fact]
+    public void Watch_IsRefusedAsUnavailable_WhenItsDatacenterHasStopped()
+    {
+        _store.Run(1, () => _store[1].StopAsync(TimeSpan.FromSeconds(5)));
+
+        var refusal = Assert.Throws<StoreException>(
+            () => _store.Run(1, (store, context) => store.WatchAsync(Everything, context.Principal, CancellationToken.None).CountAsync()));
+
+        Assert.Equal((ErrorCode.Unavailable, true), (refusal.Code, refusal.IsTransient));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -59,7 +59,7 @@ internal sealed class SimUpgrades(SimCluster cluster) : SimUser(cluster)
     private void ChooseRelease(SimDatacenter datacenter)
     {
         var (machine, path) = (datacenter.Machine, $"/data/dc{datacenter.Number}/{FormationRecord.FileName}");
-        var isOld = Cluster.IsHostile && datacenter is { IsJoining: false, MayBeDamaged: false } && Next(3) == 0
+        var isOld = Cluster.IsHostile && datacenter is { IsJoining: false, MayBeDamaged: false } && Next(2) == 0
             && FormationRecord.Decode(path, machine.Disk.Content(path)).MinimumLevels.Own <= First.Supported;
         Cluster.Reached("return to the older release", isOld && machine.Settings.Program != First);
         machine.Settings = machine.Settings with { Program = isOld ? First : ProgramRelease.Current };
