@@ -4,10 +4,13 @@ using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Tests.Routing;
 using OrleansStore.Service.Tests.Wire;
 using OrleansStore.Service.Wire;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Tests.Replicas;
@@ -55,6 +58,24 @@ public sealed class SnapshotOfferTests
         await Task.Delay(TimeSpan.FromMilliseconds(50), _time);
 
         Assert.Equal(newer, host.Snapshots.Sendable);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Snapshot_IsSaved_UnlessTheShutdownHasBegun(bool isStopping) => _time.Run(async () =>
+    {
+        var lone = await LoneSilo.StartAsync(_time);
+        var metadata = SnapshotAt(lone.Silo, (await lone.FollowAsync())[1]).Metadata;
+        var (storage, work) = (new SiloStorage(), new WorkGroup(lone.Silo.Supervisor, _time, lone.Environment.Scheduler));
+        storage.Attach(lone.Silo.Storage);
+        await (isStopping ? work.StopAsync() : Task.CompletedTask);
+
+        new SnapshotSaver(storage, work, maxConcurrent: 1, lone.Environment.Logger)
+            .Save(lone.Silo.HostOf(LoneSilo.Bucket)!.Snapshots, writer: default, new(lone.Silo.ViewOf(LoneSilo.Bucket)!, metadata));
+        await Task.Delay(TimeSpan.FromMilliseconds(50), _time);
+
+        Assert.Equal(isStopping, lone.Silo.Storage.Snapshots.Newest(LoneSilo.Bucket) is null);
     });
 
     // The storage returns the leader's newer snapshot if that has replaced the one that was being written.

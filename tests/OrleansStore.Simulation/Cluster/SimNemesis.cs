@@ -185,7 +185,7 @@ internal sealed class SimNemesis(SimCluster cluster)
                 datacenter.JumpWallClock(World.Milliseconds(10_000) - TimeSpan.FromSeconds(5));
                 return true;
             case SimFaultKind.MemoryFull:
-                var full = World.Random.Next(3) == 0 ? Datacenters : [datacenter];
+                var full = World.Random.Next(2) == 0 ? Datacenters : [datacenter];
                 foreach (var each in full)
                 {
                     each.FillMemory(World.Random.Next(2) == 0 ? MemoryState.Full : MemoryState.Critical);
@@ -272,7 +272,7 @@ internal sealed class SimNemesis(SimCluster cluster)
             case SimFaultKind.DiskStall:
                 datacenter.StallDisk(duration);
                 return true;
-            case SimFaultKind.DiskFull when World.Random.Next(3) == 0:
+            case SimFaultKind.DiskFull when World.Random.Next(2) == 0:
                 foreach (var each in Datacenters.Where(each => each is { IsUp: true, IsPaused: false, IsBroken: false }))
                 {
                     FillDisk(each, duration);

@@ -42,7 +42,8 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
         SnapshotDescriptor? saved = null;
         try
         {
-            saved = await SaveAsync(job.Source.Bucket, job.Order);
+            // A bucket can order a snapshot after the shutdown has waited for all work. The storage is being closed by then.
+            saved = work.IsStopping ? null : await SaveAsync(job.Source.Bucket, job.Order);
         }
         finally
         {

@@ -135,17 +135,19 @@ internal sealed class SimHttpClients : SimUser, IDisposable
         }
     }
 
-    /// <summary>What has changed in a bucket since the store was formed, as the replica that has come furthest knows it.</summary>
+    /// <summary>Returns all changes of a bucket, from the replica that has applied the most.</summary>
     private List<RevisionChanges> ReadHistory(BucketId bucket)
     {
-        // A list loads the buckets that have left memory.
-        Cluster.Machines.ListAll(NamespaceId.Default, Name);
-        var views = Cluster.Datacenters.Select(each => each.Silo!.ViewOf(bucket)).OfType<BucketView>();
-        List<ChangeEvent> events = [];
-        if (views.MaxBy(view => view.Revision) is { } latest)
+        // A list loads the buckets that have left memory, but one may leave again before the list ends.
+        var list = Cluster.Machines.Begin(1, () => Cluster.Machines.ExecuteAsync(1, new InventoryRequest(NamespaceId.Default), Name));
+        BucketView? latest = null;
+        Cluster.Machines.RunUntil(() =>
         {
-            Assert.Equal(HistoryStatus.Available, latest.ReadHistory(Revision.None, int.MaxValue, events).Status);
-        }
+            latest = Cluster.Datacenters.Select(each => each.Silo!.ViewOf(bucket)).Append(latest).MaxBy(static view => view?.Revision);
+            return list.IsCompletedSuccessfully;
+        });
+        List<ChangeEvent> events = [];
+        Assert.Equal(HistoryStatus.Available, latest!.ReadHistory(Revision.None, int.MaxValue, events).Status);
 
         return [.. events.GroupBy(change => change.Revision).Select(
             revision => new RevisionChanges(revision.Key, revision.First().Time, [.. revision.Select(Describe)]))];
