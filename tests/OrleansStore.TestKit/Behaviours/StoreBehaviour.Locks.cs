@@ -216,7 +216,8 @@ public abstract partial class StoreBehaviour
     }
 
     // LockRenewalTests has the same in virtual time, which a store of several datacenters cannot skip.
-    [ContractFact, Trait("Category", "Slow")]
+    // A stall of a few seconds loses this lock. LockRenewalTests checks renewal on a clock that the test moves.
+    [ContractFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task Lock_OutlivesItsTime_WhileItsProcessLives()
     {
         await using var held = await Store.AcquireLockAsync(LockName, new LockOptions { TimeToLive = TimeSpan.FromSeconds(6) });
