@@ -62,9 +62,13 @@ public sealed class ServiceDiscoveryTests : StoreTest
     [Fact]
     public async Task LiveRegistration_ComesBackWithItsStatus_AndGoesWhenItIsDisposedOf()
     {
-        var live = await Registry.KeepRegisteredAsync(new("orders", "a/1?", 81) { TimeToLive = TimeSpan.FromSeconds(1) });
+        // The time to live is also the timeout of a heartbeat, so it is long, and the test skips to the next heartbeat.
+        var clock = new SkippingClock();
+        using var owner = new HttpStore(new StoreClientOptions { Endpoints = [Store.Address], Timeout = TimeSpan.FromMinutes(1) }, clock);
+        var live = await owner.Services.KeepRegisteredAsync(new("orders", "a/1?", 81) { TimeToLive = TimeSpan.FromSeconds(45) });
         await live.ReportAsync(ServiceHealth.Warning, "slow");
         Assert.True(await Registry.DeregisterAsync("orders", "a/1?"));
+        clock.Advance(TimeSpan.FromSeconds(15), movesDate: false);
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var back = await Registry.WatchAsync("orders", timeout.Token).FirstAsync(static service => service.Instances is [{ Status: ServiceHealth.Warning }]);

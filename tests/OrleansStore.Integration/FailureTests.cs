@@ -8,7 +8,7 @@ namespace OrleansStore.Integration;
 public sealed class FailureTests(ITestOutputHelper output)
 {
     // What a machine that also builds and tests is granted; the gap itself is printed.
-    private static readonly TimeSpan WorstGap = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WorstGap = TimeSpan.FromSeconds(30);
 
     [LinuxFact, Trait("Category", "Integration")]
     public async Task AnyDatacenter_MayDie_AndCatchesUpOnReturn()

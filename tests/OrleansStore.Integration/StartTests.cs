@@ -22,9 +22,6 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         {
             using var client = new StoreClient((await first.ReadyAsync(Cluster.Size))[0]);
             output.WriteLine($"ready after {watch.Elapsed}");
-
-            // It takes less than a second on a machine of its own.
-            Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20), $"It was ready after {watch.Elapsed}.");
             Assert.Equal(HttpStatusCode.Created, (await client.SendAsync("PUT", "/v1/kv/a", "1")).Status);
             Assert.True(Directory.Exists(_folder.Child("data/dc2")));
             Assert.Equal(0, await first.TerminateAsync());

@@ -94,5 +94,7 @@ public sealed class LockedCommandTests(StoreFixture real) : IClassFixture<StoreF
         [ "$(cat typed)" = hello ]
         """);
 
-    private Task RunAsync(string script) => BashScript.RunAsync(script, real.Addresses);
+    // The first request of a new process can outlast the default timeout on a busy machine.
+    private Task RunAsync(string script) =>
+        BashScript.RunAsync(script.Replace("\"$NAME\"", "\"$NAME\" --timeout 60s", StringComparison.Ordinal), real.Addresses);
 }

@@ -14,7 +14,7 @@ public sealed class HolderVerifyTests(StoreFixture real) : IClassFixture<StoreFi
     [Fact]
     public async Task LocksAndLeasesThatEnd_Pass()
     {
-        var result = await VerifyRealAsync(Lie.None);
+        var result = await VerifyRealAsync(Lie.None, "--timeout", "30s");
 
         result.Ends(ExitCode.Ok);
         Assert.Contains("Locks were held", result.Output);
@@ -24,7 +24,7 @@ public sealed class HolderVerifyTests(StoreFixture real) : IClassFixture<StoreFi
     [Fact]
     public async Task HalfATransaction_IsFoundOut()
     {
-        var result = await VerifyRealAsync(Lie.HalfATransaction);
+        var result = await VerifyRealAsync(Lie.HalfATransaction, "--timeout", "30s");
 
         result.Ends(ExitCode.Failed);
         Assert.Contains("though money was only moved between them", result.Output);

@@ -152,7 +152,7 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
     public async ValueTask<StoreStatus> GetStatusAsync()
     {
         var status = await _store.GetStatusAsync();
-        return lie == Lie.StoppedReplica && Interlocked.Increment(ref _second) > 1
+        return lie == Lie.StoppedReplica && Volatile.Read(ref _writes) > 0
             ? status with { Buckets = [new BucketStatus(
                 new BucketId(5), "dc1", "dc2", new Term(1), new LogIndex(1), new LogIndex(1), "failed", ["dc1", "dc2"])] }
             : status;

@@ -9,8 +9,10 @@ namespace OrleansStore.Cli.Tests.Verify;
 [Trait("Category", "Integration")]
 public sealed class VerifyTests
 {
-    private static readonly string[] Short =
+    private static readonly string[] Arguments =
         ["verify", "--duration", WorkloadClock.Duration, "--clients", "12", "--keys", "24", "--rate", "500", "--seed", "7"];
+
+    private static readonly string[] Short = [.. Arguments, "--timeout", "30s"];
 
     [Fact]
     public async Task RightStore_Passes_AndEverythingLeftOutIsSaid()
@@ -96,7 +98,7 @@ public sealed class VerifyTests
     [InlineData(Lie.StoppedReplica, "did not fully recover", "stopped unexpectedly: 5")]
     public async Task StoreThatServesNoMore_IsFoundOut_ThoughNothingItSaidWasWrong(Lie lie, string verdict, string reason)
     {
-        var (result, _) = await VerifyAsync(lie, 200, [.. Short, "--recovery", "2s", "--timeout", "1s"]);
+        var (result, _) = await VerifyAsync(lie, 200, [.. Arguments, "--recovery", "2s", "--timeout", "1s"]);
 
         result.Ends(ExitCode.Failed);
         Assert.True(result.Output.Contains(verdict, StringComparison.Ordinal), result.Output);
@@ -218,7 +220,7 @@ public sealed class VerifyTests
     [Fact, Trait("Category", "Slow")]
     public async Task KeysThatCannotBeRemoved_AreCounted()
     {
-        var (result, _) = await VerifyAsync(Lie.NoRoom, 200, [.. Short, "--recovery", "1s", "--timeout", "300ms", "--output", "json"]);
+        var (result, _) = await VerifyAsync(Lie.NoRoom, 200, [.. Arguments, "--recovery", "1s", "--timeout", "300ms", "--output", "json"]);
 
         Assert.True(result.Ends(ExitCode.Failed).Json.GetProperty("keysLeft").GetInt32() >= 4);
     }

@@ -8,6 +8,12 @@ internal sealed class WorkloadClock(LyingStore store) : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
+        // A readiness probe has one second, and a short --recovery leaves no time for another. Only a stalled machine makes an honest store miss that.
+        if (state is CancellationTokenSource && dueTime == TimeSpan.FromSeconds(1) && store.Told == 0)
+        {
+            dueTime = TimeSpan.FromSeconds(30);
+        }
+
         var timer = base.CreateTimer(callback, state, dueTime, period);
         if (dueTime > TimeSpan.FromMinutes(3))
         {

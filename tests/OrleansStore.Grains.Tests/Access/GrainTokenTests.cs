@@ -126,7 +126,7 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
         await cluster.AsRootAsync(new DeleteUserRequest("departed"));
 
         await Until.TrueAsync("the record is gone", async () => await reader.GetTextAsync("a/departed") is null);
-        Assert.True(lease.Lost.IsCancellationRequested);
+        await Until.TrueAsync("the owner knows of the loss", () => lease.Lost.IsCancellationRequested);
     }
 
     [Theory, InlineData(false), InlineData(true)]

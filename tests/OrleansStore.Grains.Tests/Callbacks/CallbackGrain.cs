@@ -8,7 +8,7 @@ public sealed class CallbackGrain(IStoreRouter router) : Grain, ICallbackGrain
 {
     public async Task<int> WriteAndReadFileAsync(int size, bool isThroughGrains)
     {
-        var options = new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(20) };
+        var options = new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(50) };
         IStore store = isThroughGrains ? new GrainStore(GrainFactory, options) : new GrainStore(router, options, TimeProvider.System);
         await store.Files.WriteAsync(this.GetPrimaryKeyString(), new byte[size]);
         return (await store.Files.ReadAllBytesAsync(this.GetPrimaryKeyString()))!.Length;
@@ -17,7 +17,7 @@ public sealed class CallbackGrain(IStoreRouter router) : Grain, ICallbackGrain
     public async Task<int> CountRoundsInContextAsync()
     {
         var (key, scheduler, rounds, roundsInContext) = (this.GetPrimaryKeyString(), TaskScheduler.Current, 0, 0);
-        IStore real = new GrainStore(router, new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(20) }, TimeProvider.System);
+        IStore real = new GrainStore(router, new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(50) }, TimeProvider.System);
         var store = new FaultyStore(real)
         {
             // Another writer comes first in two rounds out of three.

@@ -28,7 +28,7 @@ public sealed class RetryTests
     {
         var router = new ScriptedRouter(() => throw new TimeoutException(), () => new WriteResult(WriteStatus.Unavailable, Revision.None));
 
-        var outcome = await Store(router, timeoutMs: 200).PutTextAsync("a", "1");
+        var outcome = await Store(router, timeoutMs: 200, new SteppedTime()).PutTextAsync("a", "1");
 
         Assert.IsType<WriteOutcome.Unknown>(outcome);
     }
@@ -96,7 +96,7 @@ public sealed class RetryTests
     {
         var router = new ScriptedRouter(() => throw new TimeoutException());
 
-        var fault = await Assert.ThrowsAsync<StoreException>(async () => await Store(router, timeoutMs: 150).GetAsync(Key));
+        var fault = await Assert.ThrowsAsync<StoreException>(async () => await Store(router, timeoutMs: 150, new SteppedTime()).GetAsync(Key));
 
         Assert.Equal((ErrorCode.Unavailable, true), (fault.Code, fault.IsTransient));
     }
@@ -138,7 +138,7 @@ public sealed class RetryTests
         Assert.Contains("InitialBackoff is 00:00:02", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static GrainStore Store(IStoreRouter router, int timeoutMs = 10_000, TimeProvider? time = null) => new GrainStore(
+    private static GrainStore Store(IStoreRouter router, int timeoutMs = 60_000, TimeProvider? time = null) => new GrainStore(
         router,
         new GrainStoreOptions
         {

@@ -28,6 +28,7 @@ public sealed class HostedHttpTests
         using var host = builder.Build();
         await host.StartAsync();
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = address };
+        http.DefaultRequestHeaders.Add("OrleansStore-Timeout", "50000");
 
         await host.Services.GetRequiredService<IStore>().PutTextAsync("a", "from a grain").ThrowIfNotApplied();
 

@@ -34,7 +34,7 @@ public sealed class KeeperGrainTests
 
         await Until.TrueAsync(
             "the copy is replaced", async () => await ListCopiesAsync() is { Count: 3 } copies && copies.TrueForAll(copy => copy.Id != lost.Id));
-        Assert.Equal(0, (await ExecuteAsync(new ListDisksRequest())).Health!.Degraded);
+        await Until.TrueAsync("no block is degraded", async () => (await ExecuteAsync(new ListDisksRequest())).Health is { Degraded: 0 });
 
         bool HasKeeper(int datacenter) => clusters.Engine(datacenter).Files!.Keeping.Keepers.Count > 0;
 

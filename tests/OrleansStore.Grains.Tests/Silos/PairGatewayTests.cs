@@ -17,7 +17,8 @@ public sealed class PairGatewayTests(SharedPairs shared)
     [PostgresFact]
     public async Task OnlyTheLinkHolder_ReportsThatItHoldsTheLinks()
     {
-        var holder = shared.Pairs.HolderOf(0);
+        var holder = -1;
+        await Until.TrueAsync("a silo holds the links", () => (holder = shared.Pairs.HolderOf(0)) >= 0);
         using var host = await ConnectAsync(1 - holder);
 
         Assert.False(await host.Services.GetRequiredService<IClusterClient>().GetGrain<IPeerGatewayGrain>(0).HoldsLinksAsync());

@@ -99,8 +99,8 @@ public sealed class PairTests(SharedPairs shared)
     {
         for (var datacenter = 0; datacenter < SiloPairs.Datacenters; datacenter++)
         {
-            var holder = Pairs.HolderOf(datacenter);
-            Assert.InRange(holder, 0, SiloPairs.Silos - 1);
+            var holder = -1;
+            await Until.TrueAsync("a silo holds the links", () => (holder = Pairs.HolderOf(datacenter)) >= 0);
             var other = Pairs.Engine(datacenter, 1 - holder).Datacenter.Switch!;
             await Until.TrueAsync("the other silo knows all links to be up", () => other.Status().All(link => link.State == Service.Peers.LinkState.Up));
             Assert.NotNull(other.Holder);

@@ -28,7 +28,11 @@ internal sealed class Application : IAsyncDisposable
             .Configure<ClusterOptions>(cluster => cluster.ClusterId = Id)
             .Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(1))
             .Configure<ClientMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5))
-            .UseOrleansStoreClustering(options => options.Client = StoreClientOptions.For(addresses)));
+            .UseOrleansStoreClustering(options => options.Client = new StoreClientOptions
+            {
+                Endpoints = [.. addresses.Select(address => new Uri(address))],
+                Timeout = TimeSpan.FromMinutes(1),
+            }));
         _client = builder.Build();
     }
 

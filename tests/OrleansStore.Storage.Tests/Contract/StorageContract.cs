@@ -84,14 +84,14 @@ public abstract class StorageContract
     {
         await using var process = await StartAsync();
         var old = await process.OpenAsync(Bucket);
-        Assert.True(old.Claim.IsHeldAt(Now));
+        await Until.TrueAsync("the first writer holds its claim", () => old.Claim.IsHeldAt(Now));
         Assert.Equal(AppendStatus.Queued, old.Log.TryAppend(Entries(1, 1), 7));
 
         var opened = await process.OpenAsync(Bucket);
 
         Assert.Equal(AppendStatus.Fenced, old.Log.TryAppend(Entries(2, 1), 8));
         Assert.False(old.Claim.IsHeldAt(Now));
-        Assert.True(opened.Claim.IsHeldAt(Now));
+        await Until.TrueAsync("the second writer holds its claim", () => opened.Claim.IsHeldAt(Now));
         Assert.Equal(old.Claim.HeldSince, opened.Claim.HeldSince);
         Assert.Equal(new LogIndex(1), opened.State.LastIndex);
         Assert.True(opened.Log.Writer.Value > old.Log.Writer.Value);

@@ -21,7 +21,11 @@ public sealed class PostgresClaimTests(PostgresFixture fixture)
     public async Task Flush_FailsForOneBucketOnly_WhenAnotherSiloHasOpenedIt()
     {
         var database = await fixture.Server.CreateStoreAsync();
-        await using var first = await PostgresProcess.StartAsync(database);
+
+        // A renewal also finds the newer writer, so none may come before the flush.
+        var clock = new SkippingClock();
+        var lasting = new DatabaseOptions { Owner = "a test", ClaimDuration = TimeSpan.FromMinutes(1) };
+        await using var first = await PostgresProcess.StartAsync(database, lasting, clock);
         await using var second = await PostgresProcess.StartAsync(database);
         var (mine, other) = ((await first.OpenAsync(Bucket)).Log, (await first.OpenAsync(Other)).Log);
         await first.AppendAsync(mine, StorageContract.Entries(1, 2));
@@ -37,6 +41,7 @@ public sealed class PostgresClaimTests(PostgresFixture fixture)
         Assert.Equal(AppendStatus.Fenced, mine.TryAppend(StorageContract.Entries(3, 1), 103));
         Assert.Null(first.Storage.Failure);
         Assert.Equal(new LogIndex(2), opened.State.LastIndex);
+        clock.Advance(lasting.ClaimDuration / 3, movesDate: false);
         await opened.Claim.WaitAsync(CancellationToken.None);
         await second.AppendAsync(opened.Log, StorageContract.Entries(3, 1, term: 2));
         Assert.Equal([1UL, 1, 2], (await second.OpenAsync(Bucket)).State.Entries.Select(entry => entry.Term.Value));

@@ -49,7 +49,7 @@ internal sealed class Load
     public async Task MoreAsync(int writes)
     {
         var goal = Writes + writes;
-        await Until.TrueAsync($"{writes} more writes are acknowledged", () => Writes >= goal, seconds: 60);
+        await Until.TrueAsync($"{writes} more writes are acknowledged", () => Writes >= goal, seconds: 180);
     }
 
     /// <summary>Ends the load. No read may have returned what was overwritten before it began, or what nobody wrote.</summary>

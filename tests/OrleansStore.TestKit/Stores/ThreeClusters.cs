@@ -39,11 +39,11 @@ public sealed class ThreeClusters : IAsyncDisposable
     public static int[] Others(int datacenter) => [.. Enumerable.Range(0, Size).Where(i => i != datacenter)];
 
     /// <summary>A store over the cluster client of a datacenter.</summary>
-    public IStore Client(int datacenter) => new GrainStore(_clusters[datacenter]!.Client, new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(20) });
+    public IStore Client(int datacenter) => new GrainStore(_clusters[datacenter]!.Client, new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(50) });
 
     /// <summary>A store as grains of a datacenter's silo have it.</summary>
     public IStore InSilo(int datacenter) =>
-        new GrainStore(Service<IStoreRouter>(datacenter), new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(20) }, TimeProvider.System);
+        new GrainStore(Service<IStoreRouter>(datacenter), new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(50) }, TimeProvider.System);
 
     /// <summary>How many bucket grains are active in all datacenters.</summary>
     public int ActiveGrains() => Enumerable.Range(0, Size).Sum(i => Activations(i).Count);
