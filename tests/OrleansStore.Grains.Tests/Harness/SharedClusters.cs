@@ -12,7 +12,7 @@ public sealed class SharedClusters : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Clusters = await ThreeClusters.StartAsync();
+        Clusters = await ThreeClusters.StartAsync(hasPatientLinks: true);
         await Clusters.ReadyAsync();
         await Clusters.Engine(0).Store.PutKeyspaceAsync(new KeyspaceWish(Keyspace) { Buckets = 8 }, CancellationToken.None);
     }

@@ -18,7 +18,7 @@ public sealed class KeeperGrainTests
     [Fact]
     public async Task Grain_RunsBesideTheLeader_ComesBackAfterADeactivation_AndRepairs()
     {
-        await using var clusters = await ThreeClusters.StartAsync();
+        await using var clusters = await ThreeClusters.StartAsync(hasPatientLinks: true);
         var all = Enumerable.Range(0, ThreeClusters.Size).ToList();
         await ExecuteAsync(new PutFileRequest("f", new FileBody(new MemoryStream(new byte[10_000])), FileDescription.None, FileTerms.None));
         await Until.TrueAsync("the leader has a keeper", () => all.Exists(HasKeeper));

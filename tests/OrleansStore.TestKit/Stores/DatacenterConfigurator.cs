@@ -17,6 +17,7 @@ internal sealed class DatacenterConfigurator : ISiloConfigurator
     public const string HibernateAfterMs = "store:hibernate";
     public const string GatewayListenPort = "store:listen";
 
+    public const string HasPatientLinks = "store:patient";
     public const int Buckets = 16;
 
     public void Configure(ISiloBuilder silo)
@@ -37,6 +38,11 @@ internal sealed class DatacenterConfigurator : ISiloConfigurator
                 HibernateAfter = TimeSpan.FromMilliseconds(int.Parse(configuration[HibernateAfterMs]!, CultureInfo.InvariantCulture)),
                 UnloadAfter = TimeSpan.Zero,
             };
+            if (configuration[HasPatientLinks] == bool.TrueString)
+            {
+                store.Links = new() { SilenceTimeout = TimeSpan.FromSeconds(15), BulkStallTimeout = TimeSpan.FromSeconds(15) };
+            }
+
             foreach (var remote in configuration[Remotes]!.Split(',', StringSplitOptions.RemoveEmptyEntries))
             {
                 var (name, port) = (remote.Split(':')[0], int.Parse(remote.Split(':')[1], CultureInfo.InvariantCulture));

@@ -21,15 +21,17 @@ public sealed class ThreeClusters : IAsyncDisposable
     private readonly int _listenPort = FreePorts.Take();
     private readonly TestCluster?[] _clusters = new TestCluster?[Size];
     private readonly TimeSpan _hibernateAfter;
+    private readonly bool _hasPatientLinks;
     private TcpProxy? _proxy;
 
-    private ThreeClusters(TimeSpan hibernateAfter) => _hibernateAfter = hibernateAfter;
+    private ThreeClusters(TimeSpan hibernateAfter, bool hasPatientLinks) => (_hibernateAfter, _hasPatientLinks) = (hibernateAfter, hasPatientLinks);
 
     /// <param name="hibernateAfter">When idle buckets sleep.</param>
     /// <param name="isLastProxied">Whether everybody reaches the gateway of the last datacenter through <see cref="Proxy"/>.</param>
-    public static async Task<ThreeClusters> StartAsync(TimeSpan? hibernateAfter = null, bool isLastProxied = false)
+    /// <param name="hasPatientLinks">Whether links stay up while the machine stalls. Use it if no datacenter fails.</param>
+    public static async Task<ThreeClusters> StartAsync(TimeSpan? hibernateAfter = null, bool isLastProxied = false, bool hasPatientLinks = false)
     {
-        var clusters = new ThreeClusters(hibernateAfter ?? TimeSpan.FromMinutes(1));
+        var clusters = new ThreeClusters(hibernateAfter ?? TimeSpan.FromMinutes(1), hasPatientLinks);
         clusters._proxy = isLastProxied ? new TcpProxy(clusters._listenPort, clusters._gatewayPorts[^1]) : null;
         await Task.WhenAll(Enumerable.Range(0, Size).Select(clusters.StartClusterAsync));
         await clusters.ReadyAsync();
@@ -68,6 +70,7 @@ public sealed class ThreeClusters : IAsyncDisposable
         builder.Options.ConfigureFileLogging = false;
         builder.Properties[DatacenterConfigurator.Datacenter] = Name(datacenter);
         builder.Properties[DatacenterConfigurator.Folder] = _folder.Path;
+        builder.Properties[DatacenterConfigurator.HasPatientLinks] = _hasPatientLinks ? bool.TrueString : bool.FalseString;
         builder.Properties[DatacenterConfigurator.HibernateAfterMs] = _hibernateAfter.TotalMilliseconds.ToString(CultureInfo.InvariantCulture);
         builder.Properties[DatacenterConfigurator.Remotes] = string.Join(',', Others(datacenter).Select(other => $"{Name(other)}:{_gatewayPorts[other]}"));
         if (datacenter == Size - 1 && _proxy is not null)
