@@ -56,6 +56,11 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 $"not a data folder.");
         }
 
+        if (clustering != ClusteringKind.Postgres && raw.Find(SettingDefinitions.SiloTimeout) is { } unused)
+        {
+            raw.Errors.Add($"{unused} applies only with {SettingDefinitions.Clustering.Flag} postgres.");
+        }
+
         return Create(
             name,
             http,
@@ -76,6 +81,8 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             SiloPort = silo,
             GatewayPort = gateway,
             Clustering = ClusteringOf(name, clustering),
+            SiloTimeout = _values.Duration(SettingDefinitions.SiloTimeout, OrleansDatacenterOptions.MinSiloTimeout, OrleansDatacenterOptions.MaxSiloTimeout)
+                ?? OrleansDatacenterOptions.MinSiloTimeout,
             Store = new OrleansStoreOptions
             {
                 Datacenter = name,

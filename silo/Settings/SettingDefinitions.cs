@@ -87,6 +87,8 @@ internal static class SettingDefinitions
         "Clustering",
         "NAME",
         "Orleans, with --datacenter: localhost for one silo, or postgres for several silos that find each other through the database. Default: localhost.");
+    public static readonly SettingDefinition SiloTimeout = new(
+        "SiloTimeout", "TIME", "With --clustering postgres: how long a silo may be silent before the others evict it. From 3s to 5m. Default: 3s.");
     public static readonly SettingDefinition Storage = new("Storage", "NAME", "Where the data is stored: files or postgres. Default: files.");
     public static readonly SettingDefinition Postgres = new(
         "Postgres", "CONNECTION", "With --storage postgres: the connection string. {datacenter} is replaced by the datacenter's name.");
@@ -161,7 +163,7 @@ internal static class SettingDefinitions
         InsecureHttp, S3, S3Domain, S3Key, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
-        Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
+        Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OtlpEndpoint, LogLevel, LogFormat, Config,

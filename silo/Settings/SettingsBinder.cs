@@ -21,13 +21,14 @@ internal sealed class SettingsBinder
 
     private static readonly SettingDefinition[] OnlyForOne =
         [SettingDefinitions.Http, SettingDefinitions.PublicHttp, SettingDefinitions.Peer, SettingDefinitions.Peers,
-        SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering];
+        SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering, SettingDefinitions.SiloTimeout];
 
     private static readonly SettingDefinition[] OnlyForThree = [SettingDefinitions.HttpPort, SettingDefinitions.PeerPort];
     private static readonly SettingDefinition[] OnlyForEmbedded = [SettingDefinitions.Peer, SettingDefinitions.Peers, SettingDefinitions.PeerPort];
 
     private static readonly SettingDefinition[] OnlyForOrleans =
-        [SettingDefinitions.SiloPort, SettingDefinitions.GatewayPort, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering];
+        [SettingDefinitions.SiloPort, SettingDefinitions.GatewayPort, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering,
+        SettingDefinitions.SiloTimeout];
 
     private readonly RawSettings _raw;
     private readonly ValueReader _values;

@@ -40,6 +40,8 @@ public sealed class MistakeTests
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering postgres", "--clustering postgres needs --storage postgres")]
     [InlineData(
         "--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering gossip", "--clustering gossip is not valid: it must be one of localhost, postgres")]
+    [InlineData("--datacenter dc1 --http 127.0.0.1:1 --silo-timeout 9s", "--silo-timeout 9s applies only with --clustering postgres")]
+    [InlineData("--datacenter dc1 --http 127.0.0.1:1 --clustering postgres --silo-timeout 1s", "--silo-timeout 1s is not valid")]
     [InlineData("--engine orleans --clustering localhost", "--clustering localhost applies only with --datacenter")]
     [InlineData("--engine embedded --clustering postgres", "--clustering postgres applies only to the Orleans engine, but the engine is embedded")]
     [InlineData("--peer-port 9101 --gateway-port 9001", "--gateway-port 9001 applies only to the Orleans engine, but the engine is embedded")]

@@ -210,16 +210,16 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
             return;
         }
 
-        // A dead silo is evicted after three seconds on the vote of one other silo, because there may be only two. Safety does not depend on this, because
+        // A dead silo is evicted after three probes on the vote of one other silo, because there may be only two. Safety does not depend on this, because
         // claims decide ownership.
         clustering(silo);
         silo.Configure<ClusterMembershipOptions>(membership =>
         {
-            (membership.ProbeTimeout, membership.NumMissedProbesLimit, membership.NumVotesForDeathDeclaration) = (TimeSpan.FromSeconds(1), 3, 1);
+            (membership.ProbeTimeout, membership.NumMissedProbesLimit, membership.NumVotesForDeathDeclaration) = (options.SiloTimeout / 3, 3, 1);
 
             // By default, probe timeouts for a frozen silo keep growing and an open socket counts as alive, so detection takes 12 s.
             (membership.MaxProbeTimeout, membership.EnableConnectionLivenessCheck) = (membership.ProbeTimeout, false);
-            (membership.TableRefreshTimeout, membership.IAmAliveTablePublishTimeout) = (TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(3));
+            (membership.TableRefreshTimeout, membership.IAmAliveTablePublishTimeout) = (TimeSpan.FromSeconds(5), options.SiloTimeout);
         });
     }
 

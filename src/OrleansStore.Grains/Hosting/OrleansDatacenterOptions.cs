@@ -6,6 +6,9 @@ namespace OrleansStore.Grains.Hosting;
 /// <summary>The options of a dedicated store silo: the store itself and the cluster's endpoints.</summary>
 public sealed class OrleansDatacenterOptions
 {
+    internal static readonly TimeSpan MinSiloTimeout = TimeSpan.FromSeconds(3);
+    internal static readonly TimeSpan MaxSiloTimeout = TimeSpan.FromMinutes(5);
+
     /// <summary>The options of the store.</summary>
     public required OrleansStoreOptions Store { get; init; }
 
@@ -23,6 +26,12 @@ public sealed class OrleansDatacenterOptions
     /// share <see cref="OrleansStoreOptions.Postgres"/>.
     /// </summary>
     public Action<ISiloBuilder>? Clustering { get; init; }
+
+    /// <summary>
+    /// With <see cref="Clustering"/>: how long a silo may be silent before the others evict it, from 3 seconds (the default) to 5 minutes. A longer time
+    /// tolerates machines that pause, but delays the replacement of a dead silo.
+    /// </summary>
+    public TimeSpan SiloTimeout { get; init; } = MinSiloTimeout;
 
     /// <summary>Adds the grain storage <see cref="OrleansStoreOptions.BackupStorageName"/>; null keeps that state in memory.</summary>
     public Action<ISiloBuilder>? BackupStorage { get; set; }
@@ -42,6 +51,11 @@ public sealed class OrleansDatacenterOptions
         if (Clustering is not null && Store.Postgres is null)
         {
             mistakes.Add("Several silos of one datacenter need a shared PostgreSQL database. Only one silo can use files.");
+        }
+
+        if (SiloTimeout < MinSiloTimeout || SiloTimeout > MaxSiloTimeout)
+        {
+            mistakes.Add($"SiloTimeout = {SiloTimeout} must be from {MinSiloTimeout} to {MaxSiloTimeout}.");
         }
 
         if (!Store.Security.IsTls && !Store.Security.InsecurePeers && !IPAddress.IsLoopback(Address))

@@ -109,7 +109,7 @@ public sealed class PairEncryptionTests : IAsyncLifetime, IDisposable
         return _silos[silo] = new SiloRun(
             _folder.Path,
             $"--engine orleans --datacenter dc1 --http 127.0.0.1:{_port + silo} --silo-port {_port + 2 + silo} --gateway-port {_port + 4 + silo} "
-            + $"--clustering postgres --storage postgres --buckets {Buckets} {flags}",
+            + $"--clustering postgres --silo-timeout 15s --storage postgres --buckets {Buckets} {flags}",
             ("ORLEANSSTORE__POSTGRES", _database));
     }
 
