@@ -35,12 +35,14 @@ internal sealed class TransactionRunner(
     }
 
     /// <summary>Performs all steps of a branch, or none if one of them fails. The caller has checked the guards and leases.</summary>
-    public WriteResult Perform(Transaction transaction, bool succeeded) =>
-
-        // A single put or delete cannot fail, so it needs no plan.
-        !transaction.UsesRanges && transaction.BranchOf(succeeded) is [{ Kind: OperationKind.Put or OperationKind.Delete } only]
-            ? Applied([applier.Write(only)], [], succeeded)
+    public WriteResult Perform(Transaction transaction, bool succeeded)
+    {
+        // Puts and deletes cannot fail, so they need no plan.
+        var branch = transaction.BranchOf(succeeded);
+        return !transaction.UsesRanges && branch.All(static step => step.Kind is OperationKind.Put or OperationKind.Delete)
+            ? Applied(ImmutableArray.CreateRange(branch, static (step, target) => target.Write(step), applier), [], succeeded)
             : RunBranch(transaction, succeeded, applies: true);
+    }
 
     /// <summary>Computes the result of <see cref="Perform"/> without changing anything. It cannot change while the keys are locked.</summary>
     public WriteResult Predict(Transaction transaction, bool succeeded) => RunBranch(transaction, succeeded, applies: false);
