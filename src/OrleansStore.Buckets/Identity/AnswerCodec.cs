@@ -11,7 +11,7 @@ namespace OrleansStore.Buckets.Identity;
 ///                                      after RangeDeleted: 8, twice the number of deletions, plus 1 if more records remain
 ///                                | PreconditionFailed: index of the failed guard 1
 ///                                | OutOfRange, NotANumber: index of the failed step 1
-///                                | NeverApplied, LockLost, LockHeld, LeaseLimit, RangeTooLarge: nothing
+///                                | NeverApplied, LockLost, LockHeld, LeaseLimit, LeaseEnded, RangeTooLarge: nothing
 /// ordered  status 1, Applied or PreconditionFailed, plus 64 | revision 8 | OrderedAnswerCodec
 /// </code>
 /// 128 is added to the status if the second branch of the transaction ran. The results of read steps are not stored; a retry reads them again.
@@ -29,7 +29,7 @@ internal static class AnswerCodec
     {
         _ when answer.Ordered is { } ordered => OrderedAnswerCodec.Measure(ordered),
         WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber => 1,
-        WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge => 0,
+        var status when HasNoDetails(status) => 0,
         _ => 1 + answer.Operations.Length + (sizeof(long)
             * (answer.Operations.AsSpan().Count(OperationOutcome.Incremented) + answer.Operations.AsSpan().Count(OperationOutcome.RangeDeleted))),
     };
@@ -50,7 +50,7 @@ internal static class AnswerCodec
             case WriteStatus.OutOfRange or WriteStatus.NotANumber:
                 writer.Write((byte)answer.FailedStep!.Value);
                 break;
-            case WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge:
+            case var _ when HasNoDetails(answer.Status):
                 break;
             default:
                 WriteOutcomes(ref writer, answer);
@@ -70,9 +70,8 @@ internal static class AnswerCodec
         }
 
         var status = (WriteStatus)(mark & ~ElseBranchFlag);
-        var isDecided = status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.NeverApplied
-            or WriteStatus.OutOfRange or WriteStatus.NotANumber
-            or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge;
+        var isDecided = HasNoDetails(status)
+            || status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber;
         reader.Require(isDecided && (mark < ElseBranchFlag || status == WriteStatus.Applied), "status", mark);
         var answer = new WriteResult(status, new Revision(reader.ReadUInt64("revision"))) { Succeeded = mark < ElseBranchFlag };
         switch (status)
@@ -87,7 +86,7 @@ internal static class AnswerCodec
                 reader.Require(step < StoreLimits.MaxOperations, "failed step", step);
                 answer = answer with { FailedStep = step };
                 break;
-            case WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge:
+            case var _ when HasNoDetails(answer.Status):
                 break;
             default:
                 answer = ReadOutcomes(ref reader, answer);
@@ -97,6 +96,9 @@ internal static class AnswerCodec
         reader.RequireEnd();
         return answer;
     }
+
+    private static bool HasNoDetails(WriteStatus status) => status is WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld
+        or WriteStatus.LeaseLimit or WriteStatus.LeaseEnded or WriteStatus.RangeTooLarge;
 
     private static WriteResult ReadOrdered(ref SpanReader reader, WriteStatus status)
     {

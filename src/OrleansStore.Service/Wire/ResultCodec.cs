@@ -181,8 +181,7 @@ internal static class ResultCodec
         OutcomeStatus.Applied => write == WriteStatus.Applied,
         OutcomeStatus.Rejected =>
             write is WriteStatus.PreconditionFailed or WriteStatus.NotFound or WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LockLost
-                or WriteStatus.LockHeld
-            or WriteStatus.LeaseLimit,
+                or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.LeaseEnded or WriteStatus.RangeTooLarge,
         >= OutcomeStatus.NeverApplied and <= OutcomeStatus.Unknown => write is null,
         _ => false,
     };

@@ -91,6 +91,19 @@ public sealed class AnyBucketsTests
     }
 
     [Fact]
+    public void EndedLease_InTheChosenBranch_BindsRetries()
+    {
+        using var store = new GuardedStore(count: 3, Buckets);
+        var transaction = new Transaction([Guard.NotExists(Key("flag"))], [PutOf("on", RandomTransactions.EndedLease)], [PutOf("off")]);
+        Assert.Equal(WriteStatus.LeaseEnded, store.Execute(store.Anonymous, Once(transaction, 1)).Result.Status);
+        Commit(store, Transaction.Of(PutOf("flag")));
+
+        Assert.Equal(WriteStatus.LeaseEnded, store.Execute(store.Anonymous, Once(transaction, 1)).Result.Status);
+        Assert.All([1, 2, 3], through => Assert.Equal(
+            OutcomeStatus.Rejected, store.Execute(store.Anonymous, new GetOutcomeRequest(Key("on"), RequestId.ForKey("1"), null), through).Result.Status));
+    }
+
+    [Fact]
     public void EndedLease_DoesNotMatter_InTheOtherBranch()
     {
         using var store = new GuardedStore(count: 1, Buckets);
@@ -153,7 +166,7 @@ public sealed class AnyBucketsTests
         var transactions = Enumerable.Range(0, count).Select(_ => generator.Next()).ToList();
         var results = Enumerable.Range(0, count).Select(Send).ToList();
 
-        // An ended lease is the only rejection that the buckets do not remember.
+        // An ended lease is the only rejection that the buckets may not remember.
         var retried = Enumerable.Range(count - 50, 50).Where(i => results[i].Status != WriteStatus.LeaseEnded);
         Assert.All(retried, i => Assert.Equal(Show(results[i]), Show(Send(i))));
         return [.. results, Commit(store, new([], [.. Enumerable.Range(0, 4).Select(static partition => Operation.GetRange(Key($"{{{partition}}}")))]))];

@@ -52,6 +52,7 @@ public sealed class FateTests
     [InlineData("Lost NotLeader Applied", WriteStatus.Applied)]
     [InlineData("OutcomeUnknown NotFound", WriteStatus.NotFound)]
     [InlineData("Lost Rejected", WriteStatus.PreconditionFailed)]
+    [InlineData("Lost LoggedTooLarge", WriteStatus.RangeTooLarge)]
     [InlineData("Lost Throttled DiskFull Applied", WriteStatus.Applied)]
     [InlineData("Lost IdempotencyMismatch", WriteStatus.IdempotencyMismatch)]
     [InlineData("Lost NeverApplied Applied", WriteStatus.Applied)]
@@ -377,6 +378,7 @@ public sealed class FateTests
         "Lost" => SentCopy.Lost,
         "NoReply" => new CallResult(CallStatus.Answered),
         "Rejected" when copy.Request is WriteRequest => copy.Answer("PreconditionFailed", copies: 2),
+        "LoggedTooLarge" => copy.Answer("RangeTooLarge", copies: 2),
         _ => copy.Answer(end),
     })]);
 }

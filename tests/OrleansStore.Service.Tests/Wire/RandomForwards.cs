@@ -206,7 +206,9 @@ internal static class RandomForwards
         return new OutcomeResult(status, status switch
         {
             OutcomeStatus.Applied => Write(random, WriteStatus.Applied),
-            OutcomeStatus.Rejected => Write(random, WriteStatus.PreconditionFailed, WriteStatus.NotFound, WriteStatus.OutOfRange, WriteStatus.NotANumber),
+            OutcomeStatus.Rejected => Write(
+                random, WriteStatus.PreconditionFailed, WriteStatus.NotFound, WriteStatus.OutOfRange, WriteStatus.NotANumber, WriteStatus.LeaseEnded,
+                WriteStatus.RangeTooLarge),
             _ => null,
         });
     }

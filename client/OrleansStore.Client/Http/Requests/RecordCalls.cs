@@ -59,6 +59,8 @@ internal static class RecordCalls
         ErrorCode.LockLost => WriteStatus.LockLost,
         ErrorCode.LockHeld => WriteStatus.LockHeld,
         ErrorCode.LeaseLimit => WriteStatus.LeaseLimit,
+        ErrorCode.LeaseEnded => WriteStatus.LeaseEnded,
+        ErrorCode.RangeTooLarge => WriteStatus.RangeTooLarge,
         ErrorCode.OutOfRange => WriteStatus.OutOfRange,
         ErrorCode.NotANumber => WriteStatus.NotANumber,
         _ => throw new FormatException($"The response rejects the write with '{code}', which this release does not know."),

@@ -165,8 +165,8 @@ internal sealed class PartVoter(
 
     private void Remember(TransactionPart part, WriteResult answer)
     {
-        // An unknown lease is not final, because the router registers it and retries.
-        if (answer.Status != WriteStatus.LeaseEnded)
+        // An unknown lease is not final, because the router registers it and retries. The router presumes that rejection only for an ended lease.
+        if (answer.Status != WriteStatus.LeaseEnded || part.Presumed.Rejection is not null)
         {
             requests.Remember(part.Identity, part.Content, answer);
         }

@@ -54,6 +54,9 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
         WriteStatus.IdempotencyMismatch or WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld => Settle(write),
         WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit => Settle(write),
 
+        // A range that failed in the log is remembered, unlike one that the leader refused beforehand.
+        WriteStatus.RangeTooLarge when write.DurableCopies > 0 => Settle(write),
+
         // This attempt came too late, and the outcome of an earlier one can no longer be determined.
         WriteStatus.RequestExpired => Settle(MayBeInFlight ? Unknown : write),
         WriteStatus.NotLeader => AttemptVerdict.NotLeader,

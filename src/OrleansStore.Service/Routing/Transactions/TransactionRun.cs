@@ -217,7 +217,8 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
         // With two branches, the buckets remember the failure of the whole transaction.
         return Enumerable.Range(0, _count)
-            .Where(i => votes[i] is { Status: VoteStatus.No, IsObjection: false, Result.Status: not (WriteStatus.Throttled or WriteStatus.LeaseEnded) })
+            .Where(i => votes[i] is { Status: VoteStatus.No, IsObjection: false, Result.Status: not WriteStatus.Throttled })
+            .Where(i => split.Whole.HasOtherwise || votes[i].Result.Status != WriteStatus.LeaseEnded)
             .Select(i => split.Whole.HasOtherwise ? votes[i].Result with { Revision = Revision.None } : split.Explain(i, votes[i].Result))
             .MinBy(SplitTransaction.RankOf);
     }
