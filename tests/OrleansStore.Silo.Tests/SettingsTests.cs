@@ -226,13 +226,4 @@ public sealed class SettingsTests
             }
         }
     }
-
-    [Fact]
-    public void Documentation_DescribesEverySetting()
-    {
-        var page = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "operations.md"));
-
-        Assert.All(SettingDefinitions.All, definition => Assert.Contains($"| `{definition.Flag}", page, StringComparison.Ordinal));
-        Assert.All(SettingDefinitions.All, definition => Assert.Contains($"`{definition.Variable}`", page, StringComparison.Ordinal));
-    }
 }

@@ -7,6 +7,9 @@ namespace OrleansStore.Http.Metrics;
 /// <param name="collector">Where the metrics come from.</param>
 internal sealed class MetricsHandler(MetricCollector collector)
 {
+    public static void WriteFailures(PrometheusWriter writer, long count) =>
+        writer.Write("orleansstore_metrics_failures_total", MetricKind.Counter, "Instruments that could not be read or shown.", count);
+
     public async Task HandleAsync(Exchange exchange)
     {
         var writer = new PrometheusWriter();
@@ -20,7 +23,7 @@ internal sealed class MetricsHandler(MetricCollector collector)
                 }
             },
             exchange.Http.RequestAborted);
-        writer.Write("orleansstore_metrics_failures_total", MetricKind.Counter, "Instruments that could not be read or shown.", collector.Failures);
+        WriteFailures(writer, collector.Failures);
         await Reply.BytesAsync(exchange, StatusCodes.Status200OK, PrometheusWriter.ContentType, writer.Finish());
     }
 }
