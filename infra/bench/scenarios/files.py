@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Measures large files and repair on three processes of the Orleans engine.
 
-  infra/bench/files.py large [--gib N]      one file up and down through silos that are limited to 512 MB, beside puts of records
-  infra/bench/files.py repair [--gib N]     flips bytes in the blocks of one datacenter and wipes another, while files are written and read
+  infra/bench/run.py files large [--gib N]      one file up and down through silos that are limited to 512 MB, beside puts of records
+  infra/bench/run.py files repair [--gib N]     flips bytes in the blocks of one datacenter and wipes another, while files are written and read
 
 It stops with an error if any read fails or returns wrong bytes. --bin names a folder with a published copy of the server in silo/; by default it is published now.
 """
@@ -139,7 +138,3 @@ def main():
         with contextlib.closing(Store("store", server, args.first_port, flags)) as store:
             store.wait_until_ready()
             case(store, args.gib or gib)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Measures the processor time of buckets that are awake but idle, and how soon they take writes again after a datacenter is killed.
 
-  infra/bench/idle.py out/OrleansStore.Silo
-  infra/bench/idle.py out/OrleansStore.Silo --buckets 64 --primary dc1
+  infra/bench/run.py idle out/OrleansStore.Silo
+  infra/bench/run.py idle out/OrleansStore.Silo --buckets 64 --primary dc1
 
 The store is three processes on the Orleans engine. Each round reads from all buckets and then measures for five seconds, which ends before they sleep.
 Other options are passed to the servers.
@@ -66,7 +65,3 @@ def main():
             gap = measure_failover(store)
     shares = " | ".join(f"{statistics.median(column):.1f} ({min(column):.1f} to {max(column):.1f})" for column in zip(*rounds))
     print(f"| buckets | % of a core: dc1 | dc2 | dc3 | failover, s |\n|---|---|---|---|---|\n| {args.buckets} | {shares} | {gap:.2f} |")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,14 +1,13 @@
-#!/usr/bin/env python3
 """Measures what it costs to keep leases alive.
 
-  infra/bench/leases.py [--leases N] [--every S] [--together N] [--seconds S] [--first-port P]
+  infra/bench/run.py leases [--leases N] [--every S] [--together N] [--seconds S] [--first-port P]
 
 Three processes of one datacenter each, on loopback. So many leases are made through all of them, and each is kept alive at the interval given, spread evenly over it: as many with one request as
---together says, which is what the client library does with those of a process. The processor time is that of the three processes together while they do so, and before, at rest. Needs Python 3.10 and a built silo (dotnet build silo -c Release).
+--together says, which is what the client library does with those of a process. The processor time is that of the three processes together while they do so, and before, at rest.
 """
 import argparse, asyncio, json, sys, time
 
-from watches import Store
+from servers import temporary_store, workspace
 
 CONNECTIONS = 8
 
@@ -73,11 +72,5 @@ def main():
     parser.add_argument("--seconds", type=int, default=30)
     parser.add_argument("--first-port", type=int, default=15400)
     arguments = parser.parse_args()
-    store = Store(arguments.first_port)
-    try:
+    with workspace() as programs, temporary_store(programs, arguments.first_port) as store:
         asyncio.run(measure(store, arguments.leases, arguments.every, arguments.together, arguments.seconds))
-    finally:
-        store.stop()
-
-
-main()

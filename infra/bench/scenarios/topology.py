@@ -1,38 +1,24 @@
-#!/usr/bin/env python3
 """Changes the topology of a store of real processes under load, and prints what its users notice.
 
 Each phase runs beside `ostore verify`, which checks every answer and measures latency. `policies` takes a keyspace through asynchronous
 datacenters and a witness, and kills each of its two datacenters. `moves` fills the store, then adds a datacenter, changes its weight and
-drains it. Build first: dotnet build. The exit code is 1 where a history is wrong.
+drains it. The exit code is 1 where a history is wrong.
 """
 import argparse
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
 import subprocess
 import sys
-import tempfile
 import time
 import urllib.request
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+import servers
+
 VALUE_BYTES = 50_000
 BUCKETS = 64
-
-
-def url(number):
-    return f"http://127.0.0.1:{15710 + number}"
-
-
-def peer(number):
-    return f"127.0.0.1:{15720 + number}"
-
-
-def call(method, path, body=None, through=1):
-    data = json.dumps(body).encode() if isinstance(body, dict) else body
-    with urllib.request.urlopen(urllib.request.Request(url(through) + path, data, method=method), timeout=30) as answer:
-        return json.load(answer) if "json" in answer.headers.get_content_type() else True
 
 
 def until(what, condition, seconds=600):
@@ -47,30 +33,34 @@ def until(what, condition, seconds=600):
     sys.exit(f"topology.py: waited {seconds} s for {what}: {failure}")
 
 
-class Store:
-    def __init__(self, folder, options):
-        self.folder, self.options, self.processes = folder, options, {}
+class Store(servers.Store):
+    def __init__(self, programs: pathlib.Path, options: argparse.Namespace) -> None:
+        self.options, self.ostore = options, programs / "cli/ostore"
+        super().__init__("dc", programs / "silo/OrleansStore.Silo", options.first_port, options.setting)
 
-    def start(self, number, *more):
-        peers = ",".join(f"dc{each}={peer(each)}" for each in range(1, max(3, number) + 1))
-        with open(f"{self.folder}/dc{number}.log", "a") as log:
-            self.processes[number] = subprocess.Popen(
-                [self.options.silo, "--datacenter", f"dc{number}", "--http", url(number)[len("http://"):], "--peer", peer(number), "--peers", peers,
-                 "--data", self.folder, *more, *self.options.setting], stdout=log, stderr=log)
+    def url(self, number: int) -> str:
+        return f"http://127.0.0.1:{self.port + number}"
 
-    def kill(self, number):
-        process = self.processes.pop(number)
-        process.kill()
-        process.wait()
+    def call(self, method, path, body=None, through=1):
+        data = json.dumps(body).encode() if isinstance(body, dict) else body
+        with urllib.request.urlopen(urllib.request.Request(self.url(through) + path, data, method=method), timeout=30) as answer:
+            return json.load(answer) if "json" in answer.headers.get_content_type() else True
+
+    def start_fourth(self, join: str) -> None:
+        self.processes += servers.Store("dc", self.commands[0][0], self.port, ["--join", join, *self.options.setting], datacenters=4, first=4).processes
+
+    def kill(self, number: int) -> None:
+        self.processes[number - 1].kill()
+        self.processes[number - 1].wait()
 
     def settle(self):
-        for number in self.processes:
-            until(f"dc{number}", lambda: call("GET", "/health/ready", through=number))
-        until("the buckets", lambda: call("GET", "/v1/topology")["done"])
+        for number in range(1, len(self.processes) + 1):
+            until(f"dc{number}", lambda: self.call("GET", "/health/ready", through=number))
+        until("the buckets", lambda: self.call("GET", "/v1/topology")["done"])
 
     def verify(self, keyspace, through):
         return subprocess.run(
-            [self.options.ostore, "verify", "--endpoints", ",".join(map(url, through)), "--keyspace", keyspace, "--clients", "12",
+            [self.ostore, "verify", "--endpoints", ",".join(map(self.url, through)), "--keyspace", keyspace, "--clients", "12",
              "--rate", str(self.options.rate), "--duration", f"{self.options.seconds}s", "--output", "json"], capture_output=True, text=True)
 
     def phase(self, name, change=lambda: None, keyspace="default", through=(1, 2, 3)):
@@ -97,7 +87,7 @@ class Store:
 
 def policies(store):
     def put(**policy):
-        call("PUT", "/v1/keyspaces/orders", policy)
+        store.call("PUT", "/v1/keyspaces/orders", policy)
         store.settle()
 
     put(buckets=16)
@@ -107,16 +97,16 @@ def policies(store):
     store.phase("to a witness", lambda: put(synchronous=["dc1", "dc2"], witness="dc3"), "orders")
     for dead in 1, 2:
         store.phase(f"kill -9 of dc{dead}", lambda: store.kill(dead), "orders", through=(3 - dead, 3))
-        store.start(dead)
+        store.processes[dead - 1] = store.start(dead - 1)
         store.settle()
     store.phase("witness to a full copy", lambda: put(synchronous=None, witness=None), "orders")
 
 
 def moves(store):
     def change(what):
-        answer = call("POST", f"/v1/datacenters/dc4/{what}")
+        answer = store.call("POST", f"/v1/datacenters/dc4/{what}")
         if "join" in answer:
-            store.start(4, "--join", answer["join"])
+            store.start_fourth(answer["join"])
         store.settle()
         return answer["copies"]
 
@@ -126,14 +116,14 @@ def moves(store):
 
     value = os.urandom(VALUE_BYTES)
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
-        list(pool.map(lambda i: until("a put", lambda: call("PUT", f"/v1/kv/ballast-{i}", value)), range(store.options.megabytes * 10**6 // VALUE_BYTES)))
+        list(pool.map(lambda i: until("a put", lambda: store.call("PUT", f"/v1/kv/ballast-{i}", value)), range(store.options.megabytes * 10**6 // VALUE_BYTES)))
     store.phase("warming up")
     store.phase("nothing moves", rest)
-    store.phase("dc4 is added", lambda: change(f"add?address={peer(4)}"))
+    store.phase("dc4 is added", lambda: change(f"add?address=127.0.0.1:{store.port + 24}"))
     store.phase("dc4 gets weight 3", lambda: change("set?weight=3"))
     store.phase("dc4 is drained", lambda: change("drain"))
     store.phase("nothing moves", rest)
-    kept = sum(file.stat().st_size for file in pathlib.Path(store.folder, "dc4").rglob("*") if file.is_file())
+    kept = sum(file.stat().st_size for file in pathlib.Path("data-dc", "dc4").rglob("*") if file.is_file())
     print(f"dc4 keeps {kept / 1e6:.0f} MB on its disk")
 
 
@@ -145,20 +135,8 @@ def main():
     parser.add_argument("--rest", type=int, default=30, help="moves: for how many seconds latency is measured while nothing moves, before and after")
     parser.add_argument("--rate", type=int, default=300, help="operations a second")
     parser.add_argument("--setting", action="append", default=[], help="passed on to every silo, as --setting=--copy-rate=5M")
-    parser.add_argument("--silo", default=ROOT / "silo/bin/Debug/net10.0/OrleansStore.Silo")
-    parser.add_argument("--ostore", default=ROOT / "client/OrleansStore.Cli/bin/Debug/net10.0/ostore")
+    parser.add_argument("--first-port", type=int, default=15700)
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder:
-        store = Store(folder, options)
-        try:
-            for number in 1, 2, 3:
-                store.start(number)
-            store.settle()
-            {"policies": policies, "moves": moves}[options.what](store)
-        finally:
-            for number in list(store.processes):
-                store.kill(number)
-
-
-if __name__ == "__main__":
-    main()
+    with servers.workspace() as programs, contextlib.closing(Store(programs, options)) as store:
+        store.settle()
+        {"policies": policies, "moves": moves}[options.what](store)

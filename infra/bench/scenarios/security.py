@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures what TLS, tokens and encryption at rest cost.
 
-  infra/bench/security.py [--rounds R] [--warm-up R] [--seconds S] [--connections N] [--features A,B] [--bin DIR] [--first-port P]
+  infra/bench/run.py security [--rounds R] [--warm-up R] [--seconds S] [--connections N] [--features A,B] [--bin DIR] [--first-port P]
 
 Four stores run side by side on loopback, each with three processes of the Orleans engine and default settings: a plain one, and one for each feature. Each has
 its own wrk, which keeps its connections and is suspended between its turns, so no TLS handshake is measured. The turns are short and change their order,
@@ -132,7 +131,3 @@ def main():
 
         # Gets need less warm-up, because they share most of their code with puts and run in one process.
         measure(stores, "GET", args.warm_up // 3, args)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures backup and restore on three processes of the Orleans engine.
 
-  infra/bench/backup.py [--records N]
+  infra/bench/run.py backup [--records N]
 
 It loads N records of 256 random bytes, backs them up, overwrites every record of one bucket, backs up again, verifies, and restores into a new store.
 Each step reports its time, the processor time of all servers, and the memory of the server that grew most. It stops with an error if the restored records differ.
@@ -90,7 +89,3 @@ def main():
             if digest(ostore) != expected or expected[0] != args.records:
                 sys.exit("The restored records differ from the original ones.")
             print(f"All {args.records:,} restored records are correct.")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Measures puts on three datacenters of several silos, each datacenter on a PostgreSQL server of its own. Prints the medians of the rounds.
 
-  infra/bench/postgres.py                          publishes and measures this checkout
-  infra/bench/postgres.py before after             measures two published builds in turn
+  infra/bench/run.py postgres                          publishes and measures this checkout
+  infra/bench/run.py postgres before after             measures two published builds in turn
 
 A side is a command line: environment variables, a folder, and flags for the silos. The folder has the published server in silo/ and the tool in cli/.
 All sides stay up during the whole run. wrk sends puts of 256 bytes for random keys to the silos of dc1, and each silo gets the same number of callers.
@@ -34,25 +33,35 @@ def unprivileged(*command):
 class Databases(Servers):
     """A PostgreSQL server with default settings for each datacenter, on the ports from port + 1 to port + 3."""
 
-    def __init__(self, name, port):
+    def __init__(self, name, port, standbys=False):
         os.mkdir(name)
         if os.getuid() == 0:
             shutil.chown(name, "nobody")
         run(*unprivileged(program("initdb"), "-D", f"{name}/1", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"))
         for i in DATACENTERS[1:]:
             run("cp", "-a", f"{name}/1", f"{name}/{i}")
+            if standbys:
+                pathlib.Path(f"{name}/{i}/standby.signal").touch()
+                pathlib.Path(f"{name}/{i}/postgresql.auto.conf").write_text(f"primary_conninfo = 'host=127.0.0.1 port={port + 1} user=postgres'\n")
+        if standbys:
+            settings = "synchronous_standby_names = 'ANY 1 (*)'\nshared_buffers = 256MB\nwal_keep_size = 1GB\n"
+            pathlib.Path(f"{name}/1/postgresql.auto.conf").write_text(settings)
         self.ports = [port + i for i in DATACENTERS]
         self.connections = [f"Host=127.0.0.1;Port={port};Database=postgres;Username=postgres" for port in self.ports]
         listen = ["-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories="]
         super().__init__(name, [unprivileged(program("postgres"), "-D", f"{name}/{i}", "-p", f"{port + i}", *listen) for i in DATACENTERS], [])
 
-    def apply_schema(self, tool):
+    def wait_until_ready(self, trust=None):
         deadline = time.monotonic() + 60
-        for port, connection in zip(self.ports, self.connections):
+        for port in self.ports:
             while subprocess.run([program("pg_isready"), "-q", "-h", "127.0.0.1", "-p", f"{port}"]).returncode != 0:
                 if time.monotonic() > deadline:
                     sys.exit(f"PostgreSQL on port {port} is not ready:\n{pathlib.Path(f'{self.name}1.log').read_text()}")
                 time.sleep(0.1)
+
+    def apply_schema(self, tool):
+        self.wait_until_ready()
+        for connection in self.connections:
             run(tool, "schema", "apply", "--postgres", connection)
 
     def processor_seconds(self):
@@ -144,7 +153,3 @@ def main():
         rate, p50, p99, silos, postgres = (statistics.median(column) for column in zip(*rounds))
         spread = f"{min(rounds)[0]:.0f} to {max(rounds)[0]:.0f}"
         print(f"| {callers} | {sides[number]} | {rate:.0f} | {spread} | {p50:.1f} | {p99:.1f} | {silos:.0f} | {postgres:.0f} |")
-
-
-if __name__ == "__main__":
-    main()

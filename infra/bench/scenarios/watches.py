@@ -1,52 +1,14 @@
-#!/usr/bin/env python3
 """Measures watches: how soon a change is seen in another datacenter, and what idle ones cost.
 
-  infra/bench/watches.py [--rate N] [--seconds S] [--idle N] [--crowd N] [--first-port P]
+  infra/bench/run.py watches [--rate N] [--seconds S] [--idle N] [--crowd N] [--first-port P]
 
 Three processes of one datacenter each, on loopback. Puts go to dc1 at a steady rate; one watch of all their keys goes through dc3. A change counts from when its put was sent. Then so many
-watches of one key each are opened at dc3 of a new store, and rest; and as many as --crowd says watch one key through all datacenters, and count from when it is put until the last of them has read the change. Memory is the resident set after that, less that before, and so is the processor time of half a minute. Needs Python 3.10 and a built silo (dotnet build silo -c Release).
+watches of one key each are opened at dc3 of a new store, and rest; and as many as --crowd says watch one key through all datacenters, and count from when it is put until the last of them has read the change. Memory is the resident set after that, less that before, and so is the processor time of half a minute.
 """
-import argparse, asyncio, json, os, resource, shutil, signal, subprocess, sys, tempfile, time, urllib.request
+import argparse, asyncio, json, resource, sys, time
 from base64 import b64decode
-from pathlib import Path
 
-SILO = Path(__file__).resolve().parents[2] / "silo/bin/Release/net10.0/OrleansStore.Silo.dll"
-
-
-class Store:
-    """Three datacenters in a temporary folder."""
-
-    def __init__(self, port):
-        self.port, self.folder = port, tempfile.mkdtemp()
-        peers = ",".join(f"dc{i}=127.0.0.1:{port + 10 + i}" for i in (1, 2, 3))
-        self.processes = [subprocess.Popen(
-            ["dotnet", SILO, "--datacenter", f"dc{i}", "--http", f"127.0.0.1:{port + i}", "--peer", f"127.0.0.1:{port + 10 + i}", "--peers", peers, "--data", self.folder],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for i in (1, 2, 3)]
-        for i in (1, 2, 3):
-            self.await_ready(i)
-
-    def await_ready(self, number):
-        for _ in range(600):
-            try:
-                with urllib.request.urlopen(f"http://127.0.0.1:{self.port + number}/health/ready"):
-                    return
-            except OSError:
-                time.sleep(0.1)
-        sys.exit(f"dc{number} does not get ready")
-
-    def usage(self, number):
-        """Resident bytes, and seconds of processor so far."""
-        pid = self.processes[number - 1].pid
-        fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-        pages = int(Path(f"/proc/{pid}/statm").read_text().split()[1])
-        return pages * os.sysconf("SC_PAGE_SIZE"), (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-    def stop(self):
-        for process in self.processes:
-            process.send_signal(signal.SIGTERM)
-        for process in self.processes:
-            process.wait()
-        shutil.rmtree(self.folder)
+from servers import temporary_store, workspace
 
 
 async def open_watch(port, query):
@@ -161,21 +123,16 @@ async def measure_crowd(store, count):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rate", type=int, default=1000, help="puts a second")
+    parser.add_argument("--rate", type=int, default=1000, help="puts a second; 0 skips this part")
     parser.add_argument("--seconds", type=int, default=15)
-    parser.add_argument("--idle", type=int, default=10000, help="idle watches")
-    parser.add_argument("--crowd", type=int, default=10000, help="watches of one key")
+    parser.add_argument("--idle", type=int, default=10000, help="idle watches; 0 skips this part")
+    parser.add_argument("--crowd", type=int, default=10000, help="watches of one key; 0 skips this part")
     parser.add_argument("--first-port", type=int, default=15300)
     arguments = parser.parse_args()
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    for measure in (lambda store: measure_delay(store, arguments.rate, arguments.seconds), lambda store: measure_idle(store, arguments.idle), lambda store: measure_crowd(store, arguments.crowd)):
-        store = Store(arguments.first_port)
-        try:
-            asyncio.run(measure(store))
-        finally:
-            store.stop()
-
-
-if __name__ == "__main__":
-    main()
+    with workspace() as programs:
+        for measure, *sizes in ((measure_delay, arguments.rate, arguments.seconds), (measure_idle, arguments.idle), (measure_crowd, arguments.crowd)):
+            if sizes[0]:
+                with temporary_store(programs, arguments.first_port) as store:
+                    asyncio.run(measure(store, *sizes))

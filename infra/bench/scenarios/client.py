@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Measures puts through the .NET client beside dotnet-etcd on etcd, or the time of an import.
 
-  infra/bench/client.py puts [--rounds R] [--seconds S] [--warm-up S] [--callers N] [--sides A,B] [--primary DC] [--bin DIR] [--first-port P]
-  infra/bench/client.py import [--rounds R] [--records N] [--bin DIR] [--first-port P]
+  infra/bench/run.py client puts [--rounds R] [--seconds S] [--warm-up S] [--callers N] [--sides A,B] [--primary DC] [--bin DIR] [--first-port P]
+  infra/bench/run.py client import [--rounds R] [--records N] [--bin DIR] [--first-port P]
 
 The store has three processes of the Orleans engine with default settings, and etcd has three members. Values have 256 bytes.
 
@@ -15,7 +14,7 @@ tests/OrleansStore.Client.Benchmarks in silo/, cli/ and load/; by default they a
 """
 import argparse, base64, contextlib, json, os, pathlib, shutil, statistics, sys, tempfile, time
 
-from servers import ROOT, Servers, Store, processor_seconds, publish, run
+from servers import Servers, Store, processor_seconds, publish, run
 
 
 class Etcd(Servers):
@@ -30,9 +29,10 @@ class Etcd(Servers):
             for i, (address, peer) in enumerate(zip(self.addresses, peers))]
         super().__init__("etcd", commands, [f"{address}/health" for address in self.addresses])
 
-    def leader(self):
-        members = json.loads(run("etcdctl", "--endpoints", ",".join(self.addresses), "endpoint", "status", "-w", "json"))
-        return next(member["Endpoint"] for member in members if member["Status"]["leader"] == member["Status"]["header"]["member_id"])
+
+def find_leader(addresses):
+    members = json.loads(run("etcdctl", "--endpoints", ",".join(addresses), "endpoint", "status", "-w", "json"))
+    return next(member["Endpoint"] for member in members if member["Status"]["leader"] == member["Status"]["header"]["member_id"])
 
 
 @contextlib.contextmanager
@@ -54,7 +54,7 @@ def measure_puts(programs, arguments):
         results = {side: [] for side in sides}
         for number in range(arguments.rounds):
             for side in sides[number % len(sides):] + sides[:number % len(sides)]:
-                addresses = etcd.leader() if side == "etcd" else ",".join(store.addresses)
+                addresses = find_leader(etcd.addresses) if side == "etcd" else ",".join(store.addresses)
                 numbers = (arguments.callers, arguments.warm_up, arguments.seconds)
                 rate, latency, processor = map(float, run(programs / "load/OrleansStore.Client.Benchmarks", side, addresses, *map(str, numbers)).split())
                 results[side].append((rate, latency, processor))
@@ -104,9 +104,5 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
         if not programs:
-            programs = publish(pathlib.Path(folder))
-            run("dotnet", "publish", ROOT / "tests/OrleansStore.Client.Benchmarks", "-c", "Release", "-o", programs / "load")
+            programs = publish(pathlib.Path(folder), load="tests/OrleansStore.Client.Benchmarks")
         (measure_puts if arguments.measure == "puts" else measure_import)(programs, arguments)
-
-
-main()

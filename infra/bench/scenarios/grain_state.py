@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Measures WriteStateAsync and ReadStateAsync of 256 bytes in one Orleans silo, with each storage provider in turn. Prints the medians of the rounds.
 
 http     OrleansStore.Orleans over HTTP. The store has three datacenters, each a process on the Orleans engine, and dc1 leads all buckets.
@@ -10,14 +9,13 @@ Needs Linux, the .NET SDK and PostgreSQL.
 """
 import argparse, contextlib, glob, os, pathlib, shutil, statistics, subprocess, sys, tempfile, time
 
-from servers import ROOT, Store, run
+from servers import ROOT, Store, publish, run
 
 SIDES = ("http", "in-silo", "adonet")
 
 
-def publish(folder):
-    for project, name in (("silo", "silo"), ("tests/OrleansStore.Grains.Benchmarks", "application")):
-        run("dotnet", "publish", ROOT / project, "-c", "Release", "--use-current-runtime", "--self-contained", "false", "-o", folder / name)
+def publish_programs(folder):
+    publish(folder, application="tests/OrleansStore.Grains.Benchmarks")
     return folder / "silo/OrleansStore.Silo", folder / "application/OrleansStore.Grains.Benchmarks"
 
 
@@ -97,7 +95,7 @@ def main():
         help="the schema of the ADO.NET provider, such as PostgreSQL-Main.sql and PostgreSQL-Persistence.sql of Orleans; default: an equivalent from the tests")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
-        server, application = options.programs or publish(pathlib.Path(folder))
+        server, application = options.programs or publish_programs(pathlib.Path(folder))
         rounds = {side: [] for side in SIDES}
         for number in range(1, options.rounds + 1):
             for side in SIDES:
@@ -108,7 +106,3 @@ def main():
         medians = {side: [statistics.median(column) for column in zip(*(result[operation] for result in rounds[side]))] for side in SIDES}
         for side, (rate, p50, p99) in medians.items():
             print(f"| {operation} | {side} | {rate:.0f} | {p50:.2f} | {p99:.2f} | {rate / medians['adonet'][0]:.2f} |")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Compares files through S3 with SeaweedFS (three copies) and MinIO (one copy).
 
-  infra/bench/s3.py [--rounds R] [--systems A,B] [--bin DIR] [--first-port P] [--measure PROGRAM]
+  infra/bench/run.py s3 [--rounds R] [--systems A,B] [--bin DIR] [--first-port P] [--measure PROGRAM]
 
 The systems take turns on loopback. A turn sends and fetches 256 MiB of random bytes with curl, and then puts and gets
 objects of 4 KiB with wrk on 16 connections for 5 s. The first round warms up, and the figures are the medians of the others. All URLs are signed in advance.
@@ -119,7 +118,3 @@ def main():
             print(f"{'':18} {'MiB/s up':>9} {'down':>9} {'puts/s':>9} {'gets/s':>9}")
             for name, (_, _, turns) in systems.items():
                 print(f"{name:18}", *(f"{statistics.median(column):9.0f}" for column in zip(*turns[1:])))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,14 +1,13 @@
-#!/usr/bin/env python3
 """Shows where the time of a put goes: its latency hop by hop, and the processor time of all servers by component.
 
-  infra/bench/put-path.py '/out/OrleansStore.Silo [FLAGS]'
+  infra/bench/run.py put-path '/out/OrleansStore.Silo [FLAGS]'
 
 The store has three processes on the Orleans engine. The latencies are medians of the header Server-Timing, for one caller alone and for one caller beside
 the 64 of wrk. The processor time comes from perf, which needs the right to sample the kernel. Needs wrk and perf.
 """
 import argparse, collections, contextlib, http.client, re, statistics, subprocess, tempfile, time
 
-from builds import measure, start, write_loads
+from scenarios.builds import measure, start, write_loads
 from servers import run
 
 # A sample belongs to the first component that matches its innermost frame, or else the next frame outwards.
@@ -69,7 +68,7 @@ def profile(store, seconds):
     """Returns the share of the samples that each component has, and the microseconds of processor time per put."""
     processes = ",".join(str(process.pid) for process in store.processes)
     with subprocess.Popen(["perf", "record", "-q", "-F", "1000", "-g", "-o", "perf.data", "-p", processes, "--", "sleep", str(seconds)]):
-        cost = measure(store, "put", 64, seconds)[-1]
+        cost = measure(store, "put", 64, seconds)[3]
     stacks = run("perf", "script", "-i", "perf.data", "-F", "comm,ip,sym,dso").strip().split("\n\n")
     samples = [[*frames, thread] for thread, *frames in map(str.splitlines, stacks)]
     known = {frame: component_of(frame) for frame in {frame for sample in samples for frame in sample}}
@@ -108,7 +107,3 @@ def main():
         print(*(f"| {hop} | {alone[hop]:.2f} | {loaded[hop]:.2f} |" for hop in alone), sep="\n", end="\n\n")
     print("| component | share | µs per put |\n|---|---|---|")
     print(*(f"| {component} | {share * 100:.0f} % | {share * cost:.0f} |" for component, share in shares.items()), sep="\n")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Checks scripts with shellcheck and mypy. A linter that is not installed is skipped. Add new scripts to the lists at the end.
+set -uo pipefail
+cd "$(dirname "$0")" || exit
+status=0
+
+lint() {
+  if command -v "$1" >/dev/null; then "$@" || status=1; else echo "lint.sh: $1 is not installed, so its checks are skipped"; fi
+}
+
+lint shellcheck fuzz.sh lint.sh repeat-tests.sh bench/compare.sh
+MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent bench/{run,loads}.py bench/scenarios/{compare,recovery,transfers}.py
+exit "$status"
