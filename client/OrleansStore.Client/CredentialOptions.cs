@@ -9,6 +9,9 @@ public sealed record CredentialOptions
     /// <summary>The claim <c>sub</c> of an OpenID token, or the common name of a certificate. It must be null for another kind.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The URL of the issuer of an OpenID subject; null for the issuer of <c>--oidc-issuer</c>. It must be null for another kind.</summary>
+    public string? Issuer { get; init; }
+
     /// <summary>The keyspace whose files an S3 key sees; null for the default keyspace. It must be null for another kind.</summary>
     public string? Keyspace { get; init; }
 

@@ -32,7 +32,8 @@ internal sealed class CallerLimits : IDisposable
         {
             LargestAnswerBytes = Math.Min(memory / 6 / settings.Datacenters.Count, MaxAnswerBytes),
             CorsOrigins = settings.CorsOrigins,
-            OpenId = settings.OpenId,
+            OpenId = settings.OpenId.Default,
+            OpenIdIssuers = settings.OpenId.Others,
             CheckNetworks = settings.CheckNetworks,
         };
         Descriptors = new DescriptorWatch(descriptors, highest, DescriptorLimit.FindFree, Http.MakeRoom, time);

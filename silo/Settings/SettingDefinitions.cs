@@ -147,6 +147,12 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition OidcIssuer = new(
         "OidcIssuer", "URL", "Accept the tokens of this OpenID Connect issuer, such as https://login.example.com/realms/main. Needs --oidc-audience.");
     public static readonly SettingDefinition OidcAudience = new("OidcAudience", "TEXT", "The audience that an OpenID Connect token must name.");
+    public static readonly SettingDefinition OidcIssuers = new(
+        "OidcIssuers", "URL=AUDIENCE,…", "Further OpenID Connect issuers, each with its audience. Their credentials must name the issuer.");
+    public static readonly SettingDefinition OidcAuthorities = new(
+        "OidcAuthorities", "URL=FILE,…", "The authorities (PEM) that sign the TLS certificate of an issuer. Default: those of the system.");
+    public static readonly SettingDefinition OidcKeyFiles = new(
+        "OidcKeyFiles", "URL=FILE,…", "The public keys (JWKS or PEM) of an issuer, which is then never called. Default: fetch them from the issuer.");
     public static readonly SettingDefinition OtlpEndpoint = new(
         "OtlpEndpoint", "URL", "Export traces to this OTLP receiver, such as http://127.0.0.1:4318. Default: OTEL_EXPORTER_OTLP_ENDPOINT, or no tracing.");
     public static readonly SettingDefinition Config = new(
@@ -166,6 +172,7 @@ internal static class SettingDefinitions
         Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,
-        Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OtlpEndpoint, LogLevel, LogFormat, Config,
+        Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OidcIssuers, OidcAuthorities, OidcKeyFiles,
+        OtlpEndpoint, LogLevel, LogFormat, Config,
     ];
 }

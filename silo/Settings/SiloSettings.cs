@@ -19,8 +19,8 @@ internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenter
     /// <summary>The networks that the HTTP and TCP checks of services may call.</summary>
     public IReadOnlyList<IPNetwork> CheckNetworks { get; init; } = [];
 
-    /// <summary>The OpenID Connect issuer whose tokens the store accepts, if any.</summary>
-    public OpenIdOptions? OpenId { get; init; }
+    /// <summary>The OpenID Connect issuers whose tokens the store accepts.</summary>
+    public (OpenIdOptions? Default, IReadOnlyList<OpenIdOptions> Others) OpenId { get; init; } = (null, []);
 
     /// <summary>Where traces are exported; null if tracing is off.</summary>
     public TracingSettings? Tracing { get; init; }

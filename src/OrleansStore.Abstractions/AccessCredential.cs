@@ -9,6 +9,9 @@ public sealed record AccessCredential(string Id, string User, CredentialKind Kin
     /// <summary>The OpenID subject or the certificate name; null for another kind.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The URL of the issuer of an OpenID subject, without a trailing slash; null for the default issuer, and for another kind.</summary>
+    public string? Issuer { get; init; }
+
     /// <summary>The keyspace whose files an S3 key sees; null for another kind.</summary>
     public string? Keyspace { get; init; }
 

@@ -66,8 +66,9 @@ internal sealed record RolesAnswer(IReadOnlyList<RoleAnswer> Roles);
 /// <param name="Ttl">The time until it expires. By default it does not expire.</param>
 /// <param name="Description">A note for administrators.</param>
 /// <param name="Keyspace">For <c>s3</c>, the keyspace whose files the key sees. The default is <c>default</c>.</param>
+/// <param name="Issuer">For <c>openid</c>, the URL of the issuer. The default is the issuer of <c>--oidc-issuer</c>.</param>
 internal sealed record CredentialBody(
-    string User, string? Kind = null, string? Subject = null, TimeSpan? Ttl = null, string? Description = null, string? Keyspace = null);
+    string User, string? Kind = null, string? Subject = null, TimeSpan? Ttl = null, string? Description = null, string? Keyspace = null, string? Issuer = null);
 
 /// <summary>A credential.</summary>
 /// <param name="Id">Its id, as 16 hexadecimal digits. It is not a secret. For an S3 key it is the access key id.</param>
@@ -80,18 +81,20 @@ internal sealed record CredentialBody(
 /// <param name="Parent">For a login, the id of the credential that was used to log in.</param>
 /// <param name="Token">The token, or the secret of an S3 key. Only the response to its creation has it.</param>
 /// <param name="Keyspace">The keyspace whose files an S3 key sees.</param>
+/// <param name="Issuer">The issuer of the OpenID subject, if the credential names one.</param>
 internal sealed record CredentialAnswer(
     string Id, string User, string Kind, WallTime Created, string? Subject = null, string? Description = null, WallTime? Expires = null, string? Parent = null,
-    string? Token = null, string? Keyspace = null)
+    string? Token = null, string? Keyspace = null, string? Issuer = null)
 {
     public static CredentialAnswer Of(AccessCredential credential) => new(
         credential.Id, credential.User, AccessNames.Of(credential.Kind), credential.CreatedAt, credential.Subject, credential.Description,
-        credential.ExpiresAt, credential.ParentId, Keyspace: credential.Keyspace);
+        credential.ExpiresAt, credential.ParentId, Keyspace: credential.Keyspace, Issuer: credential.Issuer);
 
     /// <summary>Returns the credential. A kind that this release does not know becomes 0.</summary>
     public AccessCredential ToCredential() => new(Id, User, AccessNames.FindKind(Kind).GetValueOrDefault())
     {
         Subject = Subject,
+        Issuer = Issuer,
         Description = Description,
         CreatedAt = Created,
         ExpiresAt = Expires,

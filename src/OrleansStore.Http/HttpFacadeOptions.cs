@@ -88,8 +88,11 @@ public sealed record HttpFacadeOptions
     /// <remarks>The middleware of your application then sees only the request that opens such a connection. The store still checks each request.</remarks>
     public bool AllowsMultiplexing { get; init; }
 
-    /// <summary>The OpenID Connect issuer whose tokens are accepted besides those of the store. Default: none.</summary>
+    /// <summary>The default OpenID Connect issuer, to which the credentials without an issuer belong. Default: none.</summary>
     public OpenIdOptions? OpenId { get; init; }
+
+    /// <summary>Further issuers, up to 16 in total. Their tokens match only credentials that name them in <see cref="AccessCredential.Issuer"/>.</summary>
+    public IReadOnlyList<OpenIdOptions> OpenIdIssuers { get; init; } = [];
 
     /// <summary>
     /// How many bad credentials a client address may send at once. After that, it may send one per second, and further ones get status 429 in place of 401.
@@ -99,6 +102,8 @@ public sealed record HttpFacadeOptions
 
     /// <summary>The networks that the HTTP and TCP checks of registered services may call. Default: none, so such checks are refused.</summary>
     public IReadOnlyList<IPNetwork> CheckNetworks { get; init; } = [];
+
+    internal IReadOnlyList<OpenIdOptions> AllOpenIdIssuers => OpenId is null ? OpenIdIssuers : [OpenId, .. OpenIdIssuers];
 
     /// <summary>The service registry, if the host shares it with other fronts; not owned. If it is null, the facade runs one of its own.</summary>
     internal ServiceRegistry? Registry { get; init; }
@@ -144,7 +149,9 @@ public sealed record HttpFacadeOptions
         Check(nameof(StalledAnswerTimeout), StalledAnswerTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         Check(nameof(RetryDelay), RetryDelay, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         Check(nameof(MaxAuthenticationFailures), MaxAuthenticationFailures, 1, 1_000_000);
-        errors.AddRange(OpenId?.FindErrors() ?? []);
+        errors.AddRange(OpenId?.FindErrors(nameof(OpenId)) ?? []);
+        errors.AddRange(OpenIdIssuers.SelectMany(static issuer => issuer.FindErrors(nameof(OpenIdIssuers))));
+        errors.AddRange(OpenIdOptions.FindConflicts(nameof(OpenIdIssuers), AllOpenIdIssuers));
         errors.AddRange(CorsOrigins.Where(static origin => !CrossOriginPolicy.IsOrigin(origin)).Select(static origin =>
             $"{nameof(CorsOrigins)} has '{origin}'; an origin is * or an http or https address without a path, such as https://app.example.com."));
 

@@ -323,6 +323,7 @@ public sealed class OperationsTests(HostFixture fixture) : IClassFixture<HostFix
             MaxSeriesPerMetric = 0,
             CorsOrigins = ["no origin"],
             OpenId = new("no issuer", "store"),
+            OpenIdIssuers = [new("no issuer", "store")],
             MaxAuthenticationFailures = 0,
         };
         var message = Assert.Throws<ArgumentException>(bad.Validate).Message;

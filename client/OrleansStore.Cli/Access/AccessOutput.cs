@@ -29,8 +29,8 @@ internal static class AccessOutput
         [
             [
                 each.Id, each.User, each.ParentId is null ? AccessNames.Of(each.Kind) : "login",
-                each.Keyspace is { } keyspace ? $"keyspace {keyspace}" : each.Subject ?? "", each.CreatedAt.ToString(),
-                each.ExpiresAt is { } end ? end.ToString() : "never", each.Description ?? "",
+                each.Keyspace is { } keyspace ? $"keyspace {keyspace}" : each.Issuer is { } issuer ? $"{each.Subject} of {issuer}" : each.Subject ?? "",
+                each.CreatedAt.ToString(), each.ExpiresAt is { } end ? end.ToString() : "never", each.Description ?? "",
             ],
         ]);
 

@@ -16,6 +16,7 @@ internal sealed class CredentialCommands : CommandGroup
     private readonly Argument<string> _id = new("id") { Description = "The id that the list shows." };
     private readonly Option<string?> _description = NewOption.Text("--description", "TEXT", "A note that the list shows.");
     private readonly Option<string?> _openId = NewOption.Text("--openid", "SUBJECT", "The claim sub of the user's OpenID Connect tokens.");
+    private readonly Option<string?> _issuer = NewOption.Text("--issuer", "URL", "With --openid: the claim iss. Default: the server's --oidc-issuer.");
     private readonly Option<string?> _certificate = NewOption.Text("--certificate", "NAME", "The common name of the user's client certificate.");
 
     private readonly Option<TimeSpan?> _timeToLive = DurationOption.CreateOptional(
@@ -60,10 +61,10 @@ internal sealed class CredentialCommands : CommandGroup
         group.Add(
             "create",
             "Lets an OpenID subject or a client certificate act as a user.",
-            [group._user, group._openId, group._certificate, group._timeToLive, group._description],
+            [group._user, group._openId, group._issuer, group._certificate, group._timeToLive, group._description],
             (session, arguments, token) => group.CreateAsync(session, arguments, group.ReadSubject(arguments), token),
             "ostore access credential create shop --certificate shop",
-            "ostore access credential create shop --openid system:serviceaccount:default:shop");
+            "ostore access credential create shop --openid system:serviceaccount:default:shop --issuer https://kubernetes.default.svc");
         group.AddListAndDelete(static _ => true);
         return group;
     }
@@ -90,7 +91,8 @@ internal sealed class CredentialCommands : CommandGroup
 
     private CredentialOptions ReadSubject(ParseResult arguments) => (arguments.GetValue(_openId), arguments.GetValue(_certificate)) switch
     {
-        ({ } subject, null) => new() { Kind = CredentialKind.OpenId, Subject = subject },
+        ({ } subject, null) => new() { Kind = CredentialKind.OpenId, Subject = subject, Issuer = arguments.GetValue(_issuer) },
+        (null, _) when arguments.GetValue(_issuer) is not null => throw new UsageException("--issuer needs --openid SUBJECT."),
         (null, { } name) => new() { Kind = CredentialKind.Certificate, Subject = name },
         _ => throw new UsageException("Give either --openid or --certificate. To issue a token, use `ostore access token create`."),
     };

@@ -27,7 +27,8 @@ internal static class CredentialHandler
         var kind = body.Kind is null
             ? CredentialKind.Token
             : AccessNames.FindKind(body.Kind) ?? throw new MalformedJsonException("The kind must be token, openid, certificate or s3.", "/kind");
-        var issued = await exchange.AdministerAsync(new CreateCredentialRequest(new(body.User, kind, body.Subject, body.Ttl, body.Description, body.Keyspace)));
+        var issued = await exchange.AdministerAsync(
+            new CreateCredentialRequest(new(body.User, kind, body.Subject, body.Ttl, body.Description, body.Keyspace, body.Issuer)));
         exchange.Response.Headers.Location = $"/v1/access/credentials/{issued.Credential.Id}";
         await Reply.JsonAsync(exchange, CredentialAnswer.Of(issued.Credential) with { Token = issued.Token }, StatusCodes.Status201Created);
     }

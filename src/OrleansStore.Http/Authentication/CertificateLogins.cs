@@ -57,7 +57,7 @@ internal sealed class CertificateLogins(Authenticator users, TimeProvider time)
     }
 
     private static VerifiedSubject? ReadSubject(PresentedCertificate presented) =>
-        NameOf(presented.Certificate) is { } name ? new(CredentialKind.Certificate, name, EndOf(presented.ValidUntil!.Value)) : null;
+        NameOf(presented.Certificate) is { } name ? new(new(CredentialKind.Certificate, name), EndOf(presented.ValidUntil!.Value)) : null;
 
     // A certificate without an expiry has the last second of the year 9999.
     private static DateTimeOffset EndOf(DateTimeOffset expiry) => expiry < DateTimeOffset.MaxValue - ClosingTime ? expiry + ClosingTime : expiry;

@@ -1,13 +1,13 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
-using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
+using OrleansStore.Service.Certificates;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Authentication;
 
-/// <summary>Keeps the signing keys of the OpenID issuer current, in the background and on demand.</summary>
+/// <summary>Keeps the signing keys of one OpenID issuer current, from the issuer or from a file, in the background and on demand.</summary>
 /// <remarks>
 /// The framework's <c>ConfigurationManager</c> refuses the first tokens with a new key, and does not report whether the issuer is down. Safe for concurrent
 /// use.
@@ -23,32 +23,20 @@ internal sealed partial class IssuerKeys : IDisposable
     /// <summary>How long keys are used while the issuer is down.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromHours(24);
 
-    private const int MaxDocumentBytes = 1024 * 1024;
-
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
-
-    private readonly string _issuer;
-    private readonly bool _isLoopback;
+    private readonly OpenIdOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly HttpClient _http;
+    private readonly CancellationTokenSource _disposal = new();
     private readonly ITimer _timer;
     private readonly WorkRecord _results;
     private readonly Lock _lock = new();
     private volatile Fetched? _fetched;
-    private volatile bool _isDisposed;
     private Task<bool>? _fetch;
     private long _fetchEndedAt;
 
-    public IssuerKeys(string issuer, TimeProvider time, ILogger log, WorkRecord results)
+    public IssuerKeys(OpenIdOptions options, TimeProvider time, ILogger log, WorkRecord results)
     {
-        _results = results;
-        (_issuer, _isLoopback, _time, _log) = (issuer.TrimEnd('/'), new Uri(issuer).IsLoopback, time, log);
-        _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !_isLoopback, PooledConnectionLifetime = FetchInterval })
-        {
-            Timeout = RequestTimeout,
-            MaxResponseContentBufferSize = MaxDocumentBytes,
-        };
+        (_options, _time, _log, _results) = (options, time, log, results);
         _timer = time.CreateTimer(static self => _ = ((IssuerKeys)self!).RefreshAsync(), this, TimeSpan.Zero, FetchInterval);
     }
 
@@ -68,24 +56,28 @@ internal sealed partial class IssuerKeys : IDisposable
 
     public void Dispose()
     {
-        _isDisposed = true;
-        _timer.Dispose();
-        _http.Dispose();
+        if (!_disposal.IsCancellationRequested)
+        {
+            _timer.Dispose();
+            _disposal.Cancel();
+            _disposal.Dispose();
+        }
     }
 
     private async Task<bool> FetchAsync(bool wasFailing)
     {
         try
         {
-            var json = await _http.GetStringAsync(await DiscoverAsync());
-            var keys = _fetched is { } known && known.Json == json
-                ? known.Keys
-                : [.. new JsonWebKeySet(json).GetSigningKeys().OfType<AsymmetricSecurityKey>().Cast<SecurityKey>()];
-            _fetched = new Fetched(json, keys, _time.GetTimestamp());
+            var path = _options.KeyPath;
+            var text = path is null ? await IssuerDiscovery.DownloadKeysAsync(_options, _time, _disposal.Token) : CertificateFiles.ReadText(path);
+            var keys = _fetched is { } known && known.Text == text ? known.Keys
+                : path is null ? SigningKeys.ParseSet(text)
+                : SigningKeys.ParseFile(text, path);
+            _fetched = new Fetched(text, keys, _time.GetTimestamp());
             _results.NoteSuccess();
             if (wasFailing)
             {
-                LogRecovered(_log, _issuer);
+                LogRecovered(_log, _options.Issuer);
             }
 
             return true;
@@ -95,9 +87,9 @@ internal sealed partial class IssuerKeys : IDisposable
             // Nothing that the issuer sends may stop the store. The message can quote the issuer, so it is escaped.
             var reason = JsonEncodedText.Encode(Describe(failure), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
             _results.NoteFailure(new IOException(reason));
-            if (!wasFailing && !_isDisposed)
+            if (!wasFailing && !_disposal.IsCancellationRequested)
             {
-                LogUnreachable(_log, _issuer, reason);
+                LogUnreachable(_log, _options.Issuer, reason);
             }
 
             return false;
@@ -106,20 +98,6 @@ internal sealed partial class IssuerKeys : IDisposable
         {
             _fetchEndedAt = _time.GetTimestamp();
         }
-    }
-
-    private async Task<Uri> DiscoverAsync()
-    {
-        var discovery = new OpenIdConnectConfiguration(await _http.GetStringAsync(new Uri($"{_issuer}/.well-known/openid-configuration")));
-        if (discovery.Issuer?.TrimEnd('/') != _issuer)
-        {
-            throw new InvalidDataException($"Its discovery document names the issuer '{discovery.Issuer}'. Set --oidc-issuer to that value.");
-        }
-
-        return Uri.TryCreate(discovery.JwksUri, UriKind.Absolute, out var address)
-            && (address.Scheme == Uri.UriSchemeHttps || (_isLoopback && address is { Scheme: "http", IsLoopback: true }))
-            ? address
-            : throw new InvalidDataException("The jwks_uri in its discovery document is not an https address.");
     }
 
     // The inner exception of a failed handshake says what is wrong with the certificate.
@@ -134,5 +112,5 @@ internal sealed partial class IssuerKeys : IDisposable
     [LoggerMessage(EventId = 5041, Level = LogLevel.Information, Message = "The keys of the OpenID issuer {Issuer} were fetched again.")]
     private static partial void LogRecovered(ILogger logger, string issuer);
 
-    private sealed record Fetched(string Json, SecurityKey[] Keys, long At);
+    private sealed record Fetched(string Text, SecurityKey[] Keys, long At);
 }

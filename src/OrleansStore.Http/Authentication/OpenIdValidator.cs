@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.IdentityModel.Tokens;
+using OrleansStore.Service.Access.Tables;
 
 namespace OrleansStore.Http.Authentication;
 
@@ -21,9 +22,7 @@ internal sealed class OpenIdValidator : IDisposable
     public OpenIdValidator(OpenIdOptions options, IssuerKeys keys)
     {
         _options = options;
-
-        // Issuers disagree about the trailing slash, some even between their discovery document and their tokens.
-        var issuer = options.Issuer.TrimEnd('/');
+        var issuer = IssuerUrl.Normalize(options.Issuer);
         _services = new ServiceCollection().AddLogging().AddAuthentication().AddJwtBearer(bearer =>
         {
             (bearer.MapInboundClaims, bearer.SaveToken) = (false, false);
@@ -33,7 +32,9 @@ internal sealed class OpenIdValidator : IDisposable
                 ValidAudience = options.Audience,
                 ValidAlgorithms = Algorithms,
                 ClockSkew = TimeSpan.FromMinutes(1),
-                IssuerSigningKeyResolver = (_, _, id, _) => Array.FindAll(keys.Current, key => string.IsNullOrEmpty(id) || key.KeyId == id),
+
+                // A key in PEM format has no id.
+                IssuerSigningKeyResolver = (_, _, id, _) => Array.FindAll(keys.Current, key => string.IsNullOrEmpty(id) || key.KeyId is null || key.KeyId == id),
             };
         }).Services.BuildServiceProvider();
     }

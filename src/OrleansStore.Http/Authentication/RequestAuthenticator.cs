@@ -35,7 +35,7 @@ internal sealed class RequestAuthenticator : IDisposable
         _access = access;
         _limiter = facade.Failures;
         _certificates = new CertificateLogins(access.Authenticator, facade.Time);
-        _openId = facade.Options.OpenId is { } issuer ? new OpenIdLogins(issuer, access, facade.Time, facade.Log) : null;
+        _openId = facade.Options.AllOpenIdIssuers.Count > 0 ? new OpenIdLogins(facade.Options, access, facade.Time, facade.Log) : null;
         _failures = meter.CreateCounter<long>(
             "orleansstore.http.authentication.failures", "{request}", "Requests whose credential was not accepted, by credential and result.");
     }

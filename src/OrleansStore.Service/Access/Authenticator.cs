@@ -48,24 +48,23 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     }
 
     /// <summary>Finds the user of an OpenID subject or a certificate name that the front has verified.</summary>
-    /// <param name="kind">The kind of the credential; not a token.</param>
-    /// <param name="subject">The subject or name.</param>
+    /// <param name="name">The subject or name.</param>
     /// <param name="expiresAt">The end of the validity of the OpenID token or the certificate.</param>
     /// <param name="lookup">How to treat a subject that the table does not have.</param>
     /// <param name="cancellationToken">Cancels the wait for a refresh.</param>
-    public async ValueTask<Caller> AuthenticateSubjectAsync(
-        CredentialKind kind, string subject, WallTime? expiresAt, TableLookup lookup, CancellationToken cancellationToken)
+    public async ValueTask<Caller> AuthenticateSubjectAsync(SubjectName name, WallTime? expiresAt, TableLookup lookup, CancellationToken cancellationToken)
     {
-        var noun = kind == CredentialKind.OpenId ? "OpenID subject" : "certificate name";
-        if (subject.Length > AccessLimits.MaxTextLength)
+        var noun = name.Kind == CredentialKind.OpenId ? "OpenID subject" : "certificate name";
+        if (name.Subject.Length > AccessLimits.MaxTextLength)
         {
             return Caller.Rejected($"The {noun} has more than {AccessLimits.MaxTextLength} characters.");
         }
 
-        var rejection = $"No user has the {noun} '{subject}'. An administrator must add it.";
+        var origin = name.Issuer is null ? string.Empty : $" of the issuer {name.Issuer}";
+        var rejection = $"No user has the {noun} '{name.Subject}'{origin}. An administrator must add it.";
         return Find() ?? (lookup == TableLookup.NoWait ? RejectAndRefresh(rejection) : await FindAfterRefreshAsync(Find, rejection, cancellationToken));
 
-        Caller? Find() => Cache is var cache && cache.Table.FindSubject(kind, subject) is { } found ? CallerOf(cache, found, expiresAt) : null;
+        Caller? Find() => Cache is var cache && name.FindIn(cache.Table) is { } found ? CallerOf(cache, found, expiresAt) : null;
     }
 
     /// <summary>Returns the caller for a user on whose behalf another caller acts.</summary>

@@ -20,7 +20,13 @@ internal sealed record CertificateFiles(string CertificatePath, string KeyPath, 
     /// <exception cref="ArgumentException">A file cannot be read, is too long or ends inside a PEM block.</exception>
     public Content Read() => new(this, ReadText(CertificatePath), ReadText(KeyPath), AuthorityPath is null ? null : ReadText(AuthorityPath));
 
-    private static string ReadText(string path)
+    /// <summary>Reads a file of certificates.</summary>
+    /// <exception cref="ArgumentException">The file cannot be read, or has no valid certificate.</exception>
+    public static X509Certificate2Collection ReadCertificates(string path) => Content.ParseCertificates(ReadText(path), path);
+
+    /// <summary>Reads a file of certificates or keys.</summary>
+    /// <exception cref="ArgumentException">The file cannot be read, is too long or ends inside a PEM block.</exception>
+    public static string ReadText(string path)
     {
         var text = new StringBuilder();
         try
@@ -77,7 +83,7 @@ internal sealed record CertificateFiles(string CertificatePath, string KeyPath, 
             return new CertificateSet(ParseWithKey(), chain, trusted);
         }
 
-        private static X509Certificate2Collection ParseCertificates(string pem, string path)
+        public static X509Certificate2Collection ParseCertificates(string pem, string path)
         {
             var found = new X509Certificate2Collection();
             try

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Listening;
 
 namespace OrleansStore.Http.Tests.Access;
 
@@ -17,10 +18,10 @@ internal sealed class TestIssuer : IAsyncDisposable
     private readonly WebApplication _app;
     private int _fetches;
 
-    public TestIssuer()
+    public TestIssuer(ServerTls? tls = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(static server => server.Listen(IPAddress.Loopback, 0));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, endpoint => tls?.Protect(endpoint)));
         _app = builder.Build();
         _app.Run(AnswerAsync);
     }
@@ -29,6 +30,8 @@ internal sealed class TestIssuer : IAsyncDisposable
 
     /// <summary>The published keys. New tokens use the last one.</summary>
     public List<(string Id, AsymmetricAlgorithm Key)> Keys { get; } = [("first", ECDsa.Create(ECCurve.NamedCurves.nistP256))];
+
+    public string KeySet => new JsonObject { ["keys"] = new JsonArray([.. Keys.Select(Describe)]) }.ToJsonString();
 
     public bool IsDown { get; set; }
 
@@ -82,6 +85,6 @@ internal sealed class TestIssuer : IAsyncDisposable
         http.Response.StatusCode = IsDown ? 502 : isDiscovery || http.Request.Path == "/realm/keys" ? 200 : 404;
         await http.Response.WriteAsync(isDiscovery
             ? Discovery ?? new JsonObject { ["issuer"] = Url, ["jwks_uri"] = $"{Url}/keys" }.ToJsonString()
-            : new JsonObject { ["keys"] = new JsonArray([.. Keys.Select(Describe)]) }.ToJsonString());
+            : KeySet);
     }
 }

@@ -47,7 +47,8 @@ internal static class AccessCalls
 
     public static AccessChangeCall<IssuedCredential> CreateCredential(string user, CredentialOptions options)
     {
-        var body = new CredentialBody(Check(user), AccessNames.Of(options.Kind), options.Subject, options.TimeToLive, options.Description, options.Keyspace);
+        var body = new CredentialBody(
+            Check(user), AccessNames.Of(options.Kind), options.Subject, options.TimeToLive, options.Description, options.Keyspace, options.Issuer);
         return new(new("create-credential", HttpMethod.Post, Credentials, ContractJson.Write(body)) { Statuses = OkOrCreated }, ReadIssued)
         {
             IsRepeatable = false,

@@ -18,7 +18,8 @@ internal static class CredentialChanges
         }
 
         var expired = table.Credentials.Where(each => each.UserId == user.Id && each.IsExpired(now)).ToList();
-        if (spec.Subject is { } subject && table.FindSubject(spec.Kind, subject) is { } other && !expired.Contains(other))
+        var issuer = spec.Issuer is null ? null : IssuerUrl.Normalize(spec.Issuer);
+        if (spec.Subject is { } subject && table.FindSubject(spec.Kind, subject, issuer) is { } other && !expired.Contains(other))
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed, $"'{subject}' already belongs to the user '{other.Info.User}', as credential {other.Info.Id}. Nothing changed.");
@@ -30,6 +31,7 @@ internal static class CredentialChanges
         var info = new AccessCredential(RandomIds.NewCredentialId(), user.Name, spec.Kind)
         {
             Subject = spec.Subject,
+            Issuer = issuer,
             Keyspace = spec.Kind == CredentialKind.S3Key ? spec.Keyspace ?? Keyspace.DefaultName : null,
             Description = spec.Description,
             CreatedAt = now,
@@ -85,12 +87,18 @@ internal static class CredentialChanges
             throw Invalid("Only an S3 key has a keyspace, and it must be a valid keyspace name.");
         }
 
+        if (spec.Issuer is not null && (spec.Kind != CredentialKind.OpenId || !IssuerUrl.IsValid(spec.Issuer)))
+        {
+            throw Invalid($"Only an OpenID credential has an issuer, and it {IssuerUrl.Rule}.");
+        }
+
         if (spec.TimeToLive < TimeSpan.FromSeconds(1) || spec.TimeToLive > StoreLimits.MaxTimeToLive)
         {
             throw Invalid($"The time to live of a credential must be from one second to {StoreLimits.MaxTimeToLive.TotalDays} days.");
         }
 
         CheckText("subject", spec.Subject);
+        CheckText("issuer", spec.Issuer);
         CheckText("description", spec.Description);
     }
 }

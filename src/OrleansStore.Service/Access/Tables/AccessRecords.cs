@@ -9,6 +9,7 @@ namespace OrleansStore.Service.Access.Tables;
 /// <code>
 /// U{access}c/ID     {"user":"app","userId":7,"kind":1,"hash":"sha256:…","subject":…,"description":…,"created":MS,"expires":MS,"parent":ID}
 ///                   An S3 key has "secret" and "keyspace" in place of "hash".
+///                   A subject with an issuer is "issued":{"issuer":URL,"subject":…}, so that release 0.3 cannot take it for one of its own issuer.
 /// U{access}r/NAME   {"rights":1,"rules":[{"keyspace":"default","prefix":BASE64,"rights":2}]}
 /// U{access}u/NAME   {"id":7,"roles":["app"]}
 /// U{access}v        empty; every change writes it, so its revision is the version of the table
@@ -42,11 +43,12 @@ internal static partial class AccessRecords
             info.CreatedAt.UnixMilliseconds,
             info.ExpiresAt?.UnixMilliseconds,
             credential.Hash?.ToString(),
-            info.Subject,
+            info.Issuer is null ? info.Subject : null,
             info.Description,
             info.ParentId,
             credential.Secret?.Value,
-            info.Keyspace);
+            info.Keyspace,
+            info.Issuer is null ? null : new IssuedSubjectJson(info.Issuer, info.Subject!));
         return Operation.Put(KeyOf("c/" + info.Id), JsonSerializer.SerializeToUtf8Bytes(json, Json.Default.CredentialJson));
     }
 
@@ -116,6 +118,7 @@ internal static partial class AccessRecords
         var isComplete = json?.Kind switch
         {
             CredentialKind.Token => hasHash,
+            CredentialKind.OpenId when json.Issued is not null => true,
             CredentialKind.OpenId or CredentialKind.Certificate => json.Subject is not null,
             CredentialKind.S3Key => json is { Secret.Length: > 0, Keyspace: not null },
             _ => false,
@@ -127,7 +130,8 @@ internal static partial class AccessRecords
 
         var info = new AccessCredential(id, json.User, json.Kind)
         {
-            Subject = json.Subject,
+            Subject = json.Issued?.Subject ?? json.Subject,
+            Issuer = json.Issued?.Issuer,
             Description = json.Description,
             CreatedAt = new WallTime(json.Created),
             ExpiresAt = json.Expires is { } expires ? new WallTime(expires) : null,
@@ -159,7 +163,10 @@ internal static partial class AccessRecords
         string? Description = null,
         string? Parent = null,
         string? Secret = null,
-        string? Keyspace = null);
+        string? Keyspace = null,
+        IssuedSubjectJson? Issued = null);
+
+    private sealed record IssuedSubjectJson(string Issuer, string Subject);
 
     [JsonSourceGenerationOptions(
         PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

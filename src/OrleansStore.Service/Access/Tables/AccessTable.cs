@@ -8,7 +8,7 @@ internal sealed class AccessTable
     private readonly Dictionary<string, StoredCredential> _credentials;
     private readonly Dictionary<ulong, AccessUser> _usersById = [];
     private readonly Dictionary<TokenHash, StoredCredential> _tokens = [];
-    private readonly Dictionary<(CredentialKind, string), StoredCredential> _subjects = [];
+    private readonly Dictionary<(CredentialKind Kind, string Subject, string? Issuer), StoredCredential> _subjects = [];
 
     // Computed on first use, because most users never call a given process.
     private readonly Dictionary<string, Lazy<Grants>> _grants;
@@ -35,7 +35,7 @@ internal sealed class AccessTable
             }
             else if (credential.Info.Subject is { } subject)
             {
-                _subjects[(credential.Info.Kind, subject)] = credential;
+                _subjects[(credential.Info.Kind, subject, credential.Info.Issuer)] = credential;
             }
         }
     }
@@ -71,7 +71,7 @@ internal sealed class AccessTable
 
     public StoredCredential? FindToken(TokenHash hash) => _tokens.GetValueOrDefault(hash);
 
-    public StoredCredential? FindSubject(CredentialKind kind, string subject) => _subjects.GetValueOrDefault((kind, subject));
+    public StoredCredential? FindSubject(CredentialKind kind, string subject, string? issuer = null) => _subjects.GetValueOrDefault((kind, subject, issuer));
 
     /// <summary>Returns the rights of a user of this table.</summary>
     public Grants GrantsOf(AccessUser user) => _grants[user.Name].Value;

@@ -32,7 +32,9 @@ internal sealed class CreateCredentialRequest(CredentialSpec spec) : TableReques
 
     public override string OperationName => "create-credential";
 
-    public override string ChangeDescription => $"credential {_id ?? "(none)"} of user {spec.User}: {spec.Kind} {spec.Subject}".TrimEnd();
+    public override string ChangeDescription => $"credential {_id ?? "(none)"} of user {spec.User}: {spec.Kind} {spec.Subject} {spec.Issuer}".TrimEnd();
+
+    protected override string? Level4Feature => spec.Issuer is null ? null : "A credential that names its issuer";
 
     protected override TableChange<IssuedCredential> Plan(AccessTable table, WallTime now)
     {

@@ -10,12 +10,16 @@ const KINDS = [['token', 'Token'], ['s3', 'S3 key'], ['openid', 'OpenID subject'
 
 async function create(users) {
   const [user, kind] = [select(users, null, { required: true }), select(KINDS, 'token', { onchange: showFields })];
-  const texts = { subject: input(), keyspace: input({ placeholder: 'default' }), ttl: input({ placeholder: 'no expiry' }), description: input() };
+  const texts = {
+    subject: input(), issuer: input(), keyspace: input({ placeholder: 'default' }), ttl: input({ placeholder: 'no expiry' }), description: input(),
+  };
   const subject = field('Subject', texts.subject, 'The claim sub, or the name in the certificate.');
+  const issuer = field('Issuer', texts.issuer, 'The claim iss. Leave it empty for the default issuer.');
   const keyspace = field('Keyspace', texts.keyspace);
 
   function showFields() {
     [subject.hidden, keyspace.hidden] = [!['openid', 'certificate'].includes(kind.value), kind.value !== 's3'];
+    issuer.hidden = kind.value !== 'openid';
   }
 
   let created;
@@ -25,7 +29,7 @@ async function create(users) {
     created = await call('POST', 'v1/access/credentials', { json });
   };
   const content = [
-    h('div.columns', {}, field('User', user), field('Kind', kind)), subject, keyspace,
+    h('div.columns', {}, field('User', user), field('Kind', kind)), subject, issuer, keyspace,
     field('Time to live', texts.ttl, 'Such as 24h or 90d.'), field('Description', texts.description),
   ];
   showFields();
@@ -50,7 +54,7 @@ export function credentialsCard(credentials, users, changing) {
     ['User', each => h('strong', {}, each.user)],
     ['Kind', each => (each.parent ? 'login' : each.kind)],
     ['Id', each => code(each.id), 'wide'],
-    ['Description', each => h('bdi', {}, [each.subject, each.description].filter(Boolean).join(' · ')), 'wide.main'],
+    ['Description', each => h('bdi', {}, [each.subject, each.issuer, each.description].filter(Boolean).join(' · ')), 'wide.main'],
     ['Created', each => time(each.created), 'wide.number'],
     ['Expires', each => (each.expires ? time(each.expires) : muted('never')), 'wide.number'],
     ['', each => rowButton('Revoke', `credential ${each.id}`, changing(() => revoke(each), 'Revoked the credential.'), 'danger'), 'buttons'],
