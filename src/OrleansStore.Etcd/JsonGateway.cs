@@ -4,19 +4,18 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Gateway;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Http.Metrics;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Etcd;
 
-/// <summary>Serves all requests that are not gRPC: the methods in JSON, the version, and the probes.</summary>
+/// <summary>Serves all requests that are not gRPC: the methods in JSON, the version, the metrics, and the probes.</summary>
 internal sealed class JsonGateway(FrontState front, CallRunner runner)
 {
     private const string Version = $$"""{"etcdserver":"{{EtcdLimits.Version}}","etcdcluster":"{{EtcdLimits.ClusterVersion}}"}""";
 
-    private static readonly FrozenDictionary<string, EtcdMethod> Methods =
-        EtcdMethods.All.SelectMany(static method => method.Paths.Select(path => KeyValuePair.Create(path, method))).ToFrozenDictionary();
-
-    // etcd has more methods below these paths than the front does.
-    private static readonly string[] PartlyServed = ["auth/", "cluster/", "maintenance/"];
+    private static readonly FrozenDictionary<string, EtcdMethod> Methods = EtcdMethods.All.Concat(UnsupportedMethods.All)
+        .SelectMany(static method => method.Paths.Select(path => KeyValuePair.Create(path, method))).ToFrozenDictionary();
 
     private bool IsReady => front.Store.NotReadyReason is null && !front.Stopping.IsCancellationRequested;
 
@@ -27,6 +26,8 @@ internal sealed class JsonGateway(FrontState front, CallRunner runner)
         "/health" => SendAsync(http, isOk: false, "application/json", """{"health":"false","reason":"NOT READY"}"""),
         "/readyz" when !IsReady => SendAsync(http, isOk: false, "text/plain", "not ready\n"),
         "/readyz" or "/livez" => SendAsync(http, isOk: true, "text/plain", "ok\n"),
+        "/metrics" when front.Options.Limits.Shared?.Metrics is { } metrics => ReportErrorAsync(
+            http, isStream: false, runner.CallAsync("Metrics", CallKind.Public, http, DateTime.MaxValue, call => SendMetricsAsync(call, metrics))),
         var path => CallAsync(http, path?.Split('/', 3) is ["", "v3" or "v3beta", var method] ? method : string.Empty),
     };
 
@@ -37,28 +38,48 @@ internal sealed class JsonGateway(FrontState front, CallRunner runner)
         return http.Response.WriteAsync(text, http.RequestAborted);
     }
 
-    private static RpcException? FindRefusal(HttpRequest request, string path, EtcdMethod? method) =>
-        method is null && PartlyServed.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal)) ? EtcdErrors.Unimplemented("this method")
-        : method is null ? EtcdErrors.Of(StatusCode.NotFound, "Not Found")
+    private static RpcException? FindRefusal(HttpRequest request, EtcdMethod? method) =>
+        method is null ? EtcdErrors.Of(StatusCode.NotFound, "Not Found")
         : !HttpMethods.IsPost(request.Method) ? EtcdErrors.Unimplemented("this HTTP method. Use POST")
 
         // Any web page could otherwise write through a visitor's browser, because the gateway takes every content type.
         : request.Headers.Origin.Count > 0 ? EtcdErrors.Of(StatusCode.PermissionDenied, "Web pages cannot call the etcd port. Use the HTTP API.")
         : null;
 
-    private async Task CallAsync(HttpContext http, string path)
+    private static async Task SendMetricsAsync(EtcdCall call, MetricsHandler metrics)
     {
-        var method = Methods.GetValueOrDefault(path);
         try
         {
-            await (FindRefusal(http.Request, path, method) is { } refusal ? throw refusal : method!.ServeJsonAsync(runner, http));
+            await call.Store.RequireMonitorAsync("metrics", call.Context, call.Ended);
+        }
+        catch (StoreException refusal) when (refusal.Code is ErrorCode.Unauthenticated or ErrorCode.Forbidden)
+        {
+            // A scraper is no client of etcd, so it gets the usual statuses 401 and 403.
+            throw EtcdErrors.Of(refusal.Code == ErrorCode.Forbidden ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, refusal.Message);
+        }
+
+        await metrics.HandleAsync(call.Exchange);
+    }
+
+    private static async Task ReportErrorAsync(HttpContext http, bool isStream, Task call)
+    {
+        try
+        {
+            await call;
         }
         catch (RpcException error)
         {
             if (!http.RequestAborted.IsCancellationRequested)
             {
-                await JsonExchange.SendErrorAsync(http, error.Status, method is { IsStream: true });
+                await JsonExchange.SendErrorAsync(http, error.Status, isStream);
             }
         }
+    }
+
+    private Task CallAsync(HttpContext http, string path)
+    {
+        var method = Methods.GetValueOrDefault(path);
+        var call = FindRefusal(http.Request, method) is { } refusal ? Task.FromException(refusal) : method!.ServeJsonAsync(runner, http);
+        return ReportErrorAsync(http, method is { IsStream: true }, call);
     }
 }

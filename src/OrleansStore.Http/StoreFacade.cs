@@ -43,13 +43,15 @@ internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
         _collector = new MetricCollector(context.Store.Datacenter, context.Options.MaxSeriesPerMetric);
         _metrics = new RequestMetrics(context, CountInFlight);
         _entrance = new Entrance(context, _metrics.Meter);
+        var scrapes = new MetricsHandler(_collector);
+        context.Options.Shared?.Metrics = scrapes;
         Router = new EndpointRouter(Map, host);
 
         void Map(IEndpointRouteBuilder endpoints)
         {
             var all = endpoints.MapGroup("");
             conventions?.Invoke(all);
-            StoreRoutes.Map(new RouteGroup(all), new MetricsHandler(_collector), new OpenApiHandler(() => Router!.Endpoints.Endpoints), stopping);
+            StoreRoutes.Map(new RouteGroup(all), scrapes, new OpenApiHandler(() => Router!.Endpoints.Endpoints), stopping);
             new MultiplexHandler(http => HandleAsync(http, static _ => Task.CompletedTask), stopping).Map(new RouteGroup(all));
         }
     }

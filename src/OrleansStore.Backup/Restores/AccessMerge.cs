@@ -82,6 +82,7 @@ internal sealed class AccessMerge(AccessTable saved, bool withCredentials)
         .. saved.Credentials
             .Where(each => withCredentials && !each.IsLogin && !each.IsExpired(now) && present.FindCredential(each.Info.Id) is null
                 && (present.FindUser(each.Info.User)?.Id ?? each.UserId) == each.UserId
+                && (each.Salt is null || present.FindPassword(each.UserId) is null)
                 && (each.Hash is not { } hash || present.FindToken(hash) is null)
                 && (each.Info.Subject is not { } subject || present.FindSubject(each.Info.Kind, subject, each.Info.Issuer) is null))
             .OrderBy(static each => each.Info.Id, StringComparer.Ordinal),

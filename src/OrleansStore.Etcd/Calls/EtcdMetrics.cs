@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace OrleansStore.Etcd.Calls;
 
-/// <summary>The instruments of the etcd front. The HTTP API serves them at <c>/metrics</c>.</summary>
+/// <summary>The instruments of the etcd front.</summary>
 internal sealed class EtcdMetrics : IDisposable
 {
     private readonly Counter<long> _requests;

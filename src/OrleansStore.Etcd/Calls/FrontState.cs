@@ -29,6 +29,7 @@ internal sealed class FrontState : IDisposable
         Keyspace = new FrontKeyspace(store, options.Keyspace, time);
         Metrics = new EtcdMetrics(store.Datacenter);
         Authenticator = new FrontAuthenticator(Facade, ProtocolName, Metrics.Meter);
+        Passwords = new PasswordVerifier(Facade.Failures);
         MemberId = IdOf(store.Datacenter);
     }
 
@@ -48,6 +49,8 @@ internal sealed class FrontState : IDisposable
 
     public FrontAuthenticator Authenticator { get; }
 
+    public PasswordVerifier Passwords { get; }
+
     public ulong MemberId { get; }
 
     /// <summary>The same number in all datacenters; 0 until the store is formed.</summary>
@@ -56,5 +59,9 @@ internal sealed class FrontState : IDisposable
     /// <summary>Returns a stable id for a name, such as that of a datacenter. It is never 0.</summary>
     public static ulong IdOf(string name) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) | 1;
 
-    public void Dispose() => Metrics.Dispose();
+    public void Dispose()
+    {
+        Passwords.Dispose();
+        Metrics.Dispose();
+    }
 }

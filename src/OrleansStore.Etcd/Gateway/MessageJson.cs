@@ -144,6 +144,8 @@ internal static class MessageJson
                 return (field.EnumType.FindValueByName(text) ?? (TryParse(text, out int number) ? field.EnumType.FindValueByNumber(number) : null)) is { } known
                     ? Enum.ToObject(field.EnumType.ClrType, known.Number)
                     : throw Mismatch(field, $"one of {string.Join(", ", field.EnumType.Values.Select(static each => each.Name))}");
+            case FieldType.UInt32:
+                return TryParse(TextOf(json), out uint small) ? small : throw Mismatch(field, "an unsigned 32-bit integer");
             case FieldType.UInt64:
                 return TryParse(TextOf(json), out ulong natural) ? natural : throw Mismatch(field, "an unsigned 64-bit integer");
             default:
@@ -164,6 +166,9 @@ internal static class MessageJson
             case bool flag:
                 writer.WriteBooleanValue(flag);
                 break;
+            case uint number:
+                writer.WriteNumberValue(number);
+                break;
             case Enum:
                 writer.WriteStringValue(field.EnumType.FindValueByNumber((int)value).Name);
                 break;
@@ -179,7 +184,7 @@ internal static class MessageJson
         where T : struct, IBinaryInteger<T> => T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 
     private static bool IsDefault(object value) =>
-        value is 0L or 0UL or false or "" or ByteString { IsEmpty: true } or IList { Count: 0 } || (value is Enum && (int)value == 0);
+        value is 0L or 0U or 0UL or false or "" or ByteString { IsEmpty: true } or IList { Count: 0 } || (value is Enum && (int)value == 0);
 
     private static JsonException Mismatch(FieldDescriptor field, string expected) => new($"The member {field.Name} must be {expected}.");
 }

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Protocol;
 using OrleansStore.Service;
@@ -35,7 +36,8 @@ internal static class MemberHandler
     {
         var confirmed = await FrontKeyspace.ReadRevisionAsync(call.Store, ReadConsistency.Linearizable, Hurried(call), call.Ended);
         var hasLeader = confirmed != Revision.None;
-        var bucket = (await GetStatusAsync(call, "Status")).Bucket;
+        var status = await GetStatusAsync(call, "Status");
+        var bucket = status.Bucket;
 
         // An etcd is never empty, and monitors divide by its size.
         var bytes = Math.Max(hasLeader ? await FrontKeyspace.MeasureAsync(call.Store, call.Ended) : 0, 1);
@@ -49,23 +51,28 @@ internal static class MemberHandler
             RaftIndex = bucket.Commit.Value,
             RaftTerm = bucket.Term.Value,
             RaftAppliedIndex = bucket.Applied.Value,
-            Errors = { new[] { hasLeader ? null : EtcdErrors.NoLeaderText, call.Store.Shortage is null ? null : "alarm:NOSPACE" }.OfType<string>() },
+            Errors = { AlarmsOf(call, status).Select(Alarms.Describe).Concat(hasLeader ? [] : [EtcdErrors.NoLeaderText]) },
         };
     }
 
-    /// <summary>Reports a shortage of disk space or memory in this datacenter. It ends by itself, so it cannot be raised or disarmed.</summary>
+    /// <summary>Lists the alarms. Disarming succeeds only for an alarm that has already ended.</summary>
     public static async ValueTask<AlarmResponse> AlarmAsync(EtcdCall call, AlarmRequest request)
     {
-        var isShort = call.Store.Shortage is not null;
-        if (request.Action != AlarmRequest.Types.AlarmAction.Get && (isShort || request.Action != AlarmRequest.Types.AlarmAction.Deactivate))
+        if (request.Action is not (AlarmRequest.Types.AlarmAction.Get or AlarmRequest.Types.AlarmAction.Deactivate))
         {
-            throw EtcdErrors.Unimplemented("raising and disarming alarms. An alarm ends when space is available again");
+            throw EtcdErrors.Unimplemented("raising an alarm. To take a datacenter out of service, use `ostore datacenter drain`");
         }
 
+        var alarms = AlarmsOf(call, await GetStatusAsync(call, "Alarm")).Where(each => request.Alarm == AlarmType.None || each.Alarm == request.Alarm);
         var response = new AlarmResponse { Header = call.Header(await call.ReadRevisionAsync(ReadConsistency.Eventual)) };
-        if (isShort && request.Alarm is AlarmType.None or AlarmType.Nospace)
+        if (request.Action == AlarmRequest.Types.AlarmAction.Get)
         {
-            response.Alarms.Add(new AlarmMember { MemberID = call.Front.MemberId, Alarm = AlarmType.Nospace });
+            response.Alarms.Add(alarms);
+        }
+        else if (alarms.FirstOrDefault(each => request.MemberID == 0 || each.MemberID == request.MemberID) is { } active)
+        {
+            throw EtcdErrors.Of(
+                StatusCode.FailedPrecondition, $"{Alarms.Describe(active)} cannot be disarmed. It ends with its cause, which `ostore status` shows");
         }
 
         return response;
@@ -74,6 +81,9 @@ internal static class MemberHandler
     /// <summary>Succeeds at once, because the store reclaims space by itself.</summary>
     public static ValueTask<DefragmentResponse> DefragmentAsync(EtcdCall call, DefragmentRequest _) =>
         new(new DefragmentResponse { Header = call.Header(Revision.None) });
+
+    private static IEnumerable<AlarmMember> AlarmsOf(EtcdCall call, FrontStatus status) =>
+        Alarms.Of(call.Front.MemberId, call.Store.Shortage is not null, call.Front.Store.Readiness, status);
 
     private static async ValueTask<IReadOnlyList<FrontMember>> FindMembersAsync(EtcdCall call)
     {

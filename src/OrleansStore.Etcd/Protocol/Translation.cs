@@ -5,6 +5,9 @@ namespace OrleansStore.Etcd.Protocol;
 /// <summary>Converts keys, ranges and records between the protocol and the store. Both sides are immutable, so no bytes are copied.</summary>
 internal static class Translation
 {
+    /// <summary>The lowest key. As a <c>range_end</c>, it means that the range has no end.</summary>
+    public static readonly ByteString NoBound = ByteString.CopyFrom(0);
+
     /// <exception cref="Grpc.Core.RpcException">The key is empty or too long.</exception>
     public static StoreKey KeyOf(ByteString key) =>
         key.IsEmpty ? throw EtcdErrors.EmptyKey()

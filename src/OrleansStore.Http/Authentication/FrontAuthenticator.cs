@@ -38,6 +38,23 @@ internal sealed class FrontAuthenticator
         return certificate is null && string.IsNullOrEmpty(token) ? new(_access.Authenticator.Anonymous) : IdentifyAsync(http, token, certificate);
     }
 
+    /// <summary>Returns the caller of a user's password, and the token that stands for the password in later requests.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>, from <paramref name="verifier"/>.</exception>
+    public async ValueTask<(Caller Caller, string? Token)> LogInAsync(HttpContext http, PasswordVerifier verifier, string user, string password)
+    {
+        var (stored, isCurrent) = await _access.Authenticator.FindPasswordAsync(user, http.RequestAborted);
+
+        // The clients of an open store may still send the passwords of another system, and must not be slowed down for that.
+        var isChecked = stored is not null || (isCurrent && Mode == AccessMode.On);
+        if (isChecked && await verifier.VerifyAsync(stored, password, http.Connection.RemoteIpAddress, http.RequestAborted) is { } token)
+        {
+            return (await AuthenticateAsync(http, token), token);
+        }
+
+        _failures.Add(1);
+        return (isCurrent ? Caller.Rejected("The user name or the password is wrong.", stored?.Info) : Caller.Unverified(), null);
+    }
+
     private async ValueTask<Caller> IdentifyAsync(HttpContext http, string? token, PresentedCertificate? certificate)
     {
         var isLimited = _limiter.IsLimited(http.Connection.RemoteIpAddress);

@@ -1,9 +1,10 @@
 using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Budgets;
+using OrleansStore.Http.Metrics;
 
 namespace OrleansStore.Http.Fronts;
 
-/// <summary>The memory budgets and the failure limit that all fronts of a datacenter share.</summary>
+/// <summary>The memory budgets, the failure limit and the metrics that all fronts of a datacenter share.</summary>
 internal sealed class SharedLimits(HttpFacadeOptions options, TimeProvider time)
 {
     public BodyBudget Bodies { get; } = new(options.MaxBufferedBodyBytes, time);
@@ -15,4 +16,7 @@ internal sealed class SharedLimits(HttpFacadeOptions options, TimeProvider time)
     };
 
     public FailureLimiter Failures { get; } = new(options.MaxAuthenticationFailures, time);
+
+    /// <summary>Serves the metrics that the HTTP API collects; null until that is mapped. A second collector would double the cost of measuring.</summary>
+    public MetricsHandler? Metrics { get; set; }
 }

@@ -67,6 +67,15 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
         Caller? Find() => Cache is var cache && name.FindIn(cache.Table) is { } found ? CallerOf(cache, found, expiresAt) : null;
     }
 
+    /// <summary>Finds the password of a user after a refresh, because another datacenter may have changed it a moment ago.</summary>
+    /// <returns>The credential, if there is one, and whether the refresh succeeded.</returns>
+    public async ValueTask<(StoredCredential? Password, bool IsCurrent)> FindPasswordAsync(string user, CancellationToken cancellationToken)
+    {
+        var isCurrent = await follower.RefreshForLookupAsync(cancellationToken);
+        var table = follower.Current.Table;
+        return (table.FindUser(user) is { } found ? table.FindPassword(found.Id) : null, isCurrent);
+    }
+
     /// <summary>Returns the caller for a user on whose behalf another caller acts.</summary>
     /// <returns>The user; the caller itself if it lacks the right <see cref="StoreRights.Impersonate"/>.</returns>
     public async ValueTask<Caller> ImpersonateAsync(Caller caller, string user, CancellationToken cancellationToken)

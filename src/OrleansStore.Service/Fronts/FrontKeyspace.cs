@@ -101,7 +101,10 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
         return new FrontStatus(
             status.StoreId,
             status.Buckets[0],
-            [.. status.Datacenters.Select(datacenter => new FrontMember(datacenter.Id, datacenter.Name, addresses.GetValueOrDefault(datacenter.Name)))]);
+            [.. status.Datacenters.Select(datacenter => new FrontMember(datacenter.Id, datacenter.Name, addresses.GetValueOrDefault(datacenter.Name)))])
+        {
+            Links = status.Links,
+        };
     }
 
     /// <summary>As <see cref="GetStatusAsync"/>, for a protocol that shows its leader and members to callers without any right.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Fronts;
@@ -7,4 +8,8 @@ namespace OrleansStore.Service.Fronts;
 /// <param name="StoreId">The store.</param>
 /// <param name="Bucket">The only bucket of the keyspace.</param>
 /// <param name="Members">All datacenters of the store.</param>
-internal sealed record FrontStatus(StoreId StoreId, BucketStatus Bucket, ImmutableArray<FrontMember> Members);
+internal sealed record FrontStatus(StoreId StoreId, BucketStatus Bucket, ImmutableArray<FrontMember> Members)
+{
+    /// <summary>The links to the other datacenters, with the shortages that those report.</summary>
+    public ImmutableArray<LinkStatus> Links { get; init; } = [];
+}

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -6,6 +7,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Client;
 using OrleansStore.Etcd.Tests.Support;
+using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
 using static OrleansStore.Etcd.Tests.Support.Connection;
 
@@ -70,6 +72,10 @@ public sealed class AccessTests(GuardedEtcdFixture store) : IClassFixture<Guarde
         Task[] calls =
         [
             etcd.Keys.RangeAsync(new() { Key = etcd.Start, RangeEnd = all, CountOnly = true }).ResponseAsync,
+            new Maintenance.MaintenanceClient(etcd.Channel).HashKVAsync(new()).ResponseAsync,
+            new Auth.AuthClient(etcd.Channel).UserGrantRoleAsync(new() { User = user, Role = "root" }).ResponseAsync,
+            new Auth.AuthClient(etcd.Channel).UserListAsync(new()).ResponseAsync,
+            new Auth.AuthClient(etcd.Channel).AuthDisableAsync(new()).ResponseAsync,
             etcd.Keys.DeleteRangeAsync(new() { Key = secret }).ResponseAsync,
             etcd.Keys.TxnAsync(new() { Compare = { new Compare { Key = secret } } }).ResponseAsync,
             etcd.Keys.TxnAsync(new() { Success = { new RequestOp { RequestTxn = hidden } } }).ResponseAsync,
@@ -127,6 +133,37 @@ public sealed class AccessTests(GuardedEtcdFixture store) : IClassFixture<Guarde
 
         await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", first.GetAsync("a"));
         await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", second.GetAsync("a"));
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task CorrectPassword_IsRefusedToo_AfterTooManyWrongOnes()
+    {
+        var shared = new Http.Fronts.SharedLimits(new() { MaxAuthenticationFailures = 1 }, new StoppedClock());
+        var front = await store.ServeAsync(EtcdFixture.OptionsFor("etcd") with { Limits = new() { Shared = shared } });
+        using var etcd = new Connection(new Uri(front.Urls.First()), token: store.RootToken);
+        var (auth, user) = (new Auth.AuthClient(etcd.Channel), store.NewName());
+        await auth.UserAddAsync(new() { Name = user, Password = "right" });
+        await LogInAsync("right");
+
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: authentication failed", LogInAsync("wrong"));
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: authentication failed", LogInAsync("wrong"));
+        await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", LogInAsync("right"));
+
+        Task LogInAsync(string password) => auth.AuthenticateAsync(new() { Name = user, Password = password }).ResponseAsync;
+    }
+
+    [Fact]
+    public async Task Metrics_NeedTheRightToMonitor()
+    {
+        var limits = new HttpFacadeOptions { Shared = new(new(), store.Clock) };
+        await store.Datacenters[0].ServeAsync(server => server.Listen(IPAddress.Loopback, 0), app => app.MapOrleansStore(store.Store, limits, store.Clock));
+        var url = new Uri($"{(await store.ServeAsync(EtcdFixture.OptionsFor("etcd") with { Limits = limits })).Urls.First()}/metrics");
+        var endpoint = new Uri(url, "/");
+        using Connection root = new(endpoint, token: store.RootToken), user = new(endpoint, token: (await CreateUserAsync()).Token.Token), none = new(endpoint);
+
+        Assert.Contains("orleansstore_etcd_watches", await root.Http.GetStringAsync(url), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.Forbidden, (await user.Http.GetAsync(url)).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await none.Http.GetAsync(url)).StatusCode);
     }
 
     [Fact]

@@ -31,8 +31,8 @@ public sealed class GatewayTests(EtcdFixture store) : IDisposable, IClassFixture
     [InlineData("/v3/kv/txn", """{"success": [null]}""", 400, 3)]
     [InlineData("/v3/watch", """{"create_request": {""", 400, 3)]
     [InlineData("/v3/watch", "nonsense", 400, 3)]
-    [InlineData("/v3/auth/enable", "{}", 501, 12)]
-    [InlineData("/v3/maintenance/snapshot", "{}", 501, 12)]
+    [InlineData("/v3/auth/enable", "{}", 403, 7)]
+    [InlineData("/v3/cluster/member/add", "{}", 501, 12)]
     [InlineData("/v2/keys/a", "{}", 404, 5)]
     public async Task BadRequest_GetsItsStatusAndCode(string path, string body, int status, int code)
     {

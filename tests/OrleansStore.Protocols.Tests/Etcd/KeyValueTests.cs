@@ -105,21 +105,44 @@ public sealed class KeyValueTests(EtcdFixture store) : IDisposable, IClassFixtur
     }
 
     [Fact]
-    public async Task UnsupportedMethods_AreUnimplemented()
+    public async Task UnsupportedMethods_NameTheCommandToUse()
     {
         var (maintenance, cluster) = (new Maintenance.MaintenanceClient(_etcd.Channel), new Cluster.ClusterClient(_etcd.Channel));
         using var snapshot = maintenance.Snapshot(new());
         Task[] calls =
         [
             snapshot.ResponseStream.MoveNext(default),
-            maintenance.HashKVAsync(new()).ResponseAsync,
+            maintenance.HashAsync(new()).ResponseAsync,
             maintenance.MoveLeaderAsync(new()).ResponseAsync,
             maintenance.AlarmAsync(new() { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace }).ResponseAsync,
             cluster.MemberRemoveAsync(new()).ResponseAsync,
-            new Auth.AuthClient(_etcd.Channel).AuthEnableAsync(new()).ResponseAsync,
         ];
 
-        await Task.WhenAll(calls.Select(call => RefusedAsync(StatusCode.Unimplemented, "", call)));
+        await Task.WhenAll(calls.Select(call => RefusedAsync(StatusCode.Unimplemented, "OrleansStore does not implement", call)));
+        Assert.All(calls, call => Assert.Contains("`ostore ", call.Exception!.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Hash_CoversEveryPage_AndStaysTheSameForOneRevision()
+    {
+        using Connection etcd = await ConnectAsync(store.NewName()), twin = await ConnectAsync(store.NewName());
+        foreach (var key in new[] { "a", "b", "c" })
+        {
+            await Task.WhenAll(etcd.PutAsync(key, new string('v', 600_000)), twin.PutAsync(key, new string('v', 600_000)));
+        }
+
+        var before = await HashAsync(etcd);
+        var revision = (await Task.WhenAll(etcd.PutAsync("z", "1"), twin.PutAsync("z", "2")))[0];
+
+        Assert.Equal((before.Hash, -1), ((await HashAsync(twin, before.Header.Revision)).Hash, before.CompactRevision));
+        Assert.NotEqual((await HashAsync(etcd, revision)).Hash, (await HashAsync(twin, revision)).Hash);
+        await etcd.Keys.CompactAsync(new() { Revision = revision });
+        Assert.Equal(revision, (await HashAsync(etcd)).CompactRevision);
+        await RefusedAsync(StatusCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted", HashAsync(etcd, revision - 1));
+        await RefusedAsync(StatusCode.OutOfRange, "etcdserver: mvcc: required revision is a future", HashAsync(etcd, revision + 100));
+
+        static Task<HashKVResponse> HashAsync(Connection client, long at = 0) =>
+            new Maintenance.MaintenanceClient(client.Channel).HashKVAsync(new() { Revision = at }).ResponseAsync;
     }
 
     // Kubernetes and Cilium turn features off by this version.

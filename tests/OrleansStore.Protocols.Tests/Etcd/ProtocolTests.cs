@@ -1,8 +1,14 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Gateway;
+using OrleansStore.Etcd.Members;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Etcd.Users;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Fronts;
+using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Etcd.Tests;
 
@@ -70,6 +76,32 @@ public sealed class ProtocolTests
         ByteString Near(int least, int most) => ByteString.CopyFrom([.. new byte[least], .. random.GetItems<byte>([0, 1], random.Next(most - least + 1))]);
     }
 
+    [Fact]
+    public void Permission_OfAnyPrefix_HasTheSameKeys_AndRoundTrips()
+    {
+        var random = new Random(3);
+        for (var i = 0; i < 1000; i++)
+        {
+            var (prefix, key) = (random.GetItems<byte>([0, 1, 255], random.Next(3)), random.GetItems<byte>([0, 1, 2, 255], random.Next(1, 4)));
+            var shown = Assert.Single(Permissions.Of(new("role") { Rules = [new("etcd", prefix, KeyRights.Read)] }, "etcd"));
+            Assert.Equal(key.AsSpan().StartsWith(prefix), Translation.RangeOf(shown.Key, shown.RangeEnd).Contains(new StoreKey(NamespaceId.Default, key)));
+            Assert.Equal(prefix, Permissions.PrefixOf(shown.Key, shown.RangeEnd).ToArray());
+        }
+    }
+
+    [Fact]
+    public void Alarms_NameTheMembersThatAreFullOrDamaged()
+    {
+        var status = new FrontStatus(default, null!, [new(new(2), "full", null), new(new(3), "fine", null)])
+        {
+            Links = [new(new(2), LinkState.Up, null) { Condition = DatacenterCondition.MemoryFull }, new(new(3), LinkState.Up, null)],
+        };
+        var (damaged, full) = (new Readiness([new(ReadinessCodes.RecordsDamaged, "", false)]), $"memberID:{FrontState.IdOf("full")} alarm:NOSPACE");
+
+        Assert.Equal([full], Alarms.Of(1, isShort: false, Readiness.Ready, status).Select(Alarms.Describe));
+        Assert.Equal(["memberID:1 alarm:NOSPACE", "memberID:1 alarm:CORRUPT", full], Alarms.Of(1, isShort: true, damaged, status).Select(Alarms.Describe));
+    }
+
     // An error that promises that nothing changed makes clients write again.
     [Theory]
     [InlineData(WriteStatus.OutcomeUnknown, 4)]
@@ -93,6 +125,7 @@ public sealed class ProtocolTests
                 FieldType.Bytes => ByteString.CopyFrom(random.GetItems<byte>([0, 62, 251, 255], random.Next(5))),
                 FieldType.String => random.GetString("a\"\\é\n", random.Next(4)),
                 FieldType.Bool => random.Next(2) == 0,
+                FieldType.UInt32 => (object)random.GetItems<uint>([0, 1, uint.MaxValue], 1)[0],
                 FieldType.UInt64 => (object)random.GetItems<ulong>([0, 1, ulong.MaxValue], 1)[0],
                 _ => (object)random.GetItems<long>([0, -1, long.MinValue, long.MaxValue], 1)[0],
             };

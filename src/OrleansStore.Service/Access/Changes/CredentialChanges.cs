@@ -12,11 +12,6 @@ internal static class CredentialChanges
     {
         Check(spec);
         var user = UserChanges.Find(table, spec.User);
-        if (user.Id == 0)
-        {
-            throw Invalid($"The user '{user.Name}' stands for callers without a credential, so it cannot have one.");
-        }
-
         var expired = table.Credentials.Where(each => each.UserId == user.Id && each.IsExpired(now)).ToList();
         var issuer = spec.Issuer is null ? null : IssuerUrl.Normalize(spec.Issuer);
         if (spec.Subject is { } subject && table.FindSubject(spec.Kind, subject, issuer) is { } other && !expired.Contains(other))
@@ -25,9 +20,7 @@ internal static class CredentialChanges
                 ErrorCode.PreconditionFailed, $"'{subject}' already belongs to the user '{other.Info.User}', as credential {other.Info.Id}. Nothing changed.");
         }
 
-        var kept = table.Credentials.Where(static each => !each.IsLogin).Except(expired).ToList();
-        CheckCount(kept.Count + 1, AccessLimits.MaxCredentials, "credentials");
-        CheckCount(kept.Count(each => each.UserId == user.Id) + 1, AccessLimits.MaxCredentialsPerUser, "credentials of a user");
+        CheckMayAdd(table, user, expired);
         var info = new AccessCredential(RandomIds.NewCredentialId(), user.Name, spec.Kind)
         {
             Subject = spec.Subject,
@@ -38,6 +31,16 @@ internal static class CredentialChanges
             ExpiresAt = now + spec.TimeToLive,
         };
         return Issue(info, user.Id, expired);
+    }
+
+    /// <summary>Gives a user a password, and deletes the previous one with its logins. The same change may create the user.</summary>
+    public static TableChange<bool> SetPassword(AccessTable table, AccessUser user, PasswordToken password, WallTime now)
+    {
+        var previous = table.FindPassword(user.Id);
+        CheckMayAdd(table, user, previous is null ? [] : [previous]);
+        var info = new AccessCredential(RandomIds.NewCredentialId(), user.Name, CredentialKind.Token) { Description = "etcd password", CreatedAt = now };
+        var put = AccessRecords.Put(new StoredCredential(info, user.Id, TokenHash.Of(password.Token)) { Salt = password.Salt });
+        return new(true, previous is null ? [put] : Delete(table, previous.Info.Id).Writes.Add(put));
     }
 
     /// <summary>Creates the token of a login, and ends the user's expired and excess logins.</summary>
@@ -73,6 +76,18 @@ internal static class CredentialChanges
         var secret = info.Kind == CredentialKind.S3Key ? S3Secret.Create() : null;
         var stored = new StoredCredential(info, userId, token is null ? null : TokenHash.Of(token)) { Secret = secret };
         return new(new IssuedCredential(info, token ?? secret?.Value), [.. ended.Select(AccessRecords.Delete), AccessRecords.Put(stored)]);
+    }
+
+    private static void CheckMayAdd(AccessTable table, AccessUser user, IEnumerable<StoredCredential> ended)
+    {
+        if (user.Id == 0)
+        {
+            throw Invalid($"The user '{user.Name}' stands for callers without a credential, so it cannot have one.");
+        }
+
+        var kept = table.Credentials.Where(static each => !each.IsLogin).Except(ended).ToList();
+        CheckCount(kept.Count + 1, AccessLimits.MaxCredentials, "credentials");
+        CheckCount(kept.Count(each => each.UserId == user.Id) + 1, AccessLimits.MaxCredentialsPerUser, "credentials of a user");
     }
 
     private static void Check(CredentialSpec spec)

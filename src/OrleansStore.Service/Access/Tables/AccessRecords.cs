@@ -8,7 +8,7 @@ namespace OrleansStore.Service.Access.Tables;
 /// <remarks>
 /// <code>
 /// U{access}c/ID     {"user":"app","userId":7,"kind":1,"hash":"sha256:…","subject":…,"description":…,"created":MS,"expires":MS,"parent":ID}
-///                   An S3 key has "secret" and "keyspace" in place of "hash".
+///                   An S3 key has "secret" and "keyspace" in place of "hash". The token of a password also has "salt":BASE64.
 ///                   A subject with an issuer is "issued":{"issuer":URL,"subject":…}, so that release 0.3 cannot take it for one of its own issuer.
 /// U{access}r/NAME   {"rights":1,"rules":[{"keyspace":"default","prefix":BASE64,"rights":2}]}
 /// U{access}u/NAME   {"id":7,"roles":["app"]}
@@ -48,7 +48,8 @@ internal static partial class AccessRecords
             info.ParentId,
             credential.Secret?.Value,
             info.Keyspace,
-            info.Issuer is null ? null : new IssuedSubjectJson(info.Issuer, info.Subject!));
+            info.Issuer is null ? null : new IssuedSubjectJson(info.Issuer, info.Subject!),
+            credential.Salt);
         return Operation.Put(KeyOf("c/" + info.Id), JsonSerializer.SerializeToUtf8Bytes(json, Json.Default.CredentialJson));
     }
 
@@ -141,6 +142,7 @@ internal static partial class AccessRecords
         return new StoredCredential(info, json.UserId, json.Kind == CredentialKind.Token ? hash : null)
         {
             Secret = json.Kind == CredentialKind.S3Key ? new S3Secret(json.Secret!) : null,
+            Salt = json.Salt,
         };
     }
 
@@ -164,7 +166,8 @@ internal static partial class AccessRecords
         string? Parent = null,
         string? Secret = null,
         string? Keyspace = null,
-        IssuedSubjectJson? Issued = null);
+        IssuedSubjectJson? Issued = null,
+        byte[]? Salt = null);
 
     private sealed record IssuedSubjectJson(string Issuer, string Subject);
 

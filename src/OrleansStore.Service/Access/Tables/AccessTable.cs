@@ -8,6 +8,7 @@ internal sealed class AccessTable
     private readonly Dictionary<string, StoredCredential> _credentials;
     private readonly Dictionary<ulong, AccessUser> _usersById = [];
     private readonly Dictionary<TokenHash, StoredCredential> _tokens = [];
+    private readonly Dictionary<ulong, StoredCredential> _passwords = [];
     private readonly Dictionary<(CredentialKind Kind, string Subject, string? Issuer), StoredCredential> _subjects = [];
 
     // Computed on first use, because most users never call a given process.
@@ -29,6 +30,11 @@ internal sealed class AccessTable
         _credentials = credentials.Where(each => _usersById.ContainsKey(each.UserId)).ToDictionary(static each => each.Info.Id, StringComparer.Ordinal);
         foreach (var credential in _credentials.Values)
         {
+            if (credential.Salt is not null)
+            {
+                _passwords[credential.UserId] = credential;
+            }
+
             if (credential.Hash is { } hash)
             {
                 _tokens[hash] = credential;
@@ -70,6 +76,8 @@ internal sealed class AccessTable
     public StoredCredential? FindCredential(string id) => _credentials.GetValueOrDefault(id);
 
     public StoredCredential? FindToken(TokenHash hash) => _tokens.GetValueOrDefault(hash);
+
+    public StoredCredential? FindPassword(ulong userId) => _passwords.GetValueOrDefault(userId);
 
     public StoredCredential? FindSubject(CredentialKind kind, string subject, string? issuer = null) => _subjects.GetValueOrDefault((kind, subject, issuer));
 

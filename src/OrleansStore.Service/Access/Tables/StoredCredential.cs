@@ -9,6 +9,9 @@ internal sealed record StoredCredential(AccessCredential Info, ulong UserId, Tok
     /// <summary>The secret of an S3 key; null for another kind of credential.</summary>
     public S3Secret? Secret { get; init; }
 
+    /// <summary>The salt of a <see cref="PasswordToken"/>; null for another credential.</summary>
+    public byte[]? Salt { get; init; }
+
     public bool IsLogin => Info.ParentId is not null;
 
     public bool IsExpired(WallTime now) => Info.ExpiresAt <= now;
