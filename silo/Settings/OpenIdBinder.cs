@@ -16,7 +16,7 @@ internal static class OpenIdBinder
         var all = first is null ? others : [first, .. others];
         raw.Errors.AddRange(OpenIdOptions.FindConflicts(SettingDefinitions.OidcIssuers.Flag, all));
         var authorities = ReadFiles(raw, SettingDefinitions.OidcAuthorities, all, static path => CertificateFiles.ReadCertificates(path));
-        var keys = ReadFiles(raw, SettingDefinitions.OidcKeyFiles, all, static path => SigningKeys.ParseFile(CertificateFiles.ReadText(path), path));
+        var keys = ReadFiles(raw, SettingDefinitions.OidcKeyFiles, all, static path => IssuerKeyParser.ParseFile(CertificateFiles.ReadText(path), path));
         raw.Errors.AddRange(authorities.Keys.Intersect(keys.Keys).Select(static url =>
             $"The issuer {url} has both an authority and a key file. An issuer with a key file is never called, so remove one of them."));
         return (first is null ? null : WithFiles(first), [.. others.Select(WithFiles)]);

@@ -71,8 +71,8 @@ internal sealed partial class IssuerKeys : IDisposable
             var path = _options.KeyPath;
             var text = path is null ? await IssuerDiscovery.DownloadKeysAsync(_options, _time, _disposal.Token) : CertificateFiles.ReadText(path);
             var keys = _fetched is { } known && known.Text == text ? known.Keys
-                : path is null ? SigningKeys.ParseSet(text)
-                : SigningKeys.ParseFile(text, path);
+                : path is null ? IssuerKeyParser.ParseSet(text)
+                : IssuerKeyParser.ParseFile(text, path);
             _fetched = new Fetched(text, keys, _time.GetTimestamp());
             _results.NoteSuccess();
             if (wasFailing)

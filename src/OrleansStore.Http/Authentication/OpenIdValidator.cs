@@ -34,7 +34,8 @@ internal sealed class OpenIdValidator : IDisposable
                 ClockSkew = TimeSpan.FromMinutes(1),
 
                 // A key in PEM format has no id.
-                IssuerSigningKeyResolver = (_, _, id, _) => Array.FindAll(keys.Current, key => string.IsNullOrEmpty(id) || key.KeyId is null || key.KeyId == id),
+                IssuerSigningKeyResolver = (_, _, id, _) =>
+                    Array.FindAll(keys.Current, key => string.IsNullOrEmpty(id) || key.KeyId is null || key.KeyId == id),
             };
         }).Services.BuildServiceProvider();
     }

@@ -111,13 +111,13 @@ public sealed class SeveralIssuersTests(AccessFixture store) : IAsyncLifetime, I
         var (key, random) = (Cluster.Keys[0].Key, new Random(48));
         var pem = key.ExportSubjectPublicKeyInfoPem() + "\n";
         Assert.All(
-            ["", "{}", key.ExportPkcs8PrivateKeyPem(), string.Concat(Enumerable.Repeat(pem, SigningKeys.MaxKeysInFile + 1))],
-            text => Assert.Throws<ArgumentException>(() => SigningKeys.ParseFile(text, "keys")));
+            ["", "{}", key.ExportPkcs8PrivateKeyPem(), string.Concat(Enumerable.Repeat(pem, IssuerKeyParser.MaxKeysInFile + 1))],
+            text => Assert.Throws<ArgumentException>(() => IssuerKeyParser.ParseFile(text, "keys")));
         for (var i = 0; i < 400; i++)
         {
             var text = (i % 2 == 0 ? pem : Cluster.KeySet).ToCharArray();
             text[random.Next(text.Length)] = "Az0{[\"-"[random.Next(7)];
-            var failure = Record.Exception(() => SigningKeys.ParseFile(new string(text), "keys"));
+            var failure = Record.Exception(() => IssuerKeyParser.ParseFile(new string(text), "keys"));
             Assert.True(failure is null || failure.Message.StartsWith("keys ", StringComparison.Ordinal), $"{new string(text)}: {failure}");
         }
     }

@@ -7,7 +7,7 @@ using OrleansStore.Service.Certificates;
 namespace OrleansStore.Http.Authentication;
 
 /// <summary>Parses the public keys of an OpenID issuer.</summary>
-internal static class SigningKeys
+internal static class IssuerKeyParser
 {
     /// <summary>The most keys in a file. A token is checked against each key that has no id.</summary>
     public const int MaxKeysInFile = 32;
