@@ -53,7 +53,7 @@ public sealed class SeveralIssuersTests(AccessFixture store) : IAsyncLifetime, I
         JsonNode?[] names = [null, 7, $"{Company.Url}2", new JsonArray(Company.Url, Cluster.Url), new JsonObject()];
 
         // The keys of both issuers have the same id.
-        foreach (var token in names.Select(WithIssuer).Concat([Cluster.Sign(Company.ClaimsOf(_subject)), TokenOf(Cluster), "a.b.c", "..", "e30.%.", ".. x"]))
+        foreach (var token in names.Select(WithIssuer).Concat([Cluster.Sign(Company.ClaimsOf(_subject)), TokenOf(Cluster), "a.b.c", "a.b.", "e30.%.", ".. x"]))
         {
             Assert.Equal((token, "401"), (token, await IdentifyAsync(host, token)));
         }
