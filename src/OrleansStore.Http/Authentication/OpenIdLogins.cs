@@ -84,7 +84,7 @@ internal sealed class OpenIdLogins : IDisposable
 
         try
         {
-            return _issuers.GetValueOrDefault(IssuerUrl.Normalize(new JsonWebToken(header[(header.LastIndexOf(' ') + 1)..]).Issuer));
+            return new JsonWebToken(header[(header.LastIndexOf(' ') + 1)..]).Issuer is { } url ? _issuers.GetValueOrDefault(IssuerUrl.Normalize(url)) : null;
         }
         catch (ArgumentException)
         {
