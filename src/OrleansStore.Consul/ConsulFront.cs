@@ -16,8 +16,6 @@ namespace OrleansStore.Consul;
 /// <summary>The Consul API of one datacenter. It authenticates a request, runs its handler, and maps every failure to a response.</summary>
 internal sealed class ConsulFront : RequestSkeleton<ConsulRequest>, IDisposable
 {
-    private const string BearerPrefix = "Bearer ";
-
     // It covers an election, because few clients of Consul retry.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
@@ -57,21 +55,24 @@ internal sealed class ConsulFront : RequestSkeleton<ConsulRequest>, IDisposable
     protected override void Count(ConsulRequest exchange, int status) =>
         _front.Metrics.Answered(NameOf(exchange), status, exchange.Http.Request.Query.ContainsKey("index") ? null : exchange.Elapsed);
 
-    // Consul's order of precedence.
-    private static string? FindToken(HttpRequest request) =>
-        request.Query["token"] is [{ Length: > 0 } parameter, ..] ? parameter
-        : request.Headers["X-Consul-Token"] is [{ Length: > 0 } header, ..] ? header
-        : request.Headers.Authorization is [{ } bearer] && bearer.StartsWith(BearerPrefix, StringComparison.OrdinalIgnoreCase)
-            ? bearer[BearerPrefix.Length..].Trim()
-            : null;
-
     protected override async ValueTask<bool> EnterAsync(ConsulRequest exchange)
     {
         var (route, call) = exchange.Found!.Value;
         if (!route.IsPublic)
         {
-            exchange.Caller = await _authenticator.AuthenticateAsync(exchange.Http, FindToken(exchange.Http.Request));
+            exchange.Caller = await _authenticator.AuthenticateAsync(exchange.Http, call.Query.Token);
             await exchange.Store.RequireEntryAsync(call.Operation, _front.Keyspace.Name, call.Context, call.Aborted);
+        }
+
+        if (!route.HasFilter && call.Query.Text("filter") is not null)
+        {
+            throw ConsulException.Unsupported("the parameter filter in this call");
+        }
+
+        if (call.Query.Has("cached"))
+        {
+            // There is no cache, so every answer is fresh.
+            exchange.Response.Headers["X-Cache"] = "MISS";
         }
 
         call.Query.Validate();

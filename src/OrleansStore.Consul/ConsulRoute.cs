@@ -14,5 +14,8 @@ internal sealed record ConsulRoute(string Method, string Path, Func<ConsulCall, 
     /// <summary>Whether everyone may call it. A credential is then not read.</summary>
     public bool IsPublic { get; init; }
 
+    /// <summary>Whether the handler applies the parameter <c>filter</c>. Other routes refuse it.</summary>
+    public bool HasFilter { get; init; }
+
     public bool Matches(ReadOnlySpan<char> path) => Path[^1] == '/' ? path.StartsWith(Path, StringComparison.Ordinal) : path.SequenceEqual(Path);
 }

@@ -29,37 +29,40 @@ internal static class ConsulRoutes
         new(Get, "session/node/", SessionHandler.ListOfNodeAsync),
         new(Get, "session/list", SessionHandler.ListAsync),
 
-        new(Get, "health/service/", HealthHandler.GetServiceAsync),
-        new(Get, "health/checks/", HealthHandler.ListServiceChecksAsync),
-        new(Get, "health/node/", HealthHandler.ListNodeChecksAsync),
-        new(Get, "health/state/", HealthHandler.ListChecksInStateAsync),
+        new(Get, "health/service/", HealthHandler.GetServiceAsync) { HasFilter = true },
+        new(Get, "health/checks/", HealthHandler.ListServiceChecksAsync) { HasFilter = true },
+        new(Get, "health/node/", HealthHandler.ListNodeChecksAsync) { HasFilter = true },
+        new(Get, "health/state/", HealthHandler.ListChecksInStateAsync) { HasFilter = true },
 
         new(Put, "catalog/register", CatalogHandler.RegisterAsync),
         new(Put, "catalog/deregister", CatalogHandler.DeregisterAsync),
         new(Get, "catalog/datacenters", CatalogHandler.ListDatacentersAsync),
-        new(Get, "catalog/nodes", CatalogHandler.ListNodesAsync),
-        new(Get, "catalog/services", CatalogHandler.ListServicesAsync),
-        new(Get, "catalog/service/", CatalogHandler.GetServiceAsync),
-        new(Get, "catalog/node/", CatalogHandler.GetNodeAsync),
-        new(Get, "catalog/node-services/", CatalogHandler.ListNodeServicesAsync),
+        new(Get, "catalog/nodes", CatalogHandler.ListNodesAsync) { HasFilter = true },
+        new(Get, "catalog/services", CatalogHandler.ListServicesAsync) { HasFilter = true },
+        new(Get, "catalog/service/", CatalogHandler.GetServiceAsync) { HasFilter = true },
+        new(Get, "catalog/node/", CatalogHandler.GetNodeAsync) { HasFilter = true },
+        new(Get, "catalog/node-services/", CatalogHandler.ListNodeServicesAsync) { HasFilter = true },
 
         new(Put, "agent/service/register", AgentHandler.RegisterServiceAsync),
         new(Put, "agent/service/deregister/", AgentHandler.DeregisterServiceAsync),
         new(Put, "agent/service/maintenance/", AgentHandler.SetServiceMaintenanceAsync),
         new(Get, "agent/service/", AgentHandler.GetServiceAsync),
-        new(Get, "agent/services", AgentHandler.ListServicesAsync),
+        new(Get, "agent/services", AgentHandler.ListServicesAsync) { HasFilter = true },
         new(Put, "agent/check/register", AgentHandler.RegisterCheckAsync),
         new(Put, "agent/check/deregister/", AgentHandler.DeregisterCheckAsync),
         new(Put, "agent/check/pass/", static call => AgentHandler.SetCheckAsync(call, CheckStatus.Passing)),
         new(Put, "agent/check/warn/", static call => AgentHandler.SetCheckAsync(call, CheckStatus.Warning)),
         new(Put, "agent/check/fail/", static call => AgentHandler.SetCheckAsync(call, CheckStatus.Critical)),
         new(Put, "agent/check/update/", AgentHandler.UpdateCheckAsync),
-        new(Get, "agent/checks", AgentHandler.ListChecksAsync),
+        new(Get, "agent/checks", AgentHandler.ListChecksAsync) { HasFilter = true },
         new(Put, "agent/maintenance", AgentHandler.SetNodeMaintenanceAsync),
         new(Get, "agent/health/service/id/", static call => AgentHandler.GetHealthAsync(call, byName: false)),
         new(Get, "agent/health/service/name/", static call => AgentHandler.GetHealthAsync(call, byName: true)),
 
         new(Get, "agent/self", StatusHandler.GetSelfAsync),
+        new(Get, "agent/members", StatusHandler.ListMembersAsync),
+        new(Get, "operator/raft/configuration", StatusHandler.GetRaftConfigurationAsync),
+        new(Get, "acl/token/self", TokenHandler.GetSelfAsync),
         new(Get, "status/leader", StatusHandler.GetLeaderAsync) { IsPublic = true },
         new(Get, "status/peers", StatusHandler.ListPeersAsync) { IsPublic = true },
     ];
@@ -75,6 +78,9 @@ internal static class ConsulRoutes
 
         string? matched = null;
         path = path[Root.Length..];
+
+        // Consul redirects this path to the root of the keys. Only reads get that here, so that a missing slash cannot delete all keys.
+        path = path is "kv" && method == Get ? "kv/" : path;
         foreach (var route in All)
         {
             if (route.Matches(path) && route.Path == (matched ??= route.Path) && route.Method == method)

@@ -70,7 +70,7 @@ internal sealed record InstanceEntry(
 
 /// <summary>A health check and its last result.</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Kind"><c>ttl</c>, <c>http</c>, <c>tcp</c>, <c>maintenance</c> or <c>external</c>.</param>
+/// <param name="Kind"><c>ttl</c>, <c>http</c>, <c>tcp</c>, <c>grpc</c>, <c>alias</c>, <c>maintenance</c> or <c>external</c>.</param>
 /// <param name="Status"><c>passing</c>, <c>warning</c> or <c>critical</c>.</param>
 /// <param name="Output">Describes the result, or gives the reason for maintenance.</param>
 internal sealed record CheckEntry(string Id, string Kind, string Status, string Output);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Discovery.Access;
 using OrleansStore.Discovery.Checks;
@@ -8,6 +9,7 @@ using OrleansStore.Discovery.State;
 using OrleansStore.Discovery.Views;
 using OrleansStore.Discovery.Writes;
 using OrleansStore.Service;
+using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
@@ -26,8 +28,12 @@ internal sealed class ServiceRegistry : IAsyncDisposable
     /// <summary>The keyspace that holds the registry. The first registration creates it.</summary>
     public const string Keyspace = RegistryKeys.Keyspace;
 
+    /// <summary>The protocol under which datacenters announce their Consul ports.</summary>
+    public const string Protocol = "consul";
+
     private readonly TimeProvider _time;
     private readonly RegistryStore _store;
+    private readonly RegistryView _view;
     private readonly RegistryReader _reader;
     private readonly RegistryWriter _writer;
     private readonly AllowedNetworks _networks;
@@ -45,15 +51,15 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         var log = loggers.CreateLogger("OrleansStore.Discovery");
         _time = time;
         _store = new RegistryStore((StoreRouter)store, time);
-        var view = new RegistryView(_store);
-        _reader = new RegistryReader(view, time);
-        _writer = new RegistryWriter(_store, view);
+        _view = new RegistryView(_store);
+        _reader = new RegistryReader(_view, time);
+        _writer = new RegistryWriter(_store, _view);
         _networks = new AllowedNetworks(options.CheckNetworks);
         _prober = new Prober(_networks, time);
-        _metrics = new RegistryMetrics(store.Datacenter, view, _reader);
-        _election = new RunnerElection(new CheckEnvironment(_store, view, _writer, _prober, _metrics, time, log));
+        _metrics = new RegistryMetrics(store.Datacenter, _view, _reader);
+        _election = new RunnerElection(new CheckEnvironment(_store, _view, _writer, _prober, _metrics, time, log));
         _work = new WorkGroup(_store.Router.Status.Supervisor ?? new Supervisor(time, log), time, TaskScheduler.Default);
-        view.Start(_work);
+        _view.Start(_work);
         _election.Start(_work);
     }
 
@@ -85,6 +91,7 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         var change = new Change("register-service", node.Name, state => AccessKeys.OfRegistration(state, registration), Edit)
         {
             Validate = () => Validate(registration),
+            Checks = registration.Checks,
             Renewed = [.. registration.Checks.Select(static check => check.Id)],
         };
         return ChangeAsync(change, context, cancellationToken);
@@ -175,6 +182,21 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         bool wakeOnHealth, RegistryQuery query, RequestContext context, CancellationToken cancellationToken) =>
         ExecuteAsync(Query("list-nodes", wakeOnHealth ? Topic.Everything : Topic.Catalog, query, VisibleItems.Nodes), context, cancellationToken);
 
+    /// <summary>Returns the nodes and instances that were registered with an IP address.</summary>
+    public Task<RegistryAnswer<ImmutableArray<AddressOwner>>> FindAddressAsync(
+        IPAddress address, RegistryQuery query, RequestContext context, CancellationToken cancellationToken) =>
+        ExecuteAsync(Query("find-address", Topic.Catalog, query, (state, rights) => VisibleItems.Owners(state, address, rights)), context, cancellationToken);
+
+    /// <summary>Lists the store's own datacenters, the nearest first. It needs no majority, and no right, because Consul shows its peers to everyone.</summary>
+    public async Task<ImmutableArray<StoreServer>> ListServersAsync(RequestContext context, CancellationToken cancellationToken)
+    {
+        var (router, own) = (_store.Router, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) });
+        var addresses = await new FrontAddresses(router.Service, Protocol, Keyspace).ListAsync(own, cancellationToken);
+        var reachable = router.Status.Links().Where(static link => link.State == LinkState.Up)
+            .Select(link => router.Map.Topology.Find(link.Peer)?.Name).Append(router.Datacenter).ToHashSet();
+        return [.. Datacenters.Select(name => new StoreServer(name, addresses.TryGetValue(name, out var url) ? new(url) : null, reachable.Contains(name)))];
+    }
+
     /// <summary>Stops the checks and releases their locks, so that another process takes over at once. Call it while the engine still runs.</summary>
     public async Task StopAsync()
     {
@@ -215,9 +237,26 @@ internal sealed class ServiceRegistry : IAsyncDisposable
             async ValueTask<NodeState?> EditAsync(NodeState state)
             {
                 await request.RequireAsync(StoreAction.Write, change.Keys(state), caller, token);
+                await AdmitChecksAsync(change.Checks, request, caller, token);
                 return change.Edit(state);
             }
         }), context, cancellationToken);
+
+    private async ValueTask AdmitChecksAsync(ImmutableArray<HealthCheck> checks, RegistryRequest<bool> request, RequestContext caller, CancellationToken token)
+    {
+        if (checks.FirstOrDefault(static check => check.NeedsLevel4) is { } recent)
+        {
+            await _store.Router.Environment.RequireLevel4Async($"The definition of the check '{recent.Id}'", token);
+        }
+
+        // An alias reveals the status of its target.
+        var deadline = new Deadline(caller.Timeout, _time);
+        foreach (var alias in checks.Where(static check => check.Kind == CheckKind.Alias))
+        {
+            var target = await _view.ReadNodeAsync(RegistryKeys.Fold(alias.AliasNode!), deadline, token);
+            await request.RequireAsync(StoreAction.Read, [AccessKeys.OfAliasTarget(target, alias)], caller, token);
+        }
+    }
 
     private RegistryRequest<RegistryAnswer<T>> Query<T>(
         string operation, Topic topic, RegistryQuery query, Func<RegistryState, KeyspaceRights?, T> select, StoreKey? reads = null)
@@ -252,6 +291,9 @@ internal sealed class ServiceRegistry : IAsyncDisposable
     private sealed record Change(string Operation, string Node, Func<NodeState, IEnumerable<StoreKey>> Keys, Func<NodeState, NodeState?> Edit)
     {
         public Action? Validate { get; init; }
+
+        /// <summary>The checks that it registers.</summary>
+        public ImmutableArray<HealthCheck> Checks { get; init; } = [];
 
         /// <summary>The ids of the checks whose time to live starts again.</summary>
         public ImmutableArray<string> Renewed { get; init; } = [];

@@ -7,11 +7,20 @@ namespace OrleansStore.Consul.Calls;
 /// <remarks>Every member throws <see cref="ConsulException"/> if its parameter is malformed.</remarks>
 internal sealed class ConsulQuery(HttpRequest request)
 {
+    private const string BearerPrefix = "Bearer ";
+
     private static readonly TimeSpan DefaultWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
 
     // Consul knows these, and ignoring one would return other data than the caller asked for.
-    private static readonly string[] Unsupported = ["filter", "peer", "sameness-group", "hash"];
+    private static readonly string[] Unsupported = ["peer", "sameness-group", "hash"];
+
+    /// <summary>The token of the request, by Consul's order of precedence; null if it has none.</summary>
+    public string? Token => Text("token") is { } parameter ? parameter
+        : request.Headers["X-Consul-Token"] is [{ Length: > 0 } header, ..] ? header
+        : request.Headers.Authorization is [{ } bearer] && bearer.StartsWith(BearerPrefix, StringComparison.OrdinalIgnoreCase)
+            ? bearer[BearerPrefix.Length..].Trim()
+            : null;
 
     /// <summary>The index after which a blocking query wants a change; <see cref="Revision.None"/> if the query does not block.</summary>
     public Revision Index => new(Text("index") is null ? 0 : Number("index")!.Value);
@@ -43,11 +52,15 @@ internal sealed class ConsulQuery(HttpRequest request)
         : throw ConsulException.BadRequest($"Invalid {name}. It must be a whole number from 0 to {ulong.MaxValue}.");
 
     /// <summary>Reads a parameter that is true if it has no value.</summary>
-    public bool Flag(string name) => Has(name) && Text(name) switch
+    public bool Flag(string name) =>
+        Has(name) && (ParseFlag(Text(name) ?? "true") ?? throw ConsulException.BadRequest($"Invalid value for ?{name}. It must be true or false."));
+
+    /// <summary>Reads a Boolean as Go does; null if the text is none.</summary>
+    public static bool? ParseFlag(string text) => text switch
     {
-        null or "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
+        "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
         "0" or "f" or "F" or "false" or "False" or "FALSE" => false,
-        _ => throw ConsulException.BadRequest($"Invalid value for ?{name}. It must be true or false."),
+        _ => null,
     };
 
     /// <summary>Checks the parameters that all calls share.</summary>

@@ -1,6 +1,8 @@
+using System.Globalization;
+
 namespace OrleansStore.Consul.Dns;
 
-/// <summary>A parsed name in the domain <c>consul</c>.</summary>
+/// <summary>A parsed name in the domain <c>consul</c>, or of a reverse lookup.</summary>
 /// <param name="Kind">The kind of lookup.</param>
 /// <param name="Subject">The name of the service or node, or the address in hexadecimal.</param>
 internal sealed record ConsulName(NameKind Kind, string Subject = "")
@@ -18,14 +20,24 @@ internal sealed record ConsulName(NameKind Kind, string Subject = "")
     /// <param name="datacenters">The names of the store's datacenters.</param>
     public static ConsulName Parse(string name, IEnumerable<string> datacenters)
     {
-        if (name.ToLowerInvariant().Split('.') is not [.. var labels, Domain])
+        var all = name.ToLowerInvariant().Split('.');
+        if (all is not [.. var labels, Domain])
         {
-            return new(NameKind.Foreign);
+            return ParseReverse([.. Enumerable.Reverse(all)]);
         }
 
         var datacenter = labels is [.., var last] ? datacenters.FirstOrDefault(each => each.Equals(last, StringComparison.OrdinalIgnoreCase)) : null;
         return (datacenter is null ? ParseLookup(labels) : ParseLookup(labels[..^1])) with { Datacenter = datacenter };
     }
+
+    private static ConsulName ParseReverse(string[] labelsFromRoot) => labelsFromRoot switch
+    {
+        ["arpa", "in-addr", .. { Length: 4 } bytes] when bytes.All(static each => byte.TryParse(each, NumberStyles.None, null, out _)) =>
+            new(NameKind.Reverse, Convert.ToHexString(Array.ConvertAll(bytes, static each => byte.Parse(each, CultureInfo.InvariantCulture)))),
+        ["arpa", "ip6", .. { Length: 32 } digits] when digits.All(static each => each is [var digit] && char.IsAsciiHexDigit(digit)) =>
+            new(NameKind.Reverse, string.Concat(digits)),
+        _ => new(NameKind.Foreign),
+    };
 
     private static ConsulName ParseLookup(string[] labels) => labels switch
     {

@@ -35,22 +35,45 @@ internal static class DnsRecords
         List<DnsAnswer> answers = [];
         foreach (var entry in entries.DistinctBy(static entry => (entry.Address, entry.Instance.Port)))
         {
-            var (instance, address) = (entry.Instance, ParseAddress(entry.Address));
-            var target = ParseName(address is null ? entry.Address : $"{Convert.ToHexStringLower(address.GetAddressBytes())}.addr.{ConsulName.Domain}");
+            var instance = entry.Instance;
             var weight = entry.Status == CheckStatus.Passing ? instance.PassingWeight : instance.WarningWeight;
-            if (target is not null)
+            if (TargetOf(entry.Address) is var (target, additional))
             {
                 var record = new ServiceResourceRecord(question.Name, priority: 1, (ushort)weight, (ushort)instance.Port, target);
-                answers.Add(new DnsAnswer(record, address is null ? [] : [new IPAddressResourceRecord(target, address)]));
+                answers.Add(new DnsAnswer(record, additional));
             }
         }
 
         return answers;
     }
 
+    /// <summary>Answers with an NS record for each host.</summary>
+    public static List<DnsAnswer> OfNameServers(Question question, IEnumerable<string> hosts) =>
+    [
+        .. from target in hosts.Distinct().Select(TargetOf)
+           where target is not null
+           select new DnsAnswer(new NameServerResourceRecord(question.Name, target.Value.Name), target.Value.Additional),
+    ];
+
+    /// <summary>Answers with one PTR record. As in Consul, a node takes precedence over the services that have its address.</summary>
+    public static List<DnsAnswer> OfOwners(Question question, IEnumerable<AddressOwner> owners) =>
+    [
+        .. owners.OrderBy(static owner => owner.Instance is not null)
+            .Select(static owner => owner.Instance is { } instance ? $"{instance.Service}.service" : $"{owner.Node.Name}.node.{owner.Node.Datacenter}")
+            .Select(static name => ParseName($"{name}.{ConsulName.Domain}")).OfType<Domain>().Take(1)
+            .Select(name => new DnsAnswer(new ResourceRecord(question.Name, name.ToArray(), RecordType.PTR))),
+    ];
+
     /// <summary>Decodes the address in a name that <see cref="OfServices"/> has made; null if the label holds none.</summary>
     public static string? DecodeAddress(string label) =>
         label.Length is 8 or 32 && label.All(char.IsAsciiHexDigit) ? new IPAddress(Convert.FromHexString(label)).ToString() : null;
+
+    private static (Domain Name, IResourceRecord[] Additional)? TargetOf(string host)
+    {
+        var address = ParseAddress(host);
+        var name = ParseName(address is null ? host : $"{Convert.ToHexStringLower(address.GetAddressBytes())}.addr.{ConsulName.Domain}");
+        return name is null ? null : (name, address is null ? [] : [new IPAddressResourceRecord(name, address)]);
+    }
 
     private static bool Asks(Question question, IPAddress address) =>
         question.Type == RecordType.ANY || question.Type == (address.AddressFamily == AddressFamily.InterNetwork ? RecordType.A : RecordType.AAAA);

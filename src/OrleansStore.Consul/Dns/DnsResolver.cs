@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Claims;
 using DNS.Protocol;
 using DNS.Protocol.ResourceRecords;
+using OrleansStore.Consul.Services;
 using OrleansStore.Discovery;
 using OrleansStore.Discovery.Model;
 using OrleansStore.Service;
@@ -69,8 +70,10 @@ internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
                 NameKind.Service => Found(await ResolveServiceAsync(question, name, context, cancellationToken)),
                 NameKind.Node => Found(await ResolveNodeAsync(question, name, context, cancellationToken)),
                 NameKind.Address => Found(DnsRecords.DecodeAddress(name.Subject) is { } address ? DnsRecords.OfHosts(question, [address]) : null),
-                NameKind.Parent => Found(question.Type == RecordType.SOA && !text.Contains('.') ? [new DnsAnswer(DnsRecords.Authority)] : []),
-                NameKind.Foreign => (ResponseCode.Refused, []),
+                NameKind.Parent => Found(text.Contains('.') ? [] : await ResolveDomainAsync(question, context, cancellationToken)),
+                NameKind.Reverse when question.Type is RecordType.PTR or RecordType.ANY =>
+                    await ResolveReverseAsync(question, name, context, cancellationToken),
+                NameKind.Foreign or NameKind.Reverse => (ResponseCode.Refused, []),
                 NameKind.Unsupported => (ResponseCode.NotImplemented, []),
                 _ => Found(null),
             };
@@ -94,6 +97,7 @@ internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
     {
         var datacenters = registry.Datacenters;
         var entries = (await registry.GetServiceAsync(name.Subject, Stale, context, cancellationToken)).Value
+            .Concat(await ServerEntries.OfServiceAsync(registry, name.Subject, context, cancellationToken))
             .Where(entry => entry.Status != CheckStatus.Critical && (name.Datacenter is null || name.Datacenter == entry.Instance.Datacenter))
             .Where(entry => name.Tag is null || entry.Instance.Tags.Contains(name.Tag, StringComparer.OrdinalIgnoreCase))
             .Shuffle()
@@ -104,9 +108,30 @@ internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
             : DnsRecords.OfHosts(question, entries.ConvertAll(static entry => entry.Address));
     }
 
-    private async Task<List<DnsAnswer>?> ResolveNodeAsync(Question question, ConsulName name, RequestContext context, CancellationToken cancellationToken) =>
-        (await registry.GetNodeAsync(name.Subject, Stale, context, cancellationToken)).Value?.Node is { } node
-        && (name.Datacenter is null || name.Datacenter == node.Datacenter)
-            ? DnsRecords.OfHosts(question, [node.Address])
-            : null;
+    private async Task<List<DnsAnswer>?> ResolveNodeAsync(Question question, ConsulName name, RequestContext context, CancellationToken cancellationToken)
+    {
+        var entry = (await registry.GetNodeAsync(name.Subject, Stale, context, cancellationToken)).Value
+            ?? await ServerEntries.FindNodeAsync(registry, name.Subject, context, cancellationToken);
+        return entry?.Node is { } node && (name.Datacenter is null || name.Datacenter == node.Datacenter) ? DnsRecords.OfHosts(question, [node.Address]) : null;
+    }
+
+    private async Task<List<DnsAnswer>> ResolveDomainAsync(Question question, RequestContext context, CancellationToken cancellationToken)
+    {
+        if (question.Type != RecordType.NS)
+        {
+            return question.Type == RecordType.SOA ? [new DnsAnswer(DnsRecords.Authority)] : [];
+        }
+
+        var servers = await ServerEntries.OfServiceAsync(registry, ServerEntries.ServiceName, context, cancellationToken);
+        return DnsRecords.OfNameServers(question, servers.Where(static each => each.Status == CheckStatus.Passing).Select(static each => each.Address));
+    }
+
+    // The store is no authority for the reverse zones, so it must not claim that an unknown address has no name.
+    private async Task<(ResponseCode, List<DnsAnswer>)> ResolveReverseAsync(
+        Question question, ConsulName name, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (owners, _) = await registry.FindAddressAsync(new IPAddress(Convert.FromHexString(name.Subject)), Stale, context, cancellationToken);
+        var answers = DnsRecords.OfOwners(question, owners);
+        return (answers is [] ? ResponseCode.Refused : ResponseCode.NoError, answers);
+    }
 }

@@ -21,4 +21,7 @@ internal enum NameKind
 
     /// <summary>The name encodes an IP address, as the target of an SRV record.</summary>
     Address,
+
+    /// <summary>The name encodes an IP address below <c>in-addr.arpa</c> or <c>ip6.arpa</c>.</summary>
+    Reverse,
 }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Consul.Calls;
+using OrleansStore.Consul.Filters;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Consul.Services;
@@ -15,7 +16,7 @@ internal static class AgentHandler
         {
             var id = fields.Text("CheckID") ?? (definitions.Count == 1 ? $"service:{instance.Id}" : $"service:{instance.Id}:{i + 1}");
             var name = fields.Text("Name") ?? $"Service '{instance.Service}' check";
-            return Definitions.ReadAgentCheck(fields, id, call.CallerAddress) with { Name = name, InstanceId = instance.Id };
+            return Definitions.ReadAgentCheck(fields, id, call.Node) with { Name = name, InstanceId = instance.Id };
         });
         await RegisterAsync(call, new(call.Node) { Instance = instance, Checks = [.. checks], ReplaceChecks = call.Query.Flag("replace-existing-checks") });
     }
@@ -24,7 +25,7 @@ internal static class AgentHandler
     {
         var body = await call.ReadFieldsAsync();
         var name = body.Text("Name") ?? throw ConsulException.BadRequest("Missing check name");
-        var check = Definitions.ReadAgentCheck(body, body.Text("ID") ?? body.Text("CheckID") ?? name, call.CallerAddress);
+        var check = Definitions.ReadAgentCheck(body, body.Text("ID") ?? body.Text("CheckID") ?? name, call.Node);
         await RegisterAsync(call, new(call.Node) { Checks = [check] });
     }
 
@@ -62,19 +63,23 @@ internal static class AgentHandler
 
     public static Task SetServiceMaintenanceAsync(ConsulCall call) => SetMaintenanceAsync(call, call.ReadArgument("service ID"));
 
-    public static async Task ListServicesAsync(ConsulCall call) => await call.SendJsonAsync(Shapes.ServicesById((await ReadOwnNodeAsync(call)).Instances));
+    public static async Task ListServicesAsync(ConsulCall call)
+    {
+        var filter = call.ReadFilter<Shapes.Instance>();
+        await call.SendJsonAsync(filter(Shapes.InstancesOf(await ReadOwnNodeAsync(call))).ToDictionary(static instance => instance.ID));
+    }
 
     public static async Task ListChecksAsync(ConsulCall call)
     {
-        var node = await ReadOwnNodeAsync(call);
-        await call.SendJsonAsync(Shapes.ChecksOf(node).ToDictionary(static each => each.Check.Id, each => Shapes.Check(node.Node, each.Instance, each.Check)));
+        var filter = call.ReadFilter<Shapes.Check>();
+        await call.SendJsonAsync(filter(Shapes.ChecksOf(await ReadOwnNodeAsync(call))).ToDictionary(static check => check.CheckID));
     }
 
     public static async Task GetServiceAsync(ConsulCall call)
     {
         var id = call.ReadArgument("service ID");
         var instance = (await ReadOwnNodeAsync(call)).Instances.FirstOrDefault(each => each.Id == id);
-        await call.SendJsonAsync(Shapes.Service(instance ?? throw Unknown(call, "service", id)));
+        await call.SendJsonAsync(new Shapes.Instance(instance ?? throw Unknown(call, "service", id)));
     }
 
     /// <summary>Reports the health of the caller's instances with an id or a name, also as the status of the response.</summary>
@@ -93,7 +98,7 @@ internal static class AgentHandler
             _ => StatusCodes.Status503ServiceUnavailable,
         };
         var reports = entries.ConvertAll(static entry =>
-            new { AggregatedStatus = Shapes.NameOf(entry.Status), Service = Shapes.Service(entry.Instance), Checks = Shapes.Checks(entry, entry.Checks) });
+            new { AggregatedStatus = Shapes.NameOf(entry.Status), Service = new Shapes.Instance(entry.Instance), Checks = Shapes.ChecksOf(entry) });
         await (call.Query.Text("format") == "text" || call.Exchange.Headers.Accept == "text/plain"
             ? Answers.SendTextAsync(call.Exchange, status, Shapes.NameOf(worst))
             : call.SendJsonAsync<object>(byName ? reports : reports[0], status));

@@ -1,4 +1,5 @@
 using OrleansStore.Consul.Calls;
+using OrleansStore.Consul.Filters;
 using OrleansStore.Consul.Sessions;
 using OrleansStore.Discovery.Model;
 
@@ -54,31 +55,40 @@ internal static class CatalogHandler
 
     public static async Task ListNodesAsync(ConsulCall call)
     {
-        var selection = new Selection(call);
+        var (selection, filter) = (new Selection(call), call.ReadFilter<Shapes.CatalogNode>());
         var nodes = await call.ReadNodesAsync(wakeOnHealth: false);
-        await call.SendJsonAsync(nodes.Select(static entry => entry.Node).Where(selection.Includes).Select(Shapes.Node));
+        await call.SendJsonAsync(filter(nodes.Where(entry => selection.Includes(entry.Node)).Select(static entry => new Shapes.CatalogNode(entry.Node))));
     }
 
     public static async Task ListServicesAsync(ConsulCall call)
     {
-        var selection = new Selection(call);
+        var (selection, filter) = (new Selection(call), call.ReadFilter<Shapes.CatalogService>());
         var services = await call.ReadRegistryAsync((query, context, token) => call.Registry.ListServicesAsync(wakeOnHealth: false, query, context, token));
-        await call.SendJsonAsync(services
-            .Select(service => (service.Name, Entries: service.Entries.RemoveAll(entry => !selection.Includes(entry.Node, entry.Instance))))
-            .Where(static service => !service.Entries.IsEmpty)
-            .ToDictionary(static service => service.Name, static service => service.Entries.SelectMany(static entry => entry.Instance.Tags).Distinct()));
+        var entries = services.SelectMany(static service => service.Entries).Where(entry => selection.Includes(entry.Node, entry.Instance));
+        await call.SendJsonAsync(filter(entries.Select(static entry => new Shapes.CatalogService(entry)))
+            .GroupBy(static instance => instance.ServiceName, StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(static service => service.Key, static service => service.SelectMany(static instance => instance.ServiceTags).Distinct()));
     }
 
-    public static async Task GetServiceAsync(ConsulCall call) => await call.SendJsonAsync((await call.ReadInstancesAsync()).Select(Shapes.CatalogService));
+    public static async Task GetServiceAsync(ConsulCall call)
+    {
+        var filter = call.ReadFilter<Shapes.CatalogService>();
+        await call.SendJsonAsync(filter((await call.ReadInstancesAsync()).Select(static entry => new Shapes.CatalogService(entry))));
+    }
 
-    public static async Task GetNodeAsync(ConsulCall call) => await call.SendJsonAsync(await call.ReadNodeAsync(call.ReadArgument("node name")) is { } entry
-        ? new { Node = Shapes.Node(entry.Node), Services = Shapes.ServicesById(entry.Instances) }
-        : null);
+    public static async Task GetNodeAsync(ConsulCall call)
+    {
+        var filter = call.ReadFilter<Shapes.Instance>();
+        await call.SendJsonAsync(await call.ReadNodeAsync(call.ReadArgument("node name")) is { } entry
+            ? new { Node = new Shapes.CatalogNode(entry.Node), Services = filter(Shapes.InstancesOf(entry)).ToDictionary(static instance => instance.ID) }
+            : null);
+    }
 
     public static async Task ListNodeServicesAsync(ConsulCall call)
     {
+        var filter = call.ReadFilter<Shapes.Instance>();
         var entry = await call.ReadNodeAsync(call.ReadArgument("node name"));
-        await call.SendJsonAsync(new { Node = entry is null ? null : Shapes.Node(entry.Node), Services = (entry?.Instances ?? []).Select(Shapes.Service) });
+        await call.SendJsonAsync(new { Node = entry is null ? null : new Shapes.CatalogNode(entry.Node), Services = filter(Shapes.InstancesOf(entry)) });
     }
 
     private static string ReadNodeName(JsonFields body) => body.Text("Node") ?? throw ConsulException.BadRequest("Must provide node");

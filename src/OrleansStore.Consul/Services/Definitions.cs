@@ -44,19 +44,17 @@ internal static class Definitions
     /// <summary>Reads a check that the store runs.</summary>
     /// <param name="fields">The definition.</param>
     /// <param name="id">The id of the check.</param>
-    /// <param name="caller">The address that replaces a loopback target, because the caller means its own machine.</param>
-    public static HealthCheck ReadAgentCheck(JsonFields fields, string id, IPAddress caller)
+    /// <param name="caller">The caller's node. Its address replaces a loopback target, because the caller means its own machine.</param>
+    public static HealthCheck ReadAgentCheck(JsonFields fields, string id, RegistryNode caller)
     {
-        fields.Refuse("Args", "Script", "ScriptArgs", "DockerContainerID", "GRPC", "H2PING", "UDP", "OSService", "AliasNode", "AliasService");
-        fields.Refuse("TCPUseTLS", "TLSServerName", "FailuresBeforeWarning");
-        var (url, endpoint) = (fields.Text("HTTP"), fields.Text("TCP"));
+        fields.Refuse("Args", "Script", "ScriptArgs", "DockerContainerID", "H2PING", "UDP", "OSService");
         var (timeToLive, interval) = (fields.Duration("TTL") ?? default, fields.Duration("Interval") ?? default);
-        var (kind, target) = (url, endpoint, timeToLive > TimeSpan.Zero, interval > TimeSpan.Zero) switch
+        var (kind, target) = (ListTargets(fields, IPAddress.Parse(caller.Address)), timeToLive > TimeSpan.Zero, interval > TimeSpan.Zero) switch
         {
-            (null, null, true, false) => (CheckKind.Ttl, ""),
-            (not null, null, false, true) => (CheckKind.Http, ReplaceLoopback(url, caller)),
-            (null, not null, false, true) => (CheckKind.Tcp, ReplaceLoopbackOfEndpoint(endpoint, caller)),
-            _ => throw ConsulException.BadRequest("Invalid check: it needs either a TTL, or an Interval with one of HTTP and TCP."),
+            ([], true, false) => (CheckKind.Ttl, ""),
+            ([{ Kind: CheckKind.Alias } alias], false, false) => alias,
+            ([{ Kind: not CheckKind.Alias } probe], false, true) => probe,
+            _ => throw ConsulException.BadRequest("Invalid check: it needs either a TTL, or an alias, or an Interval with one of HTTP, TCP and GRPC."),
         };
         var deregisterAfter = fields.Duration("DeregisterCriticalServiceAfter") ?? default;
         return ReadCheck(fields, id, kind) with
@@ -69,8 +67,12 @@ internal static class Definitions
             Headers = fields.ListMap("Header"),
             Body = fields.Text("Body") ?? "",
             SkipTlsVerification = fields.Flag("TLSSkipVerify"),
+            TlsServerName = fields.Text("TLSServerName"),
+            UsesTls = (kind == CheckKind.Grpc && fields.Flag("GRPCUseTLS")) || (kind == CheckKind.Tcp && fields.Flag("TCPUseTLS")),
+            AliasNode = kind == CheckKind.Alias ? fields.Text("AliasNode") ?? caller.Name : null,
             DisableRedirects = fields.Flag("DisableRedirects"),
             SuccessesBeforePassing = (int)fields.Number("SuccessBeforePassing", int.MaxValue),
+            FailuresBeforeWarning = (int)fields.Number("FailuresBeforeWarning", int.MaxValue),
             FailuresBeforeCritical = (int)fields.Number("FailuresBeforeCritical", int.MaxValue),
             DeregisterAfter = deregisterAfter > TimeSpan.Zero && deregisterAfter < MinDeregisterAfter ? MinDeregisterAfter : deregisterAfter,
         };
@@ -91,6 +93,20 @@ internal static class Definitions
         _ => throw ConsulException.BadRequest("Invalid check status. It must be passing, warning or critical."),
     };
 
+    private static (CheckKind Kind, string Target)[] ListTargets(JsonFields fields, IPAddress caller)
+    {
+        (CheckKind Kind, string? Target)[] targets =
+        [
+            (CheckKind.Http, fields.Text("HTTP") is { } url ? ReplaceLoopback(url, caller) : null),
+            (CheckKind.Tcp, fields.Text("TCP") is { } endpoint ? ReplaceLoopbackOfEndpoint(endpoint, caller) : null),
+            (CheckKind.Grpc, fields.Text("GRPC")?.Split('/', 2) is [var server, .. var service]
+                ? string.Join('/', service.Prepend(ReplaceLoopbackOfEndpoint(server, caller)))
+                : null),
+            (CheckKind.Alias, fields.Text("AliasService") ?? (fields.Text("AliasNode") is null ? null : "")),
+        ];
+        return [.. targets.Where(static each => each.Target is not null).Select(static each => (each.Kind, each.Target!))];
+    }
+
     /// <summary>Replaces the host of a URL by the caller's address if it is a loopback host and the caller is on another machine.</summary>
     private static string ReplaceLoopback(string url, IPAddress caller)
     {
@@ -105,7 +121,7 @@ internal static class Definitions
 
     // An endpoint without a host is on the local machine.
     private static string ReplaceLoopbackOfEndpoint(string endpoint, IPAddress caller) =>
-        ReplaceLoopback($"tcp://{(endpoint[0] == ':' ? "localhost" : "")}{endpoint}", caller)["tcp://".Length..];
+        ReplaceLoopback($"tcp://{(endpoint.StartsWith(':') ? "localhost" : "")}{endpoint}", caller)["tcp://".Length..];
 
     private static HealthCheck ReadCheck(JsonFields fields, string id, CheckKind kind) => new(id, kind)
     {

@@ -1,4 +1,5 @@
 using OrleansStore.Consul.Calls;
+using OrleansStore.Consul.Filters;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Consul.Services;
@@ -8,26 +9,27 @@ internal static class HealthHandler
 {
     public static async Task GetServiceAsync(ConsulCall call)
     {
-        var onlyPassing = call.Query.Flag("passing");
-        var entries = await call.ReadInstancesAsync();
-        await call.SendJsonAsync(entries.Where(entry => !onlyPassing || entry.Status == CheckStatus.Passing).Select(Shapes.Health));
+        var (onlyPassing, filter) = (call.Query.Flag("passing"), call.ReadFilter<Shapes.Health>());
+        var entries = (await call.ReadInstancesAsync()).Where(entry => !onlyPassing || entry.Status == CheckStatus.Passing);
+        await call.SendJsonAsync(filter(entries.Select(static entry => new Shapes.Health(entry))));
     }
 
-    public static async Task ListServiceChecksAsync(ConsulCall call) => await call.SendJsonAsync((await call.ReadInstancesAsync())
-        .SelectMany(static entry => Shapes.Checks(entry, entry.Checks.Where(static check => check.InstanceId.Length > 0))));
+    public static async Task ListServiceChecksAsync(ConsulCall call)
+    {
+        var filter = call.ReadFilter<Shapes.Check>();
+        await call.SendJsonAsync(filter((await call.ReadInstancesAsync()).SelectMany(Shapes.ChecksOf).Where(static check => check.ServiceID.Length > 0)));
+    }
 
     public static async Task ListNodeChecksAsync(ConsulCall call)
     {
-        var node = await call.ReadNodeAsync(call.ReadArgument("node name"));
-        await call.SendJsonAsync(node is null ? [] : Shapes.ChecksOf(node).Select(each => Shapes.Check(node.Node, each.Instance, each.Check)));
+        var filter = call.ReadFilter<Shapes.Check>();
+        await call.SendJsonAsync(await call.ReadNodeAsync(call.ReadArgument("node name")) is { } node ? filter(Shapes.ChecksOf(node)) : []);
     }
 
     public static async Task ListChecksInStateAsync(ConsulCall call)
     {
-        var (state, selection) = (call.ReadArgument("check state"), new Selection(call));
+        var (state, selection, filter) = (call.ReadArgument("check state"), new Selection(call), call.ReadFilter<Shapes.Check>());
         var nodes = await call.ReadNodesAsync(wakeOnHealth: true);
-        await call.SendJsonAsync(nodes.SelectMany(node => Shapes.ChecksOf(node)
-            .Where(each => (state == "any" || state == Shapes.NameOf(each.Check.Status)) && selection.Includes(node.Node, each.Instance))
-            .Select(each => Shapes.Check(node.Node, each.Instance, each.Check))));
+        await call.SendJsonAsync(filter(nodes.SelectMany(node => Shapes.ChecksOf(node, selection)).Where(check => state == "any" || state == check.Status)));
     }
 }

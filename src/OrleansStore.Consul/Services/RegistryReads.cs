@@ -12,11 +12,13 @@ internal static class RegistryReads
     {
         var (name, selection, datacenters) = (call.ReadArgument("service name"), new Selection(call), call.Registry.Datacenters);
         var entries = await call.ReadRegistryAsync((query, context, token) => call.Registry.GetServiceAsync(name, query, context, token));
-        return entries.Where(selection.Includes).OrderBy(entry => (uint)datacenters.IndexOf(entry.Instance.Datacenter));
+        var servers = await ServerEntries.OfServiceAsync(call.Registry, name, call.Context, call.Aborted);
+        return entries.Concat(servers).Where(selection.Includes).OrderBy(entry => (uint)datacenters.IndexOf(entry.Instance.Datacenter));
     }
 
-    public static Task<NodeEntry?> ReadNodeAsync(this ConsulCall call, string name) =>
-        call.ReadRegistryAsync((query, context, token) => call.Registry.GetNodeAsync(name, query, context, token));
+    public static async Task<NodeEntry?> ReadNodeAsync(this ConsulCall call, string name) =>
+        await call.ReadRegistryAsync((query, context, token) => call.Registry.GetNodeAsync(name, query, context, token))
+        ?? await ServerEntries.FindNodeAsync(call.Registry, name, call.Context, call.Aborted);
 
     public static Task<ImmutableArray<NodeEntry>> ReadNodesAsync(this ConsulCall call, bool wakeOnHealth) =>
         call.ReadRegistryAsync((query, context, token) => call.Registry.ListNodesAsync(wakeOnHealth, query, context, token));

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using OrleansStore.Consul.Calls;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Consul.Services;
 
 /// <summary>Nodes, instances and checks in the JSON forms of Consul. Lists and maps are never null.</summary>
+/// <remarks>Every public property is also a selector of filters. Those that JSON omits exist because common filters exclude the proxies of Connect.</remarks>
 internal static class Shapes
 {
     public static string NameOf(CheckStatus status) => status switch
@@ -14,103 +16,165 @@ internal static class Shapes
         _ => "critical",
     };
 
-    public static object Node(RegistryNode node) => new
-    {
-        ID = node.Id,
-        Node = node.Name,
-        node.Address,
-        node.Datacenter,
-        node.TaggedAddresses,
-        Meta = node.Metadata,
-        CreateIndex = node.CreateRevision.Value,
-        ModifyIndex = node.ModifyRevision.Value,
-    };
+    public static IEnumerable<Instance> InstancesOf(NodeEntry? node) => (node?.Instances ?? []).Select(static instance => new Instance(instance));
 
-    /// <summary>An instance in the answers of the agent, of health, and of one node of the catalog.</summary>
-    public static object Service(ServiceInstance instance) => new
-    {
-        ID = instance.Id,
-        instance.Service,
-        instance.Tags,
-        instance.Address,
-        instance.TaggedAddresses,
-        Meta = instance.Metadata,
-        instance.Port,
-        Weights = WeightsOf(instance),
-        instance.EnableTagOverride,
-        instance.Datacenter,
-        CreateIndex = instance.CreateRevision.Value,
-        ModifyIndex = instance.ModifyRevision.Value,
-    };
+    public static IEnumerable<Check> ChecksOf(ServiceEntry entry) =>
+        entry.Checks.Select(check => new Check(entry.Node, check.InstanceId.Length > 0 ? entry.Instance : null, check));
 
-    public static Dictionary<string, object> ServicesById(ImmutableArray<ServiceInstance> instances) => instances.ToDictionary(static each => each.Id, Service);
-
-    /// <summary>An instance and its node in one flat object. Unlike in <see cref="Health"/>, <c>Node</c> is a text.</summary>
-    public static object CatalogService(ServiceEntry entry) => new
-    {
-        ID = entry.Node.Id,
-        Node = entry.Node.Name,
-        entry.Node.Address,
-        entry.Instance.Datacenter,
-        entry.Node.TaggedAddresses,
-        NodeMeta = entry.Node.Metadata,
-        ServiceKind = "",
-        ServiceID = entry.Instance.Id,
-        ServiceName = entry.Instance.Service,
-        ServiceTags = entry.Instance.Tags,
-        ServiceAddress = entry.Instance.Address,
-        ServiceTaggedAddresses = entry.Instance.TaggedAddresses,
-        ServiceWeights = WeightsOf(entry.Instance),
-        ServiceMeta = entry.Instance.Metadata,
-        ServicePort = entry.Instance.Port,
-        ServiceEnableTagOverride = entry.Instance.EnableTagOverride,
-        CreateIndex = entry.Instance.CreateRevision.Value,
-        ModifyIndex = entry.Instance.ModifyRevision.Value,
-    };
-
-    public static object Health(ServiceEntry entry) => new
-    {
-        Node = Node(entry.Node with { Datacenter = entry.Instance.Datacenter }),
-        Service = Service(entry.Instance),
-        Checks = Checks(entry, entry.Checks),
-    };
-
-    public static IEnumerable<object> Checks(ServiceEntry entry, IEnumerable<HealthCheck> checks) =>
-        checks.Select(check => Check(entry.Node, check.InstanceId.Length > 0 ? entry.Instance : null, check));
-
-    /// <summary>Returns all checks of a node, each with its instance if it has one.</summary>
-    public static IEnumerable<(ServiceInstance? Instance, HealthCheck Check)> ChecksOf(NodeEntry node)
+    /// <summary>Returns the checks of a node and of its instances, or those among them that a selection includes.</summary>
+    public static IEnumerable<Check> ChecksOf(NodeEntry node, Selection? selection = null)
     {
         var instances = node.Instances.ToDictionary(static instance => instance.Id);
-        return node.Checks.Select(check => (instances.GetValueOrDefault(check.InstanceId), check));
+        return from check in node.Checks
+               let instance = instances.GetValueOrDefault(check.InstanceId)
+               where selection?.Includes(node.Node, instance) ?? true
+               select new Check(node.Node, instance, check);
     }
 
-    // The target and the headers of a check may contain credentials, so they are left out.
-    public static object Check(RegistryNode node, ServiceInstance? instance, HealthCheck check) => new
-    {
-        Node = node.Name,
-        CheckID = check.Id,
-        check.Name,
-        Status = NameOf(check.Status),
-        check.Notes,
-        check.Output,
-        ServiceID = check.InstanceId,
-        ServiceName = instance?.Service ?? "",
-        ServiceTags = instance?.Tags ?? [],
-        Type = check.Kind switch
-        {
-            CheckKind.Ttl => "ttl",
-            CheckKind.Http => "http",
-            CheckKind.Tcp => "tcp",
-            CheckKind.Maintenance => "maintenance",
-            _ => "",
-        },
-        Interval = check.Interval > TimeSpan.Zero ? GoDuration.Format(check.Interval) : "",
-        Timeout = check.Timeout > TimeSpan.Zero ? GoDuration.Format(check.Timeout) : "",
-        Definition = new { },
-        CreateIndex = check.CreateRevision.Value,
-        ModifyIndex = check.ModifyRevision.Value,
-    };
+    // An agent of Consul gives its node these two addresses, and templates rely on them.
+    private static ImmutableSortedDictionary<string, string> TaggedAddressesOf(RegistryNode node) =>
+        node.IsImplicit ? node.TaggedAddresses.SetItem("lan", node.Address).SetItem("wan", node.Address) : node.TaggedAddresses;
 
-    private static object WeightsOf(ServiceInstance instance) => new { Passing = instance.PassingWeight, Warning = instance.WarningWeight };
+    internal sealed class CatalogNode(RegistryNode node)
+    {
+        public string ID => node.Id;
+
+        public string Node => node.Name;
+
+        public string Address => node.Address;
+
+        public string Datacenter => node.Datacenter;
+
+        public ImmutableSortedDictionary<string, string> TaggedAddresses => TaggedAddressesOf(node);
+
+        public ImmutableSortedDictionary<string, string> Meta => node.Metadata;
+
+        public ulong CreateIndex => node.CreateRevision.Value;
+
+        public ulong ModifyIndex => node.ModifyRevision.Value;
+    }
+
+    /// <summary>An instance in the answers of the agent, of health, and of one node of the catalog.</summary>
+    internal sealed class Instance(ServiceInstance instance)
+    {
+        public string ID => instance.Id;
+
+        public string Service => instance.Service;
+
+        public ImmutableArray<string> Tags => instance.Tags;
+
+        public string Address => instance.Address;
+
+        public ImmutableSortedDictionary<string, TaggedAddress> TaggedAddresses => instance.TaggedAddresses;
+
+        public ImmutableSortedDictionary<string, string> Meta => instance.Metadata;
+
+        public int Port => instance.Port;
+
+        public Weights Weights => new(instance.PassingWeight, instance.WarningWeight);
+
+        public bool EnableTagOverride => instance.EnableTagOverride;
+
+        public string Datacenter => instance.Datacenter;
+
+        public ulong CreateIndex => instance.CreateRevision.Value;
+
+        public ulong ModifyIndex => instance.ModifyRevision.Value;
+
+        [JsonIgnore]
+        public string Kind { get; } = "";
+
+        [JsonIgnore]
+        public Connect Connect { get; } = new(Native: false);
+    }
+
+    /// <summary>An instance and its node in one flat object. Unlike in <see cref="Health"/>, <c>Node</c> is a text.</summary>
+    internal sealed class CatalogService(ServiceEntry entry)
+    {
+        public string ID => entry.Node.Id;
+
+        public string Node => entry.Node.Name;
+
+        public string Address => entry.Node.Address;
+
+        public string Datacenter => entry.Instance.Datacenter;
+
+        public ImmutableSortedDictionary<string, string> TaggedAddresses => TaggedAddressesOf(entry.Node);
+
+        public ImmutableSortedDictionary<string, string> NodeMeta => entry.Node.Metadata;
+
+        public string ServiceKind { get; } = "";
+
+        public string ServiceID => entry.Instance.Id;
+
+        public string ServiceName => entry.Instance.Service;
+
+        public ImmutableArray<string> ServiceTags => entry.Instance.Tags;
+
+        public string ServiceAddress => entry.Instance.Address;
+
+        public ImmutableSortedDictionary<string, TaggedAddress> ServiceTaggedAddresses => entry.Instance.TaggedAddresses;
+
+        public Weights ServiceWeights => new(entry.Instance.PassingWeight, entry.Instance.WarningWeight);
+
+        public ImmutableSortedDictionary<string, string> ServiceMeta => entry.Instance.Metadata;
+
+        public int ServicePort => entry.Instance.Port;
+
+        public bool ServiceEnableTagOverride => entry.Instance.EnableTagOverride;
+
+        public ulong CreateIndex => entry.Instance.CreateRevision.Value;
+
+        public ulong ModifyIndex => entry.Instance.ModifyRevision.Value;
+
+        [JsonIgnore]
+        public Connect ServiceConnect { get; } = new(Native: false);
+    }
+
+    internal sealed class Health(ServiceEntry entry)
+    {
+        public CatalogNode Node { get; } = new(entry.Node with { Datacenter = entry.Instance.Datacenter });
+
+        public Instance Service { get; } = new(entry.Instance);
+
+        public ImmutableArray<Check> Checks { get; } = [.. ChecksOf(entry)];
+    }
+
+    /// <summary>A check without its target and headers, which may contain credentials.</summary>
+    internal sealed class Check(RegistryNode node, ServiceInstance? instance, HealthCheck check)
+    {
+        public string Node => node.Name;
+
+        public string CheckID => check.Id;
+
+        public string Name => check.Name;
+
+        public string Status => NameOf(check.Status);
+
+        public string Notes => check.Notes;
+
+        public string Output => check.Output;
+
+        public string ServiceID => check.InstanceId;
+
+        public string ServiceName => instance?.Service ?? "";
+
+        public ImmutableArray<string> ServiceTags => instance?.Tags ?? [];
+
+        public string Type => check.Kind == CheckKind.External ? "" : check.Kind.ToString().ToLowerInvariant();
+
+        public string Interval => check.Interval > TimeSpan.Zero ? GoDuration.Format(check.Interval) : "";
+
+        public string Timeout => check.Timeout > TimeSpan.Zero ? GoDuration.Format(check.Timeout) : "";
+
+        public object Definition { get; } = new();
+
+        public ulong CreateIndex => check.CreateRevision.Value;
+
+        public ulong ModifyIndex => check.ModifyRevision.Value;
+    }
+
+    internal sealed record Weights(int Passing, int Warning);
+
+    internal sealed record Connect(bool Native);
 }

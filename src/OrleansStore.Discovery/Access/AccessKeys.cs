@@ -27,6 +27,10 @@ internal static class AccessKeys
         var check => OfInstance(node, check.InstanceId),
     };
 
+    /// <summary>Returns the key of the target of an alias check. An instance that does not exist yet could belong to any service.</summary>
+    public static StoreKey OfAliasTarget(NodeState target, HealthCheck alias) =>
+        alias.Target is "" ? OfNode(alias.AliasNode!) : OfInstance(target, alias.Target).FirstOrDefault(StoreKey.FromText(Services));
+
     /// <summary>Returns the keys of everything that a registration creates or replaces.</summary>
     public static IEnumerable<StoreKey> OfRegistration(NodeState node, Registration registration)
     {

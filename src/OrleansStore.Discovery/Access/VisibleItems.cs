@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using OrleansStore.Discovery.Model;
 using OrleansStore.Discovery.State;
 using OrleansStore.Service.Routing.Access;
@@ -18,6 +19,15 @@ internal static class VisibleItems
 
     public static ImmutableArray<NodeEntry> Nodes(RegistryState state, KeyspaceRights? rights) =>
         [.. state.Nodes.Values.Select(node => Node(node, rights)).OfType<NodeEntry>()];
+
+    public static ImmutableArray<AddressOwner> Owners(RegistryState state, IPAddress address, KeyspaceRights? rights) =>
+    [
+        .. from member in state.MembersAt(address)
+           let node = state.NodeOf(member.Node)
+           let instance = node.Instances.GetValueOrDefault(member.Id)
+           where instance is null ? Node(node, rights) is not null : rights.MayRead(AccessKeys.OfService(instance.Service))
+           select new AddressOwner(node.Node!, instance),
+    ];
 
     /// <summary>Returns a node if the caller may read it or one of its instances.</summary>
     public static NodeEntry? Node(NodeState state, KeyspaceRights? rights)

@@ -4,7 +4,7 @@ using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Discovery.Checks;
 
-/// <summary>The networks that HTTP and TCP checks may call. Every connection of a check is opened here.</summary>
+/// <summary>The networks that HTTP, TCP and gRPC checks may call. Every connection of a check is opened here.</summary>
 /// <remarks>A check makes the store call an address, so no network is allowed unless the operator names it.</remarks>
 internal sealed class AllowedNetworks(IReadOnlyList<IPNetwork> networks)
 {
@@ -14,14 +14,14 @@ internal sealed class AllowedNetworks(IReadOnlyList<IPNetwork> networks)
     /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>.</exception>
     public void Validate(HealthCheck check)
     {
-        if (check.Kind is not (CheckKind.Http or CheckKind.Tcp))
+        if (!check.IsProbed)
         {
             return;
         }
 
         if (networks.Count == 0)
         {
-            throw RegistrationRules.Invalid($"HTTP and TCP checks are off in this datacenter. {Advice} A TTL check needs no such setting.");
+            throw RegistrationRules.Invalid($"HTTP, TCP and gRPC checks are off in this datacenter. {Advice} A TTL check needs no such setting.");
         }
 
         if (IPAddress.TryParse(RegistrationRules.TargetOf(check).IdnHost, out var address) && !Allows(Unmap(address)))

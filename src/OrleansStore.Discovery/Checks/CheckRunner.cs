@@ -41,9 +41,9 @@ internal sealed partial class CheckRunner(CheckEnvironment environment, string d
 
     private async Task PerformAsync(Duty duty, CancellationToken cancellationToken)
     {
-        if (duty.Kind == DutyKind.Probe)
+        if (duty.Kind is DutyKind.Probe or DutyKind.Follow)
         {
-            await ProbeAsync(duty, cancellationToken);
+            await (duty.Kind == DutyKind.Probe ? ProbeAsync(duty, cancellationToken) : FollowAsync(duty, cancellationToken));
             return;
         }
 
@@ -64,10 +64,10 @@ internal sealed partial class CheckRunner(CheckEnvironment environment, string d
         await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(500)), time, cancellationToken);
         for (; duty.FindCheck(environment.View.State.NodeOf(duty.Node)) is { } check; await Task.Delay(interval, time, cancellationToken))
         {
-            var (status, output) = await environment.Prober.ProbeAsync(check, cancellationToken);
+            var (result, output) = await environment.Prober.ProbeAsync(check, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
-            environment.Metrics.CountProbe(status);
-            if (results.Add(check, status, output, written is { } last ? time.GetElapsedTime(last) : TimeSpan.MaxValue)
+            environment.Metrics.CountProbe(result);
+            if (results.Add(check, result, output, written is { } last ? time.GetElapsedTime(last) : TimeSpan.MaxValue) is { } status
                 && await TryEditAsync(duty, Record, cancellationToken) == true)
             {
                 written = time.GetTimestamp();
@@ -75,6 +75,21 @@ internal sealed partial class CheckRunner(CheckEnvironment environment, string d
 
             // The check may have got another target during the probe.
             NodeState? Record(NodeState state, HealthCheck now) => now.Target == check.Target ? NodeEdits.SetStatus(state, now.Id, status, output) : null;
+        }
+    }
+
+    // It repeats until a scan finds the alias up to date, because the target may change again during a write.
+    private async Task FollowAsync(Duty duty, CancellationToken cancellationToken)
+    {
+        for (; ; await Task.Delay(RetryDelay, environment.Time, cancellationToken))
+        {
+            await TryEditAsync(duty, Record, cancellationToken);
+        }
+
+        NodeState? Record(NodeState state, HealthCheck alias)
+        {
+            var (status, output) = AliasResults.Of(environment.View.State, alias);
+            return NodeEdits.SetStatus(state, alias.Id, status, output);
         }
     }
 

@@ -7,7 +7,7 @@ namespace OrleansStore.Discovery.Checks;
 /// <summary>The kinds of work that a check causes.</summary>
 internal enum DutyKind
 {
-    /// <summary>Probe an HTTP or TCP check at its interval.</summary>
+    /// <summary>Probe a check at its interval.</summary>
     Probe,
 
     /// <summary>Mark a TTL check as critical, because its heartbeat record has expired.</summary>
@@ -15,6 +15,9 @@ internal enum DutyKind
 
     /// <summary>Deregister the instance of a critical check when its time has passed.</summary>
     Deregister,
+
+    /// <summary>Give an alias check the status of its target.</summary>
+    Follow,
 }
 
 /// <summary>Work for one check. The task of a duty runs for as long as the state of the registry has an equal duty.</summary>
@@ -47,6 +50,7 @@ internal readonly record struct Duty(DutyKind Kind, string Node, string CheckId,
            from check in node.Value.Checks.Values
            where node.Value.DatacenterOf(check) == datacenter
            from duty in Of(node.Key, node.Value, check)
+           where duty.Kind != DutyKind.Follow || AliasResults.Of(state, check) != (check.Status, check.Output)
            select duty,
     ];
 
@@ -55,7 +59,12 @@ internal readonly record struct Duty(DutyKind Kind, string Node, string CheckId,
 
     private static IEnumerable<Duty> Of(string node, NodeState state, HealthCheck check)
     {
-        if (check.Kind is CheckKind.Http or CheckKind.Tcp)
+        if (check.Kind == CheckKind.Alias)
+        {
+            yield return new(DutyKind.Follow, node, check.Id, check.CreateRevision, TimeSpan.Zero);
+        }
+
+        if (check.IsProbed)
         {
             yield return new(DutyKind.Probe, node, check.Id, check.CreateRevision, check.Interval);
         }

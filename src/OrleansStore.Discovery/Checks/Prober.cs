@@ -1,12 +1,16 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Grpc.Core;
+using Grpc.Health.V1;
+using Grpc.Net.Client;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Discovery.Checks;
 
-/// <summary>Runs single HTTP and TCP probes. Safe for concurrent use.</summary>
+/// <summary>Runs single HTTP, TCP and gRPC probes. Safe for concurrent use.</summary>
 internal sealed class Prober(AllowedNetworks networks, TimeProvider time) : IDisposable
 {
     private const int MaxConcurrentProbes = 512;
@@ -23,15 +27,20 @@ internal sealed class Prober(AllowedNetworks networks, TimeProvider time) : IDis
         var limit = check.Timeout > TimeSpan.Zero ? check.Timeout : DefaultTimeout;
 
         // The output can be read by more callers than the definition, so it omits the credentials and the query of a URL.
-        var subject = check.Kind == CheckKind.Tcp
-            ? $"TCP connect {check.Target}"
+        var subject = check.Kind == CheckKind.Tcp ? $"TCP connect {check.Target}"
+            : check.Kind == CheckKind.Grpc ? $"gRPC check {check.Target}"
             : $"HTTP {MethodOf(check)} {target.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}";
         await _slots.WaitAsync(cancellationToken);
         using var timeout = new CancellationTokenSource(limit, time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var (status, detail) = check.Kind == CheckKind.Tcp ? await ConnectAsync(target, end.Token) : await RequestAsync(check, target, end.Token);
+            var (status, detail) = await (check.Kind switch
+            {
+                CheckKind.Tcp => ConnectAsync(check, target, end.Token),
+                CheckKind.Grpc => CallAsync(check, target, end.Token),
+                _ => RequestAsync(check, target, end.Token),
+            });
             return (status, RegistrationRules.Shorten($"{subject}: {detail}"));
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -88,10 +97,43 @@ internal sealed class Prober(AllowedNetworks networks, TimeProvider time) : IDis
         }
     }
 
-    private async Task<(CheckStatus, string)> ConnectAsync(Uri target, CancellationToken cancellationToken)
+    private static SslClientAuthenticationOptions CreateTlsOptions(HealthCheck check, string? serverName) => new()
     {
-        using var socket = await networks.ConnectAsync(target.IdnHost, target.Port, cancellationToken);
+        TargetHost = serverName,
+        ApplicationProtocols = check.Kind == CheckKind.Grpc ? [SslApplicationProtocol.Http2] : null,
+
+        // A certificate names URLs for its issuers and revocation lists. Fetching them would call addresses outside the allowed networks.
+        CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+#pragma warning disable CA5359 // The check asks for this, because services often have certificates without their IP address.
+        RemoteCertificateValidationCallback = check.SkipTlsVerification ? static (_, _, _, _) => true : null,
+#pragma warning restore CA5359
+    };
+
+    private async Task<(CheckStatus, string)> ConnectAsync(HealthCheck check, Uri target, CancellationToken cancellationToken)
+    {
+        var serverName = check.UsesTls ? check.TlsServerName ?? target.IdnHost : null;
+        await using var stream = await OpenAsync(check, new(target.IdnHost, target.Port), serverName, cancellationToken);
         return (CheckStatus.Passing, "Success");
+    }
+
+    private async Task<(CheckStatus, string)> CallAsync(HealthCheck check, Uri target, CancellationToken cancellationToken)
+    {
+        // Given a client instead of a handler, the channel opens no sockets of its own.
+        using var client = new HttpClient(CreateHandler(check, cancellationToken));
+        using var channel = GrpcChannel.ForAddress(
+            $"{(check.UsesTls ? "https" : "http")}://{target.Authority}",
+            new() { HttpClient = client, MaxReceiveMessageSize = RegistryLimits.MaxOutputLength, CompressionProviders = [] });
+        try
+        {
+            var request = new HealthCheckRequest { Service = check.Target.Split('/', 2) is [_, var service] ? service : "" };
+            var status = (await new Health.HealthClient(channel).CheckAsync(request, cancellationToken: cancellationToken)).Status;
+            return (status == HealthCheckResponse.Types.ServingStatus.Serving ? CheckStatus.Passing : CheckStatus.Critical, status.ToString());
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return (CheckStatus.Critical, $"{failure.StatusCode}. {failure.Status.DebugException?.GetBaseException().Message ?? failure.Status.Detail}");
+        }
     }
 
     private async Task<(CheckStatus, string)> RequestAsync(HealthCheck check, Uri url, CancellationToken cancellationToken)
@@ -106,31 +148,41 @@ internal sealed class Prober(AllowedNetworks networks, TimeProvider time) : IDis
     }
 
     /// <summary>Creates the handler of one probe. Each probe opens a new connection, as a new client of the service would.</summary>
-    private SocketsHttpHandler CreateHandler(HealthCheck check, CancellationToken probe)
+    private SocketsHttpHandler CreateHandler(HealthCheck check, CancellationToken probe) => new()
     {
-        var handler = new SocketsHttpHandler
-        {
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = !check.DisableRedirects,
-            MaxAutomaticRedirections = MaxRedirects,
-            MaxResponseDrainSize = 0,
-            ActivityHeadersPropagator = null,
+        UseProxy = false,
+        UseCookies = false,
+        AllowAutoRedirect = check is { Kind: CheckKind.Http, DisableRedirects: false },
+        MaxAutomaticRedirections = MaxRedirects,
+        MaxResponseDrainSize = 0,
+        ActivityHeadersPropagator = null,
+        SslOptions = CreateTlsOptions(check, serverName: null),
 
-            // The handler's own token would let an attempt go on after the probe has timed out.
-            ConnectCallback = async (context, _) =>
-                new NetworkStream(await networks.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, probe), ownsSocket: true),
-        };
+        // The handler always takes the server name from the Host header, but it skips its handshake if the stream already has TLS.
+        // Its own token would let an attempt go on after the probe has timed out.
+        ConnectCallback = (context, _) =>
+            OpenAsync(check, context.DnsEndPoint, context.InitialRequestMessage.RequestUri!.Scheme == Uri.UriSchemeHttps ? check.TlsServerName : null, probe),
+    };
 
-        // A certificate names URLs for its issuers and revocation lists. Fetching them would call addresses outside the allowed networks.
-        handler.SslOptions.CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
-        if (check.SkipTlsVerification)
+    /// <summary>Opens a connection, and performs a TLS handshake if a server name is given.</summary>
+    private async ValueTask<Stream> OpenAsync(HealthCheck check, DnsEndPoint endpoint, string? serverName, CancellationToken cancellationToken)
+    {
+        var stream = new NetworkStream(await networks.ConnectAsync(endpoint.Host, endpoint.Port, cancellationToken), ownsSocket: true);
+        if (serverName is null)
         {
-#pragma warning disable CA5359 // The check asks for this, because services often have certificates without their IP address.
-            handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-#pragma warning restore CA5359
+            return stream;
         }
 
-        return handler;
+        var tls = new SslStream(stream);
+        try
+        {
+            await tls.AuthenticateAsClientAsync(CreateTlsOptions(check, serverName), cancellationToken);
+            return tls;
+        }
+        catch
+        {
+            await tls.DisposeAsync();
+            throw;
+        }
     }
 }

@@ -17,4 +17,10 @@ internal enum CheckKind
 
     /// <summary>The check is critical, and exists while its node or instance is in maintenance mode.</summary>
     Maintenance = 5,
+
+    /// <summary>The store calls the standard health service of gRPC. Only <c>SERVING</c> passes.</summary>
+    Grpc = 6,
+
+    /// <summary>The check follows the status of another instance or node.</summary>
+    Alias = 7,
 }

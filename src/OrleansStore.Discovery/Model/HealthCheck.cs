@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace OrleansStore.Discovery.Model;
 
@@ -17,7 +18,7 @@ internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
     /// <summary>The instance that is checked; empty for a check of the node, which counts for all its instances.</summary>
     public string InstanceId { get; init; } = "";
 
-    /// <summary>In a registration, the initial status. A TTL, HTTP or TCP check that exists with the same kind and target keeps its status.</summary>
+    /// <summary>In a registration, the initial status. A check that exists with the same kind and target keeps its status, unless it is external.</summary>
     public CheckStatus Status { get; init; } = CheckStatus.Critical;
 
     /// <summary>Describes the last result. Longer text than <see cref="RegistryLimits.MaxOutputLength"/> is cut.</summary>
@@ -26,10 +27,10 @@ internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
     /// <summary>How long the status of a TTL check lasts.</summary>
     public TimeSpan TimeToLive { get; init; }
 
-    /// <summary>The URL of an HTTP check, or <c>host:port</c> of a TCP check.</summary>
+    /// <summary>A URL for HTTP, <c>host:port</c> for TCP, or <c>host:port[/service]</c> for gRPC. An alias has the id of an instance, or nothing.</summary>
     public string Target { get; init; } = "";
 
-    /// <summary>The pause between the probes of an HTTP or TCP check. At least one second is used.</summary>
+    /// <summary>The pause between probes. At least one second is used.</summary>
     public TimeSpan Interval { get; init; }
 
     /// <summary>How long one probe may take; zero for 10 seconds.</summary>
@@ -44,7 +45,7 @@ internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
     /// <summary>The request body of an HTTP check.</summary>
     public string Body { get; init; } = "";
 
-    /// <summary>Whether an HTTPS check accepts any certificate.</summary>
+    /// <summary>Whether a check over TLS accepts any certificate.</summary>
     public bool SkipTlsVerification { get; init; }
 
     /// <summary>Whether an HTTP check treats a redirect as its result, which is critical, instead of following it.</summary>
@@ -58,4 +59,28 @@ internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
 
     /// <summary>How long the check may be critical before its instance is deregistered; zero for no limit.</summary>
     public TimeSpan DeregisterAfter { get; init; }
+
+    /// <summary>How many probes in a row must fail before a passing check warns; zero if it passes until it is critical.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int FailuresBeforeWarning { get; init; }
+
+    /// <summary>Whether a TCP or gRPC check uses TLS.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UsesTls { get; init; }
+
+    /// <summary>The name that a probe sends in the TLS handshake, and expects in the certificate; null for the host of the target.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? TlsServerName { get; init; }
+
+    /// <summary>The node whose status, or whose instance's status, an alias follows; null for other kinds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? AliasNode { get; init; }
+
+    /// <summary>Whether the store calls the target at an interval.</summary>
+    [JsonIgnore]
+    public bool IsProbed => Kind is CheckKind.Http or CheckKind.Tcp or CheckKind.Grpc;
+
+    /// <summary>Whether release 0.3 would not run the check, or would drop a part of it when it writes a result.</summary>
+    [JsonIgnore]
+    public bool NeedsLevel4 => Kind is CheckKind.Grpc or CheckKind.Alias || FailuresBeforeWarning > 0 || UsesTls || TlsServerName is not null;
 }

@@ -50,7 +50,7 @@ internal static class RegistrationRules
     /// <summary>Cuts the output of a check to its limit.</summary>
     public static string Shorten(string output) => output.Length <= RegistryLimits.MaxOutputLength ? output : output[..RegistryLimits.MaxOutputLength];
 
-    /// <summary>Returns the host and port that an HTTP or TCP check calls, as a URL.</summary>
+    /// <summary>Returns the host and port that a probe calls, as a URL.</summary>
     public static Uri TargetOf(HealthCheck check)
     {
         if (check.Kind == CheckKind.Http)
@@ -60,7 +60,8 @@ internal static class RegistrationRules
                 : throw Invalid($"The check '{check.Id}' needs a URL that starts with http:// or https://.");
         }
 
-        return Uri.TryCreate("tcp://" + check.Target, UriKind.Absolute, out var address)
+        var endpoint = check.Kind == CheckKind.Grpc ? check.Target.Split('/')[0] : check.Target;
+        return Uri.TryCreate("tcp://" + endpoint, UriKind.Absolute, out var address)
             && address is { Port: > 0, PathAndQuery: "/", UserInfo: "", Fragment: "", Host.Length: > 0 }
             ? address
             : throw Invalid($"The check '{check.Id}' needs an address of the form host:port, but has '{check.Target}'.");
@@ -89,7 +90,7 @@ internal static class RegistrationRules
     {
         RequireName("The id of a check", check.Id, RegistryLimits.MaxIdBytes);
         Require(Enum.IsDefined(check.Status), $"The check '{check.Id}' has an unknown status.");
-        Require(check.Kind is CheckKind.External or CheckKind.Ttl or CheckKind.Http or CheckKind.Tcp, $"The check '{check.Id}' has an unknown kind.");
+        Require(Enum.IsDefined(check.Kind) && check.Kind != CheckKind.Maintenance, $"The check '{check.Id}' has an unknown kind.");
         Require(
             ((string[])[check.Name, check.Notes, check.Target, check.Body]).All(static text => text.Length <= RegistryLimits.MaxOutputLength),
             $"The name, notes, target and body of the check '{check.Id}' can each have at most {RegistryLimits.MaxOutputLength} characters.");
@@ -100,7 +101,11 @@ internal static class RegistrationRules
         {
             Require(IsPeriod(check.TimeToLive), $"The check '{check.Id}' needs a time to live above 0 and of at most 24 hours.");
         }
-        else if (check.Kind is CheckKind.Http or CheckKind.Tcp)
+        else if (check.Kind == CheckKind.Alias)
+        {
+            RequireNodeName(check.AliasNode ?? "");
+        }
+        else if (check.IsProbed)
         {
             ValidateProbe(check);
         }
@@ -112,6 +117,12 @@ internal static class RegistrationRules
         Require(IsPeriod(check.Interval), $"The check '{check.Id}' needs an interval above 0 and of at most 24 hours.");
         Require(check.Timeout >= TimeSpan.Zero && check.Timeout <= RegistryLimits.MaxProbeTimeout, $"The timeout of the check '{check.Id}' can be at most 1m.");
         Require(check is { SuccessesBeforePassing: >= 0, FailuresBeforeCritical: >= 0 }, $"The thresholds of the check '{check.Id}' cannot be negative.");
+        Require(
+            check.FailuresBeforeWarning <= Math.Max(1, check.FailuresBeforeCritical),
+            $"FailuresBeforeWarning of the check '{check.Id}' cannot be higher than its FailuresBeforeCritical.");
+        Require(
+            check.TlsServerName is not { } server || (server.Length <= RegistryLimits.MaxNameBytes && Uri.CheckHostName(server) != UriHostNameType.Unknown),
+            $"The TLS server name of the check '{check.Id}' must be a host name of at most {RegistryLimits.MaxNameBytes} characters.");
         Require(check.Method.Length == 0 || IsToken(check.Method), $"The check '{check.Id}' has an invalid HTTP method.");
         foreach (var (name, values) in check.Headers)
         {

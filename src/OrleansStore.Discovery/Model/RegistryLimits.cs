@@ -24,6 +24,9 @@ internal static class RegistryLimits
     /// <summary>The most checks of one instance, of a node itself, and in one registration. Maintenance mode does not count.</summary>
     public const int MaxChecks = 32;
 
+    /// <summary>The most instances and nodes on which an alias check depends, directly and through other aliases.</summary>
+    public const int MaxAliasTargets = 64;
+
     /// <summary>The most instances of one node.</summary>
     public const int MaxNodeInstances = 5000;
 

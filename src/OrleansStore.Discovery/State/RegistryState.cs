@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using OrleansStore.Discovery.Model;
 using Members = System.Collections.Immutable.ImmutableSortedSet<(string Node, string Id)>;
 
@@ -29,6 +30,9 @@ internal sealed record RegistryState
 
     private ImmutableSortedDictionary<string, Members> Services { get; init; } = ImmutableSortedDictionary.Create<string, Members>(StringComparer.Ordinal);
 
+    // The nodes and instances by IP address, so that a reverse lookup needs no scan.
+    private ImmutableSortedDictionary<string, Members> Addresses { get; init; } = ImmutableSortedDictionary.Create<string, Members>(StringComparer.Ordinal);
+
     private ImmutableDictionary<Topic, Revision> Indexes { get; init; } = ImmutableDictionary<Topic, Revision>.Empty;
 
     // Invariant: no topic that is missing from Indexes has changed after this revision.
@@ -45,6 +49,9 @@ internal sealed record RegistryState
            let node = Nodes[member.Node]
            select node.EntryOf(node.Instances[member.Id]),
     ];
+
+    /// <summary>Returns the instances and nodes that were registered with an address. A node has an empty id.</summary>
+    public Members MembersAt(IPAddress address) => Addresses.GetValueOrDefault(address.ToString(), NoMembers);
 
     /// <summary>Returns the state in which every topic counts as changed at the current revision. A listing does not show what was deleted before it.</summary>
     public RegistryState ForgetIndexes() => this with { Indexes = Indexes.Clear(), OldestIndex = Revision };
@@ -100,21 +107,30 @@ internal sealed record RegistryState
         {
             Nodes = isGone ? Nodes.Remove(name) : Nodes.SetItem(name, after),
             Services = kind == RecordKind.Instance
-                ? MoveMember((name, id), before.Instances.GetValueOrDefault(id)?.Service, after.Instances.GetValueOrDefault(id)?.Service)
+                ? MoveMember(Services, (name, id), before.Instances.GetValueOrDefault(id)?.Service, after.Instances.GetValueOrDefault(id)?.Service)
                 : Services,
+            Addresses = kind is RecordKind.Node or RecordKind.Instance
+                ? MoveMember(Addresses, (name, id), AddressOf(before, id), AddressOf(after, id))
+                : Addresses,
             ItemCount = ItemCount - before.ItemCount + after.ItemCount,
         };
     }
 
-    private ImmutableSortedDictionary<string, Members> MoveMember((string Node, string Id) member, string? from, string? to)
+    // The zone of an IPv6 address is dropped, because its number depends on the current interfaces of this machine.
+    private static string? AddressOf(NodeState node, string id) =>
+        IPAddress.TryParse(id is "" ? node.Node?.Address : node.Instances.GetValueOrDefault(id)?.Address, out var address)
+            ? new IPAddress(address.GetAddressBytes()).ToString()
+            : null;
+
+    private static ImmutableSortedDictionary<string, Members> MoveMember(
+        ImmutableSortedDictionary<string, Members> groups, (string Node, string Id) member, string? from, string? to)
     {
-        var services = Services;
         if (from is not null)
         {
-            var (name, rest) = (RegistryKeys.Fold(from), services[RegistryKeys.Fold(from)].Remove(member));
-            services = rest.IsEmpty ? services.Remove(name) : services.SetItem(name, rest);
+            var (name, rest) = (RegistryKeys.Fold(from), groups[RegistryKeys.Fold(from)].Remove(member));
+            groups = rest.IsEmpty ? groups.Remove(name) : groups.SetItem(name, rest);
         }
 
-        return to is null ? services : services.SetItem(RegistryKeys.Fold(to), services.GetValueOrDefault(RegistryKeys.Fold(to), NoMembers).Add(member));
+        return to is null ? groups : groups.SetItem(RegistryKeys.Fold(to), groups.GetValueOrDefault(RegistryKeys.Fold(to), NoMembers).Add(member));
     }
 }

@@ -102,8 +102,9 @@ internal static class NodeEdits
 
     // Clients repeat their registration, for example at every start. That must not take a healthy instance out of service until its next result.
     private static HealthCheck Merge(HealthCheck? existing, HealthCheck check, bool overwritesTtlStatus) =>
-        existing is not null && (existing.Kind, existing.Target, existing.InstanceId) == (check.Kind, check.Target, check.InstanceId)
-        && (check.Kind is CheckKind.Http or CheckKind.Tcp || (check.Kind == CheckKind.Ttl && !overwritesTtlStatus))
+        existing is not null
+        && (existing.Kind, existing.Target, existing.AliasNode, existing.InstanceId) == (check.Kind, check.Target, check.AliasNode, check.InstanceId)
+        && (check.IsProbed || check.Kind == CheckKind.Alias || (check.Kind == CheckKind.Ttl && !overwritesTtlStatus))
             ? check with { Status = existing.Status, Output = existing.Output }
             : check with { Output = RegistrationRules.Shorten(check.Output) };
 }

@@ -84,7 +84,8 @@ public sealed class ProbeTests(RegistryFixture fixture) : IClassFixture<Registry
         await using var server = new TestListener(ResponseOf(200));
         var target = $"{host}:{server.Endpoint.Port}";
 
-        foreach (var check in (HealthCheck[])[Check($"http://{target}/"), Check(target) with { Kind = CheckKind.Tcp }])
+        HealthCheck[] checks = [Check($"http://{target}/"), Check(target) with { Kind = CheckKind.Tcp }, Check(target) with { Kind = CheckKind.Grpc }];
+        foreach (var check in checks)
         {
             Assert.Contains("not in a network that checks may call", (await ProbeAsync(check, network: "127.0.0.2")).Output);
             Assert.Equal(0, server.Connections);
@@ -113,9 +114,25 @@ public sealed class ProbeTests(RegistryFixture fixture) : IClassFixture<Registry
         var (results, check) = (new ProbeResults(), Check("") with { Status = CheckStatus.Passing, FailuresBeforeCritical = 2 });
         CheckStatus[] probes = [CheckStatus.Critical, CheckStatus.Passing, CheckStatus.Critical, CheckStatus.Critical, CheckStatus.Warning];
 
-        Assert.Equal([false, false, false, true, true], probes.Select(status => results.Add(check, status, "new", TimeSpan.Zero)).ToList());
-        Assert.True(results.Add(check, CheckStatus.Passing, "new", ProbeResults.OutputInterval));
-        Assert.False(results.Add(check, CheckStatus.Passing, check.Output, TimeSpan.MaxValue));
+        Assert.Equal(
+            [null, null, null, CheckStatus.Critical, CheckStatus.Warning], probes.Select(status => results.Add(check, status, "new", TimeSpan.Zero)).ToList());
+        Assert.NotNull(results.Add(check, CheckStatus.Passing, "new", ProbeResults.OutputInterval));
+        Assert.Null(results.Add(check, CheckStatus.Passing, check.Output, TimeSpan.MaxValue));
+    }
+
+    [Theory]
+    [InlineData("Passing", "Passing Warning Warning Critical")]
+    [InlineData("Critical", "Critical Critical Critical Critical")]
+    public void Failures_FirstWarn_ButNeverImproveACheck(string initial, string expected)
+    {
+        var check = Check("") with { Status = Enum.Parse<CheckStatus>(initial), FailuresBeforeWarning = 2, FailuresBeforeCritical = 4 };
+        var results = new ProbeResults();
+
+        foreach (var status in expected.Split(' '))
+        {
+            check = check with { Status = results.Add(check, CheckStatus.Critical, "down", TimeSpan.MaxValue) ?? check.Status };
+            Assert.Equal(status, check.Status.ToString());
+        }
     }
 
     [Fact, Trait("Category", "Slow")]

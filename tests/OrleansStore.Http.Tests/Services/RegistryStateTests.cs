@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Discovery.Checks;
 using OrleansStore.Discovery.Model;
 using OrleansStore.Discovery.State;
 
@@ -80,6 +81,22 @@ public sealed class RegistryStateTests
         Assert.Equal("registry/nodes/n\0c1", RegistryKeys.Of("n", RecordKind.Check, "1").GetText());
         var longest = new string('x', RegistryLimits.MaxIdBytes);
         Assert.InRange(RegistryKeys.Session(longest, longest, default).Bytes.Length, 1, StoreLimits.MaxKeyBytes);
+    }
+
+    [Theory, Trait("Category", "Unit")]
+    [InlineData(1, "Passing")]
+    [InlineData(RegistryLimits.MaxAliasTargets, "Passing")]
+    [InlineData(RegistryLimits.MaxAliasTargets + 1, "Critical")]
+    public void CycleOfCriticalAliases_Recovers_UnlessItIsTooLong(int length, string expected)
+    {
+        var records = Enumerable.Range(0, length).SelectMany(i => new[]
+        {
+            Change(RegistryKeys.Of($"n{i}", RecordKind.Node), new RegistryNode($"n{i}", "a"), 2),
+            Change(RegistryKeys.Of($"n{i}", RecordKind.Check, "c"), new HealthCheck("c", CheckKind.Alias) { AliasNode = $"N{(i + 1) % length}" }, 2),
+        });
+        var state = RegistryState.Empty.Apply(new(new(2), default, [.. records]), []);
+
+        Assert.Equal(expected, AliasResults.Of(state, state.NodeOf("n0").Checks["c"]).Status.ToString());
     }
 
     private static string Describe(RegistryState state, string service) => string.Join(

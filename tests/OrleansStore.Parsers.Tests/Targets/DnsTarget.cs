@@ -10,6 +10,7 @@ internal sealed class DnsTarget : FuzzTarget
     protected override byte[][] CreateSeeds() =>
     [
         Query("tag.web.service.dc1.consul", []),
+        Query("1.0.0.127.in-addr.arpa", []),
         Query("_web._tcp.service.consul", [0, 0, 41, 16, 0, 0, 0, 0, 0, 0, 0]), // With EDNS options.
         Query("7f000001.addr.consul", [0xC0, 12, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, 127, 0, 0, 1]), // With a compressed name.
     ];

@@ -77,6 +77,32 @@ public sealed class AccessTests(ConsulFixture store) : IClassFixture<ConsulFixtu
         Assert.Equal("awaited/own/1", Assert.Single((await waiting).Response).Key);
     }
 
+    [Fact]
+    public async Task OwnToken_ShowsItsRoles()
+    {
+        var token = await store.CreateUserAsync("curious", "curious/");
+        using var user = store.Connect(token);
+
+        var own = (await user.Token.Read("self")).Response;
+
+        Assert.Equal((token, "curious"), (own.SecretID, Assert.Single(own.Roles).Name));
+    }
+
+    [Fact]
+    public async Task Alias_NeedsTheRightToReadItsTarget()
+    {
+        using var user = store.Connect(await store.CreateUserAsync("team", "_services/team-"));
+        await store.Client.Agent.ServiceRegister(new() { ID = "team-secret", Name = "secret" });
+        await user.Agent.ServiceRegister(new() { Name = "team-db" });
+
+        await RegisterAsync(new() { AliasService = "team-db" });
+        await DeniedAsync(RegisterAsync(new() { AliasService = "team-secret" }));
+        await DeniedAsync(RegisterAsync(new() { AliasService = "team-later" }));
+        await DeniedAsync(RegisterAsync(new() { AliasNode = "other" }));
+
+        Task RegisterAsync(AgentServiceCheck check) => user.Agent.ServiceRegister(new() { Name = "team-web", Check = check });
+    }
+
     // Consul accepts the empty header that many clients send when they have no token.
     [Fact]
     public async Task EmptyToken_IsAnonymous()

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Consul.Dns;
 using OrleansStore.Consul.Tests.Support;
 using OrleansStore.Discovery.Model;
+using OrleansStore.Service.Fronts;
 using Wire = DNS.Protocol;
 
 namespace OrleansStore.Consul.Tests;
@@ -121,6 +122,42 @@ public sealed class DnsTests(ConsulFixture store) : IClassFixture<ConsulFixture>
         Assert.IsType<CNameRecord>(hosts.Answers[0]);
         Assert.Equal(expected, hosts.Answers.ARecords().Select(static record => record.Address));
         Assert.Equal(expected, services.Additionals.ARecords().Select(static record => record.Address));
+    }
+
+    [Theory]
+    [InlineData("public-reverse1", "127.0.0.1", "ip-127-0-0-1.node.one.consul.")]
+    [InlineData("public-reverse2", "127.0.2.1", "public-reverse2.service.consul.")]
+    [InlineData("public-reverse3", "2001:DB8:0::A", "public-reverse3.service.consul.")]
+    [InlineData("private-reverse", "127.0.2.2", null)]
+    public async Task ReverseLookup_NamesTheNodeOrService_IfDnsMayReadIt(string service, string address, string? expected)
+    {
+        await RegisterAsync($"{service}-old", service, """ "Address":"127.0.2.9" """);
+        await RegisterAsync(service, service, $""" "Address":"{address}" """);
+        var dns = store.ConnectDns();
+
+        Assert.Equal(expected, (await dns.QueryReverseAsync(IPAddress.Parse(address))).Answers.PtrRecords().SingleOrDefault()?.PtrDomainName.Value);
+        Assert.Equal(DnsHeaderResponseCode.Refused, (await dns.QueryReverseAsync(IPAddress.Parse("127.0.2.9"))).Header.ResponseCode);
+    }
+
+    [Fact]
+    public async Task Datacenter_IsAServer_ButNoListedService()
+    {
+        var (address, dns) = (new Uri(store.Endpoint), store.ConnectDns());
+        Assert.Empty((await store.Client.Health.Service("consul")).Response);
+        await Until.TrueAsync("the port is announced", async () => await new FrontAddresses(store.Store, "consul", "consul").AnnounceAsync(address, default));
+        await Until.TrueAsync("the port is known", async () => (await store.Client.Catalog.Service("consul")).Response.Length == 1);
+
+        var instance = Assert.Single((await store.Client.Health.Service("consul", null, passingOnly: true)).Response);
+        var member = Assert.Single((await store.Client.Agent.Members(wan: false)).Response);
+        var peer = Assert.Single((await store.Client.Operator.RaftGetConfiguration()).Response.Servers);
+        var servers = await dns.QueryAsync("consul", QueryType.NS);
+
+        Assert.Equal(("consul-one", address.Authority), (instance.Node.Name, $"{instance.Node.Address}:{instance.Service.Port}"));
+        Assert.Equal(("consul-one", address.Authority, 1), (member.Name, $"{member.Addr}:{member.Port}", member.Status));
+        Assert.Equal(("consul-one", address.Authority, true, true), (peer.Node, peer.Address, peer.Leader, peer.Voter));
+        Assert.Equal(Assert.Single(servers.Answers.NsRecords()).NSDName, Assert.Single(servers.Additionals.ARecords()).DomainName);
+        Assert.Single((await dns.QueryAsync("consul-one.node.consul", QueryType.A)).Answers);
+        Assert.DoesNotContain("consul", (await store.Client.Catalog.Services()).Response.Keys);
     }
 
     // This binds 127.0.0.2, which no test of the default run may do.

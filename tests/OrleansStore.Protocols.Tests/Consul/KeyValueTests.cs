@@ -101,7 +101,10 @@ public sealed class KeyValueTests(ConsulFixture store) : IClassFixture<ConsulFix
     }
 
     [Theory]
-    [InlineData("GET", "health/service/a?filter=Service.Port==80", null, 400, "filter")]
+    [InlineData("GET", "health/service/a?filter=Port==80&index=999999", null, 400, "use one of Node, Service, Checks")]
+    [InlineData("DELETE", "kv/?recurse&filter=Key==a", null, 400, "filter")]
+    [InlineData("PUT", "agent/check/register", """{"Name":"refused","GRPC":"/a","Interval":"1s"}""", 400, "host:port")]
+    [InlineData("PUT", "agent/check/register", """{"Name":"refused","AliasService":"a","TTL":"1s"}""", 400, "Invalid check")]
     [InlineData("PUT", "kv/refused?ns=team", "v", 400, "namespaces")]
     [InlineData("PUT", "kv/refused?dc=elsewhere", "v", 500, "No path to datacenter")]
     [InlineData("PUT", "kv/refused?cas=", "v", 400, "Invalid cas")]

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using DNS.Protocol;
 using OrleansStore.Consul.Calls;
@@ -66,7 +65,7 @@ public sealed class ParserTests
     {
         var fields = JsonFields.Parse(Encoding.UTF8.GetBytes($$"""{"{{kind}}":"{{target}}","Interval":"1s"}"""));
 
-        Assert.Equal(expected, Definitions.ReadAgentCheck(fields, "id", IPAddress.Parse(caller)).Target);
+        Assert.Equal(expected, Definitions.ReadAgentCheck(fields, "id", new("node", caller)).Target);
     }
 
     [Fact]
@@ -79,7 +78,7 @@ public sealed class ParserTests
         Action<JsonFields>[] readers =
         [
             static fields => Definitions.ReadInstance(fields, "Name"),
-            static fields => Definitions.ListChecks(fields).ForEach(check => Definitions.ReadAgentCheck(check, "id", IPAddress.Parse("192.0.2.7"))),
+            static fields => Definitions.ListChecks(fields).ForEach(check => Definitions.ReadAgentCheck(check, "id", new("node", "192.0.2.7"))),
             static fields => SessionSpec.Read(fields, "node"),
             static fields => KvOperation.Read(fields).ToStep(),
         ];

@@ -51,6 +51,27 @@ public sealed class ServiceTests(ConsulFixture store) : IClassFixture<ConsulFixt
         Assert.Equal((200, "null"), await store.SendAsync("GET", "catalog/node/db"));
     }
 
+    [Theory]
+    [InlineData("agent/services", "Service")]
+    [InlineData("agent/checks", "ServiceName")]
+    [InlineData("catalog/nodes", "Node")]
+    [InlineData("catalog/services", "ServiceName")]
+    [InlineData("catalog/service/sieved", "ServiceID")]
+    [InlineData("catalog/node/ip-127-0-0-1", "ID")]
+    [InlineData("catalog/node-services/ip-127-0-0-1", "ID")]
+    [InlineData("health/service/sieved", "Checks.ServiceID")]
+    [InlineData("health/checks/sieved", "ServiceID")]
+    [InlineData("health/node/ip-127-0-0-1", "ServiceID")]
+    [InlineData("health/state/critical", "ServiceID")]
+    public async Task Filter_SelectsResults(string path, string selector)
+    {
+        await Agent.ServiceRegister(new() { Name = "sieved", Check = new() { TTL = TimeSpan.FromHours(1) } });
+        await store.Client.Catalog.Register(new() { Node = "sieved", Address = "127.0.0.9" });
+
+        Assert.Contains("sieved", await store.Http.GetStringAsync($"{path}?filter={selector}+==+sieved"), StringComparison.Ordinal);
+        Assert.DoesNotContain("sieved", await store.Http.GetStringAsync($"{path}?filter=not+{selector}+==+sieved"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task SkipNodeUpdate_NeedsNoAddress_IfTheNodeExists()
     {
