@@ -91,6 +91,38 @@ public sealed class AdministrationTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task Search_NarrowsServicesAndInstances_AlsoAfterAChange()
+    {
+        await console.ChangeAsync("PUT", "/v1/services/billing/1", """{"port":81,"tags":["C++"]}""");
+        await console.ChangeAsync("PUT", "/v1/services/mail/1", """{"port":82}""");
+        await using var tab = await console.OpenAsync("services");
+        var names = tab.Main.Locator("td:first-child");
+        await Expect(names).ToHaveTextAsync(["billing", "mail"]);
+        await tab.Page.Keyboard.TypeAsync("/c++ PASSING");
+        await Expect(names).ToHaveTextAsync(["billing"]);
+        await console.ChangeAsync("PUT", "/v1/services/mail/2", """{"port":83,"tags":["c++"],"metadata":{"zone":"b"}}""");
+        await tab.Link("mail").ClickAsync();
+        await Expect(names).ToHaveTextAsync(["1", "2"]);
+
+        await tab.Field("Search").FillAsync("zone=b");
+        await Expect(names).ToHaveTextAsync(["2"]);
+        await console.ChangeAsync("DELETE", "/v1/services/mail/2");
+        await tab.SeeAsync("Nothing matches the search.");
+        await console.ChangeAsync("DELETE", "/v1/services/mail/1");
+        await console.ChangeAsync("DELETE", "/v1/services/billing/1");
+    }
+
+    [BrowserFact]
+    public async Task BackgroundWork_IsListedForEveryDatacenter()
+    {
+        await using var tab = await console.OpenAsync("datacenters");
+
+        await tab.Field("Show workers without errors").CheckAsync();
+
+        await Expect(tab.Field("Background work").Locator("td strong").GetByText("dc3").First).ToBeVisibleAsync();
+    }
+
+    [BrowserFact]
     public async Task LockAndLease_AreListed_AndEndAfterAConfirmation()
     {
         const string Lock = "/v1/locks/jobs%2F%3Cb%3E%2Fkeep-alive";

@@ -57,15 +57,18 @@ export async function readRecord(keyspace, name, signal) {
   };
 }
 
-/** Writes a record if it still has the revision of `former`, or does not exist if that is null. Its lease, flags and expiry are kept. */
-export function writeRecord(keyspace, name, former, { bytes, contentType, ttl }) {
+/** Writes a record if it still has this revision, or does not exist if that is 0. */
+export function putRecord(keyspace, name, revision, { bytes, contentType, lease, flags, ttl, expires, isPermanent }) {
   // Without an expiry, a put would get the default time to live of the keyspace.
-  const isPermanent = former && !former.lease && keyspace !== 'default';
-  const expiry = ttl ? { ttl } : former?.expires ? { expires: former.expires } : isPermanent ? { ttl: 'never' } : {};
+  const expiry = ttl ? { ttl } : expires ? { expires } : isPermanent && keyspace !== 'default' ? { ttl: 'never' } : {};
   const key = toWire(name);
-  const put = { key, value: toBase64(bytes), contentType: contentType || undefined, lease: former?.lease, flags: former?.flags || undefined, ...expiry };
-  return call('POST', inKeyspace(keyspace, 'txn'), { json: { if: [{ key, revision: former?.revision ?? 0 }], then: [{ put }] } });
+  const put = { key, value: toBase64(bytes), contentType: contentType || undefined, lease, flags: flags || undefined, ...expiry };
+  return call('POST', inKeyspace(keyspace, 'txn'), { json: { if: [{ key, revision }], then: [{ put }] } });
 }
+
+/** Saves edits if the record is still `former`, which is null for a new one. Its lease, flags and expiry are kept. */
+export const writeRecord = (keyspace, name, former, edits) =>
+  putRecord(keyspace, name, former?.revision ?? 0, { ...former, ...edits, isPermanent: former && !former.lease });
 
 export const deleteRecord = (keyspace, name, revision) =>
   call('DELETE', inKeyspace(keyspace, 'kv'), { query: addressOf(name), headers: { 'If-Match': `"${revision}"` } });

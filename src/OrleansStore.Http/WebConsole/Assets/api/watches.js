@@ -3,6 +3,7 @@ import { toWire } from './names.js';
 
 const HEARTBEAT_MS = 3000;
 const RETRY_MS = 1000;
+const MAX_MARGIN = 5000;
 
 const pause = () => new Promise(resolve => { setTimeout(resolve, RETRY_MS); });
 
@@ -30,20 +31,24 @@ async function* connect(path, query, signal) {
 
 /**
  * Follows a watch until the signal is set, and resumes it after interruptions. `position.token` is the place from which it continues.
+ * Without a token, the watch of a key starts at `position.revision`, or as soon after it as the history allows.
  * The listener has changed(event), connected(), interrupted(reason) and skipped(). Throws ApiError if the watch cannot continue.
  */
-export async function followWatch({ keyspace, prefix, files }, position, listener, signal) {
+export async function followWatch({ keyspace, prefix, key, files, previous }, position, listener, signal) {
+  const selection = { ...(key ? { key: toWire(key) } : { prefix: toWire(prefix) }), files: files || undefined, previous };
+  let margin = 0;
   while (!signal.aborted) {
     try {
-      const query = { prefix: toWire(prefix), files: files || undefined, from: position.token && encodeURIComponent(position.token) };
+      const query = { ...selection, ...(position.token ? { from: encodeURIComponent(position.token) } : { revision: position.revision }) };
       for await (const event of connect(inKeyspace(keyspace, 'watch'), query, signal)) {
         position.token = event.token ?? position.token;
         if (event.event === 'open') {
           listener.connected();
         } else if (event.event === 'change') {
+          margin = 0;
           listener.changed(event);
         } else if (event.event !== 'progress') {
-          throw new ApiError(event.event === 'failed' ? 400 : 503, event.code ?? event.event, event.detail);
+          throw Object.assign(new ApiError(event.event === 'failed' ? 400 : 503, event.code ?? event.event, event.detail), { oldest: event.oldest });
         }
       }
 
@@ -54,6 +59,13 @@ export async function followWatch({ keyspace, prefix, files }, position, listene
       } else if (error.code === 'compacted') {
         position.token = undefined;
         listener.skipped();
+        position.revision &&= (error.oldest || 1) + margin;
+
+        // A busy bucket drops more history before the next request arrives, so each attempt starts further ahead.
+        if (position.revision && margin < MAX_MARGIN) {
+          margin = 4 * margin + 4;
+          continue;
+        }
       } else if (error.status >= 400 && error.status < 500) {
         throw error;
       } else {

@@ -5,7 +5,7 @@ import { hrefOf } from '../ui/widgets.js';
 export function showShortcuts(pages) {
   const entries = [
     ...pages.map(page => [['g', page.shortcut], page.title]),
-    [['/'], 'Go to the prefix field'],
+    [['/'], 'Go to the prefix or search field'],
     [['Ctrl', 'Enter'], 'Save in the editor'],
     [['Esc'], 'Close a dialog'],
     [['?'], 'Show this list'],
@@ -22,7 +22,7 @@ export function listenForShortcuts(pages) {
     }
 
     const page = previous === 'g' && pages.find(each => each.shortcut === event.key);
-    const search = event.key === '/' && document.querySelector('[role=search] input[name=prefix]');
+    const search = event.key === '/' && document.querySelector('[role=search] input:is([name=prefix], [type=search])');
     previous = event.key;
     if (page) {
       location.hash = hrefOf(page.id);

@@ -4,10 +4,11 @@ import { confirm } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { bytes, time } from '../ui/format.js';
 import { field, input } from '../ui/forms.js';
-import { toast } from '../ui/notices.js';
 import { button, code, empty, facts, heading, hrefOf, region } from '../ui/widgets.js';
+import { deletedPage, undoNotice } from './deleted.js';
 import { saveBytes } from './downloads.js';
 import { editor } from './editor.js';
+import { historyPage } from './history.js';
 import { listing } from './listing.js';
 import { breadcrumbs, scopeOf } from './scope.js';
 
@@ -26,6 +27,9 @@ const RECORDS = {
     ['Size', item => bytes(item.size), 'number'],
   ],
 };
+
+// The page of a record hands it to the list that follows its deletion.
+let justDeleted = null;
 
 function newRecordPage({ parameters, guard }) {
   const { keyspace, prefix } = scopeOf(parameters);
@@ -49,10 +53,11 @@ function recordPage({ parameters, signal, guard, reload }) {
     done: reload,
   };
 
-  async function remove({ revision }) {
+  async function remove(record) {
+    const { revision } = record;
     const text = ['This deletes ', code(name), ` in keyspace ${keyspace}, if it still has revision ${revision}.`];
     if (await confirm({ title: 'Delete this key?', text, action: 'Delete', submit: () => deleteRecord(keyspace, name, revision) })) {
-      toast('Deleted the key.');
+      justDeleted = { ...record, keyspace, name };
       guard(() => false);
       location.hash = hrefOf('keys', { keyspace, prefix: folderOf(name) });
     }
@@ -68,12 +73,17 @@ function recordPage({ parameters, signal, guard, reload }) {
     editor(record, target, guard),
   ];
   const body = region(() => target.read().then(record => (record ? draw(record) : empty('This key does not exist.'))), signal);
-  return [heading(code(name), breadcrumbs('keys', keyspace, name)), h('section.card.details', {}, body.element)];
+  const history = h('a.button', { href: hrefOf('keys', { keyspace, name, view: 'history' }) }, 'History');
+  return [heading(code(name), breadcrumbs('keys', keyspace, name), history), h('section.card.details', {}, body.element)];
 }
 
 export function keysPage(context) {
   if (context.parameters.name) {
-    return recordPage(context);
+    return context.parameters.view === 'history' ? historyPage(context) : recordPage(context);
+  }
+
+  if (context.parameters.view === 'deleted') {
+    return deletedPage(context);
   }
 
   if (context.parameters.new) {
@@ -81,5 +91,8 @@ export function keysPage(context) {
   }
 
   const create = h('a.button.primary', { href: hrefOf('keys', { ...scopeOf(context.parameters), new: 'key' }) }, 'New key');
-  return [heading('Keys', null, create), ...listing(RECORDS, context).elements];
+  const deleted = h('a.button', { href: hrefOf('keys', { ...scopeOf(context.parameters), view: 'deleted' }) }, 'Deleted keys');
+  const undo = justDeleted && undoNotice(justDeleted.keyspace, justDeleted, () => context.signal.aborted || context.reload());
+  justDeleted = null;
+  return [heading('Keys', null, deleted, create), undo, ...listing(RECORDS, context).elements];
 }

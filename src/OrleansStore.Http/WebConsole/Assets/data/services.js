@@ -11,15 +11,18 @@ const PAUSE_MS = 300;
 const RETRY_MS = 3000;
 const MAX_OUTPUT = 300;
 
-/** Creates a region that is drawn again after every change, by a query that waits for one. */
-function liveRegion(path, draw, signal) {
+/** Creates a region that is drawn again after every change, by a query that waits for one, and whenever the search changes. */
+function liveRegion(path, draw, search, signal) {
   const element = h('div.region', {}, empty('Loading…'));
+  let answer;
+  const redraw = () => answer && update(element, answer.error ? problem(answer.error) : draw(answer));
+  search.addEventListener('input', redraw);
   async function follow(index) {
     // The timeout does not count the wait in the store, but it does in the browser.
     const query = { index, wait: `${WAIT_SECONDS}s` };
-    const answer = await call('GET', path, { query, signal, timeout: 1500 * WAIT_SECONDS }).catch(error => ({ error }));
+    answer = await call('GET', path, { query, signal, timeout: 1500 * WAIT_SECONDS }).catch(error => ({ error }));
     if (!signal.aborted) {
-      update(element, answer.error ? problem(answer.error) : draw(answer));
+      redraw();
       setTimeout(follow, answer.error ? RETRY_MS : PAUSE_MS, answer.index);
     }
   }
@@ -30,18 +33,33 @@ function liveRegion(path, draw, signal) {
 
 const tagsOf = ({ tags }) => tags.length > 0 && code(tags.join(', '));
 
-function servicesCard(signal) {
+const addressOf = ({ address, port }) => `${address.includes(':') ? `[${address}]` : address}:${port}`;
+
+const statusesOf = service => Object.keys(LEVELS).filter(status => service[status] > 0);
+
+/** Creates a table of the items whose texts contain every word of the search, in any case. */
+function matchingTable(columns, items, textsOf, search, whenEmpty) {
+  const words = search.value.toLowerCase().split(/\s+/);
+  const matches = items.filter(item => {
+    const text = textsOf(item).flat().join(' ').toLowerCase();
+    return words.every(word => text.includes(word));
+  });
+  return table(columns, matches, items.length > 0 ? 'Nothing matches the search.' : whenEmpty);
+}
+
+function servicesCard(search, signal) {
   const columns = [
     ['Service', ({ name }) => h('a', { href: hrefOf('services', { name }) }, code(name)), 'main'],
-    ['Instances', service => Object.keys(LEVELS).filter(kind => service[kind] > 0).map(kind => [badge(LEVELS[kind], `${service[kind]} ${kind}`), ' '])],
+    ['Instances', service => statusesOf(service).map(kind => [badge(LEVELS[kind], `${service[kind]} ${kind}`), ' '])],
     ['Datacenters', service => service.datacenters.join(', '), 'wide'],
     ['Tags', tagsOf, 'wide'],
   ];
-  const draw = answer => table(columns, answer.services, 'No service is registered. Add one with ostore service register.');
-  return card('All services', null, liveRegion('v1/services', draw, signal));
+  const textsOf = service => [service.name, service.tags, service.datacenters, statusesOf(service)];
+  const draw = answer => matchingTable(columns, answer.services, textsOf, search, 'No service is registered. Add one with ostore service register.');
+  return card('All services', null, liveRegion('v1/services', draw, search, signal));
 }
 
-function instancesCard(name, signal) {
+function instancesCard(name, search, signal) {
   const change = (method, { id, node }, suffix, json) =>
     call(method, `v1/services/${segment(name)}/${segment(id)}${suffix}`, { query: { node: node && encodeURIComponent(node) }, json });
 
@@ -68,17 +86,26 @@ function instancesCard(name, signal) {
   const describe = check => h('div', {}, badge(LEVELS[check.status], check.kind), ' ', muted(h('bdi', {}, check.output.slice(0, MAX_OUTPUT))));
   const columns = [
     ['Instance', ({ id, node }) => [code(id), node !== undefined && muted([' on ', code(node)])]],
-    ['Address', ({ address, port }) => code(`${address.includes(':') ? `[${address}]` : address}:${port}`), 'wide'],
+    ['Address', instance => code(addressOf(instance)), 'wide'],
     ['Datacenter', instance => instance.datacenter, 'wide'],
     ['Status', ({ status }) => badge(LEVELS[status], status)],
     ['Tags', tagsOf, 'wide'],
     ['Checks', ({ checks }) => (checks.length > 0 ? checks.map(describe) : muted('none')), 'wide.half'],
     ['', buttonsOf, 'buttons'],
   ];
-  const draw = answer => table(columns, answer.instances, 'The service has no instances.');
-  return card('Instances', h('a', { href: hrefOf('services') }, 'All services'), liveRegion(`v1/services/${segment(name)}`, draw, signal));
+  const textsOf = instance => [
+    instance.id, instance.node, addressOf(instance), instance.datacenter, instance.status, instance.tags,
+    Object.entries(instance.metadata ?? {}).map(pair => pair.join('=')),
+  ];
+  const draw = answer => matchingTable(columns, answer.instances, textsOf, search, 'The service has no instances.');
+  return card('Instances', h('a', { href: hrefOf('services') }, 'All services'), liveRegion(`v1/services/${segment(name)}`, draw, search, signal));
 }
 
 export function servicesPage({ parameters: { name }, signal }) {
-  return name ? [heading(['Service ', code(name)]), instancesCard(name, signal)] : [heading('Services'), servicesCard(signal)];
+  const search = input({ type: 'search', placeholder: name ? 'Id, address, tag, metadata, datacenter or status' : 'Name, tag, datacenter or status' });
+  return [
+    heading(name ? ['Service ', code(name)] : 'Services'),
+    h('div', { role: 'search' }, field('Search', search)),
+    name ? instancesCard(name, search, signal) : servicesCard(search, signal),
+  ];
 }
