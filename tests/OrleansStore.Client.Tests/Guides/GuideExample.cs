@@ -10,13 +10,18 @@ namespace OrleansStore.Client.Tests.Guides;
 internal sealed partial record GuideExample(int Line, string Language, string Code, string? Output)
 {
     /// <summary>Leaves out <c>console</c> blocks, and blocks with the word <c>fragment</c> after their language. Those cannot run as written.</summary>
+    /// <remarks>A block with <c>file=NAME</c> after its language is appended to that file.</remarks>
     public static List<GuideExample> Parse(string markdown)
     {
         List<GuideExample> examples = [];
         foreach (var block in CodeBlock().Matches(markdown).Where(static block => !block.Groups["fragment"].Success))
         {
             var (line, language, text) = (markdown.AsSpan(0, block.Index).Count('\n') + 1, block.Groups[1].Value, block.Groups[2].Value);
-            if (language is "sh" or "csharp")
+            if (block.Groups["file"] is { Success: true } file)
+            {
+                examples.Add(new GuideExample(line, "sh", $"cat >> {file.Value} <<'END_OF_BLOCK'\n{text}END_OF_BLOCK\n", Output: null));
+            }
+            else if (language is "sh" or "csharp")
             {
                 examples.Add(new GuideExample(line, language, text, Output: null));
             }
@@ -44,6 +49,6 @@ internal sealed partial record GuideExample(int Line, string Language, string Co
         return Regex.IsMatch(printed.Trim(), $@"\A{string.Join(@"\s*", lines)}\z");
     }
 
-    [GeneratedRegex("^```([a-z]*)(?<fragment> fragment)?\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
+    [GeneratedRegex("^```([a-z]*)(?<fragment> fragment)?(?: file=(?<file>[a-z.]+))?\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex CodeBlock();
 }

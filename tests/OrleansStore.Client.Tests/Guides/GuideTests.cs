@@ -31,6 +31,12 @@ public sealed class GuideTests
     [InlineData("infra/docs/guides/etcd.md")]
     public Task ExamplesOfEtcd_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
+    // The test downloads nothing. It uses the page's npm packages from the folder whose node_modules/.bin is on the PATH.
+    [ShellTheory("python3", "node", "openapi-typescript", "tsc"), Trait("Category", "Slow")]
+    [InlineData("infra/docs/guides/languages.md")]
+    public Task ExamplesOfOtherLanguages_PrintWhatThePageSays(string page) =>
+        RunAsync(page, TimeSpan.FromMinutes(4), new GuideExample(0, "sh", "ln -s \"$(dirname \"$(command -v openapi-typescript)\")/..\" node_modules\n", null));
+
     [ShellTheory("dig"), Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/consul.md")]
     public Task ExamplesOfConsul_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
@@ -52,10 +58,11 @@ public sealed class GuideTests
         Assert.Equal(isAccepted, example.Accepts(printed));
     }
 
-    private static async Task RunAsync(string page, TimeSpan timeout)
+    private static async Task RunAsync(string page, TimeSpan timeout, params GuideExample[] preparations)
     {
         var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(Repository.Root, page))).ReplaceLineEndings("\n"));
         Assert.Contains(examples, example => example.Output is not null);
+        examples.InsertRange(0, preparations);
         using var shell = new GuideShell(timeout);
 
         var printed = await shell.RunAsync(examples);
