@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansStore.Client;
-using OrleansStore.Extensions.Connections;
+using OrleansStore.Client.Connections;
 
 namespace OrleansStore.Extensions;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
+using OrleansStore.Client.Connections;
 using OrleansStore.Extensions.Configuration;
-using OrleansStore.Extensions.Connections;
 
 namespace OrleansStore.Extensions;
 

@@ -96,7 +96,7 @@ public static class ProviderBuilderExtensions
             container.GetProviderStore(provider), container.GetClusterOptions().ClusterId, name,
             new SiloRoster(
                 address => container.GetRequiredService<IClusterMembershipService>().CurrentSnapshot.Members.ContainsKey(address),
-                token => container.GetRequiredService<IMembershipTable>().ReadAllAsync(token)),
+                token => container.GetRequiredService<IMembershipTable>().ReadAll().WaitAsync(token)),
             container.GetRequiredService<ILogger<ActivationDirectory>>()));
     }
 

@@ -11,7 +11,7 @@ namespace OrleansStore.Extensions.Tests;
 public sealed class AspireTests
 {
     [AspireFact, Trait("Category", "Slow")]
-    public async Task ReadmeAppHost_StartsAStore_AndGivesTheProjectItsConnectionString()
+    public async Task ReadmeAppHost_StartsAStore_ForAProjectAndAnOrleansSilo()
     {
         using var folder = new TestFolder();
         using var program = new ReadmeProgram();
@@ -25,8 +25,9 @@ public sealed class AspireTests
         string[] arguments = ["ASPIRE_VERSION_CHECK_DISABLED=true", "DcpPublisher:WaitForResourceCleanup=true", "Logging:LogLevel:Default=Warning"];
         var entryPoint = Assembly.LoadFrom(program.AssemblyPath).EntryPoint!.DeclaringType!;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync(entryPoint, arguments, deadline.Token);
-        builder.CreateResourceBuilder<OrleansStoreResource>("orleansstore")
+        var store = builder.CreateResourceBuilder<OrleansStoreResource>("orleansstore")
             .WithCommand(Path.ChangeExtension(BuiltFiles.Output("silo", "OrleansStore.Silo"), null));
+        AddSilo(builder, store).WaitFor(store).WithEnvironment("ConnectionStrings__orleansstore", $"{store};Timeout=60");
         var web = builder.CreateResourceBuilder<ProjectResource>("web").WithExplicitStart().Resource;
         await using var application = await builder.BuildAsync(deadline.Token);
 
@@ -45,6 +46,11 @@ public sealed class AspireTests
         using var browser = new HttpClient();
         Assert.Equal("hello", await browser.GetStringAsync(new Uri(console, "/v1/kv/greeting")));
         Assert.True(Directory.Exists(folder.Child("obj/orleansstore/orleansstore/dc1")));
+        await Until.TrueAsync(
+            "the silo has joined its cluster",
+            async () => await container.GetRequiredService<IStore>().ScanAsync(ScanOptions.OfPrefix("orleans/clusters/") with { IncludeValues = true })
+                .AnyAsync(static row => row.Value.Span.IndexOf("Active"u8) >= 0),
+            120);
         await application.StopAsync(deadline.Token);
     }
 
@@ -56,6 +62,28 @@ public sealed class AspireTests
         var error = Assert.Throws<InvalidOperationException>(() => builder.AddOrleansStore("store"));
 
         Assert.Contains("AddConnectionString(\"store\")", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait("Category", "Unit")]
+    public async Task PublishedSilo_GetsAllProviders_FromAConnectionString()
+    {
+        var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = ["--operation", "publish"], DisableDashboard = true });
+        var silo = AddSilo(builder, builder.AddConnectionString("store").WithOrleansProviderType("OrleansStore"));
+        await using var application = builder.Build();
+
+        var settings = await ExecutionConfigurationBuilder.Create(silo.Resource).WithEnvironmentVariablesConfig().BuildAsync(builder.ExecutionContext);
+
+        var variables = settings.EnvironmentVariables.ToDictionary();
+        Assert.Contains("ConnectionStrings__store", variables.Keys);
+        Assert.All(["Clustering", "GrainStorage__Default", "Reminders", "GrainDirectory__Default"], provider =>
+            Assert.Equal(("OrleansStore", "store"), (variables[$"Orleans__{provider}__ProviderType"], variables[$"Orleans__{provider}__ServiceKey"])));
+    }
+
+    private static IResourceBuilder<ExecutableResource> AddSilo(IDistributedApplicationBuilder builder, IResourceBuilder<IResourceWithConnectionString> store)
+    {
+        var orleans = builder.AddOrleans("shop").WithServiceId("shop").WithClusterId("shop-1")
+            .WithClustering(store).WithGrainStorage("Default", store).WithReminders(store).WithGrainDirectory("Default", store);
+        return builder.AddExecutable("silo", "dotnet", ".", BuiltFiles.Output("tests/OrleansStore.Orleans.TestSilo")).WithReference(orleans);
     }
 
     private static string GeneratedCode(TestFolder folder) => $$"""

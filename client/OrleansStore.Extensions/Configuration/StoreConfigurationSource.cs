@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Configuration;
-using OrleansStore.Extensions.Connections;
+using OrleansStore.Client.Connections;
 
 namespace OrleansStore.Extensions.Configuration;
 

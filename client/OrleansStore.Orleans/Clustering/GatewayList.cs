@@ -5,7 +5,7 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.Clustering;
 
 /// <summary>Lists the gateways of the active silos for a cluster client.</summary>
-internal sealed class GatewayList(MembershipTable table, TimeSpan refreshPeriod) : IGatewayListProvider
+internal class GatewayList(MembershipTable table, TimeSpan refreshPeriod) : IGatewayListProvider
 {
     public TimeSpan MaxStaleness => refreshPeriod;
 
@@ -15,7 +15,7 @@ internal sealed class GatewayList(MembershipTable table, TimeSpan refreshPeriod)
 
     public Task<IList<Uri>> GetGateways() => GetGatewaysAsync(CancellationToken.None);
 
-    public async Task<IList<Uri>> GetGatewaysAsync(CancellationToken cancellationToken)
+    public virtual async Task<IList<Uri>> GetGatewaysAsync(CancellationToken cancellationToken)
     {
         try
         {

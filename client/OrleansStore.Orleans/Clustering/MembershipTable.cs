@@ -3,17 +3,17 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.Clustering;
 
 /// <summary>The membership table of one cluster. A row and the table version change in one transaction.</summary>
-internal sealed class MembershipTable(ProviderStore store, string ownClusterId) : IMembershipTable
+internal class MembershipTable(ProviderStore store, string ownClusterId) : IMembershipTable
 {
     private const int MaxReadAttempts = 10;
 
     private readonly MembershipKeys _keys = new(ownClusterId);
 
     /// <summary>Checks that the table can be read. An empty table needs no record.</summary>
-    public async Task InitializeMembershipTableAsync(bool tryInitTableVersion, CancellationToken cancellationToken) =>
+    public virtual async Task InitializeMembershipTableAsync(bool tryInitTableVersion, CancellationToken cancellationToken) =>
         await store.GetAsync(_keys.Version, cancellationToken);
 
-    public async Task<MembershipTableData> ReadAllAsync(CancellationToken cancellationToken)
+    public virtual async Task<MembershipTableData> ReadAllAsync(CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < MaxReadAttempts; attempt++)
         {
@@ -30,24 +30,24 @@ internal sealed class MembershipTable(ProviderStore store, string ownClusterId) 
             + $"If {_keys.Version} was deleted, stop the cluster and delete the rest of the table.");
     }
 
-    public async Task<MembershipTableData> ReadRowAsync(SiloAddress key, CancellationToken cancellationToken)
+    public virtual async Task<MembershipTableData> ReadRowAsync(SiloAddress key, CancellationToken cancellationToken)
     {
         var table = await ReadAllAsync(cancellationToken);
         return table.TryGet(key) is { } row ? new MembershipTableData(row, table.Version) : new MembershipTableData(table.Version);
     }
 
-    public Task<bool> InsertRowAsync(MembershipEntry entry, TableVersion tableVersion, CancellationToken cancellationToken) =>
+    public virtual Task<bool> InsertRowAsync(MembershipEntry entry, TableVersion tableVersion, CancellationToken cancellationToken) =>
         TryWriteAsync(entry, Guard.NotExists(_keys.Row(entry.SiloAddress)), tableVersion, cancellationToken);
 
-    public Task<bool> UpdateRowAsync(MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken) =>
+    public virtual Task<bool> UpdateRowAsync(MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken) =>
         TryWriteAsync(entry, ETag.ToGuard(_keys.Row(entry.SiloAddress), etag), tableVersion, cancellationToken);
 
     /// <summary>Records a heartbeat. Without a row it changes nothing, because no cleanup would ever remove the heartbeat.</summary>
-    public async Task UpdateIAmAliveAsync(MembershipEntry entry, CancellationToken cancellationToken) => await store.TryCommitAsync(
+    public virtual async Task UpdateIAmAliveAsync(MembershipEntry entry, CancellationToken cancellationToken) => await store.TryCommitAsync(
         [Guard.Exists(_keys.Row(entry.SiloAddress))], [JsonRecord.Put(_keys.Heartbeat(entry.SiloAddress), entry.IAmAliveTime)], cancellationToken);
 
     /// <summary>Removes old rows of dead silos. The version stays the same, because Orleans treats a silo without a row as dead.</summary>
-    public async Task CleanupDefunctSiloEntriesAsync(DateTimeOffset beforeDate, CancellationToken cancellationToken)
+    public virtual async Task CleanupDefunctSiloEntriesAsync(DateTimeOffset beforeDate, CancellationToken cancellationToken)
     {
         foreach (var (entry, etag) in (await ReadAllAsync(cancellationToken)).Members)
         {
@@ -60,7 +60,7 @@ internal sealed class MembershipTable(ProviderStore store, string ownClusterId) 
         }
     }
 
-    public async Task DeleteMembershipTableEntriesAsync(string clusterId, CancellationToken cancellationToken)
+    public virtual async Task DeleteMembershipTableEntriesAsync(string clusterId, CancellationToken cancellationToken)
     {
         // Rows go first: a table with rows and no version cannot be read.
         var keys = new MembershipKeys(clusterId);

@@ -6,7 +6,7 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.Directories;
 
 /// <summary>A grain directory with one record for each active grain. Every change is conditional, so all silos agree on one registration.</summary>
-internal sealed partial class ActivationDirectory(ProviderStore store, string clusterId, string name, SiloRoster roster, ILogger<ActivationDirectory> logger)
+internal partial class ActivationDirectory(ProviderStore store, string clusterId, string name, SiloRoster roster, ILogger<ActivationDirectory> logger)
     : IGrainDirectory
 {
     private const int MaxRegisterAttempts = 16;
@@ -14,7 +14,7 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
 
     private readonly string _prefix = $"orleans/directory/{KeySegment.Of(clusterId)}/{KeySegment.Of(name)}/";
 
-    public async Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress, CancellationToken cancellationToken)
+    public virtual async Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress, CancellationToken cancellationToken)
     {
         var key = KeyOf(address.GrainId);
         var put = JsonRecord.Put(key, ActivationRecord.From(address));
@@ -40,13 +40,13 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
     }
 
     // An entry of a silo that is gone stays until the registration that follows replaces it.
-    public async Task<GrainAddress?> Lookup(GrainId grainId, CancellationToken cancellationToken) =>
+    public virtual async Task<GrainAddress?> Lookup(GrainId grainId, CancellationToken cancellationToken) =>
         await store.GetAsync(KeyOf(grainId), cancellationToken) is { } item && ActivationRecord.Read(item, grainId) is var registered
         && !await roster.IsGoneAsync(registered.SiloAddress, cancellationToken)
             ? registered
             : null;
 
-    public async Task Unregister(GrainAddress address, CancellationToken cancellationToken)
+    public virtual async Task Unregister(GrainAddress address, CancellationToken cancellationToken)
     {
         if (await store.GetAsync(KeyOf(address.GrainId), cancellationToken) is { } item && ActivationRecord.Read(item, address.GrainId).Equals(address))
         {
@@ -55,7 +55,7 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
     }
 
     /// <summary>Removes the entries of dead silos to free their space. Orleans also replaces such an entry when it next looks up the grain.</summary>
-    public async Task UnregisterSilos(List<SiloAddress> siloAddresses, CancellationToken cancellationToken)
+    public virtual async Task UnregisterSilos(List<SiloAddress> siloAddresses, CancellationToken cancellationToken)
     {
         var silos = siloAddresses.Select(static string? (silo) => silo.ToParsableString()).ToHashSet();
         var entries = store.ScanAsync(StoreKey.FromText(_prefix), cancellationToken: cancellationToken)
@@ -74,7 +74,7 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
 
     public Task<GrainAddress?> Register(GrainAddress address) => Register(address, previousAddress: null, CancellationToken.None);
 
-    public Task<GrainAddress?> Register(GrainAddress address, CancellationToken cancellationToken) =>
+    public virtual Task<GrainAddress?> Register(GrainAddress address, CancellationToken cancellationToken) =>
         Register(address, previousAddress: null, cancellationToken);
 
     public Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress) => Register(address, previousAddress, CancellationToken.None);

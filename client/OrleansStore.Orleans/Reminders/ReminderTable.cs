@@ -3,7 +3,7 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.Reminders;
 
 /// <summary>The reminders of one service, each in its own record.</summary>
-internal sealed class ReminderTable(ProviderStore store, string serviceId) : IReminderTable, IDisposable
+internal class ReminderTable(ProviderStore store, string serviceId) : IReminderTable, IDisposable
 {
     // A silo reads all of its ranges at once. The reads wait here without a timeout, so they stay within the store's limit on scans.
     private const int MaxConcurrentRangeReads = 8;
@@ -20,13 +20,13 @@ internal sealed class ReminderTable(ProviderStore store, string serviceId) : IRe
         }
     }
 
-    public async Task<ReminderEntry?> ReadRow(GrainId grainId, string reminderName, CancellationToken cancellationToken) =>
+    public virtual async Task<ReminderEntry?> ReadRow(GrainId grainId, string reminderName, CancellationToken cancellationToken) =>
         await store.GetAsync(_keys.Of(grainId, reminderName), cancellationToken) is { } item ? ReminderRecord.Read(item) : null;
 
-    public async Task<ReminderTableData> ReadRows(GrainId grainId, CancellationToken cancellationToken) =>
+    public virtual async Task<ReminderTableData> ReadRows(GrainId grainId, CancellationToken cancellationToken) =>
         new(await store.ScanAsync(_keys.PrefixOf(grainId), cancellationToken: cancellationToken).Select(ReminderRecord.Read).ToListAsync(cancellationToken));
 
-    public async Task<ReminderTableData> ReadRows(uint begin, uint end, CancellationToken cancellationToken)
+    public virtual async Task<ReminderTableData> ReadRows(uint begin, uint end, CancellationToken cancellationToken)
     {
         await _rangeReads.WaitAsync(cancellationToken);
         try
@@ -48,19 +48,19 @@ internal sealed class ReminderTable(ProviderStore store, string serviceId) : IRe
         }
     }
 
-    public async Task<string?> UpsertRow(ReminderEntry entry, CancellationToken cancellationToken)
+    public virtual async Task<string?> UpsertRow(ReminderEntry entry, CancellationToken cancellationToken)
     {
         var put = JsonRecord.Put(_keys.Of(entry.GrainId, entry.ReminderName), ReminderRecord.From(entry));
         return (await store.TryCommitAsync([], [put], cancellationToken))?.ToString();
     }
 
-    public async Task<bool> RemoveRow(GrainId grainId, string reminderName, string eTag, CancellationToken cancellationToken)
+    public virtual async Task<bool> RemoveRow(GrainId grainId, string reminderName, string eTag, CancellationToken cancellationToken)
     {
         var key = _keys.Of(grainId, reminderName);
         return ETag.ToGuard(key, eTag) is { } unchanged && await store.TryCommitAsync([unchanged], [Operation.Delete(key)], cancellationToken) is not null;
     }
 
-    public Task TestOnlyClearTable(CancellationToken cancellationToken) => store.DeletePrefixAsync(_keys.Prefix, cancellationToken);
+    public virtual Task TestOnlyClearTable(CancellationToken cancellationToken) => store.DeletePrefixAsync(_keys.Prefix, cancellationToken);
 
     public Task<ReminderEntry?> ReadRow(GrainId grainId, string reminderName) => ReadRow(grainId, reminderName, CancellationToken.None);
 

@@ -6,7 +6,7 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.State;
 
 /// <summary>Keeps each state of a grain in one record, whose value is the output of the serializer or refers to a file with that output.</summary>
-internal sealed class GrainStorage(ProviderStore store, string serviceId, string name, IGrainStorageSerializer serializer, IActivatorProvider activators)
+internal class GrainStorage(ProviderStore store, string serviceId, string name, IGrainStorageSerializer serializer, IActivatorProvider activators)
     : IGrainStorage
 {
     // The ETag says whether the state has a file, so that the next write can delete it without reading the record first.
@@ -26,7 +26,7 @@ internal sealed class GrainStorage(ProviderStore store, string serviceId, string
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ClearStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
-    public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    public virtual async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         var (key, earlier) = (KeyOf(stateName, grainId), Revision.None);
         for (var reads = 0; reads < MaxReads; reads++)
@@ -58,14 +58,14 @@ internal sealed class GrainStorage(ProviderStore store, string serviceId, string
         throw ProviderFailure.Create(ErrorCode.Throttled, $"Grain state {key} changed during each of {MaxReads} reads. Try again.");
     }
 
-    public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    public virtual async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         var (key, etag) = (KeyOf(stateName, grainId), grainState.ETag);
         var written = await TryWriteAsync([GuardOf(key, etag)], serializer.Serialize(grainState.State), HasFile(etag), [], cancellationToken);
         (grainState.ETag, grainState.RecordExists) = (written ?? throw Conflict(key, etag), true);
     }
 
-    public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    public virtual async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         var (key, etag) = (KeyOf(stateName, grainId), grainState.ETag);
         _ = await store.TryCommitAsync([GuardOf(key, etag)], WithFile(Operation.Delete(key), HasFile(etag)), cancellationToken) ?? throw Conflict(key, etag);

@@ -13,6 +13,8 @@ internal sealed class Application : IAsyncDisposable
     public const int Size = 3;
     private const int Ledgers = 6;
 
+    private static readonly string[] Providers = ["Clustering", "GrainStorage:Default", "Reminders", "GrainDirectory:Default"];
+
     private readonly int _port = FreePorts.Take(2 * Size);
     private readonly SiloRun?[] _silos = new SiloRun?[Size];
     private readonly ConcurrentBag<string>[] _acknowledged = [.. Enumerable.Range(0, Ledgers).Select(_ => new ConcurrentBag<string>())];
@@ -58,7 +60,15 @@ internal sealed class Application : IAsyncDisposable
     {
         await (_silos[silo]?.DisposeAsync() ?? ValueTask.CompletedTask);
         var program = SiloBinary.Of("tests/OrleansStore.Orleans.TestSilo", "OrleansStore.Orleans.TestSilo");
-        _silos[silo] = SiloRun.OfRelease(program, AppContext.BaseDirectory, $"{Id} {_port + (2 * silo)} {string.Join(' ', _addresses)}");
+        var port = _port + (2 * silo);
+        string[] settings =
+        [
+            // A silo does not start after one timeout, and test machines can be slow.
+            $"ConnectionStrings:store={string.Join(',', _addresses)};Timeout=30",
+            $"Orleans:ClusterId={Id} Orleans:ServiceId={Id} Orleans:Endpoints:SiloPort={port} Orleans:Endpoints:GatewayPort={port + 1}",
+            .. Providers.Select(static provider => $"Orleans:{provider}:ProviderType=OrleansStore Orleans:{provider}:ConnectionName=store"),
+        ];
+        _silos[silo] = SiloRun.OfRelease(program, AppContext.BaseDirectory, string.Join(' ', settings));
         await this[silo].ReadyAsync(1);
     }
 

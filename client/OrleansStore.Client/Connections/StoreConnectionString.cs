@@ -2,9 +2,8 @@ using System.Data.Common;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using OrleansStore.Client;
 
-namespace OrleansStore.Extensions.Connections;
+namespace OrleansStore.Client.Connections;
 
 /// <summary>A connection string: <c>Endpoints=https://dc1:5101,https://dc2:5101;Token=…</c>, or only the addresses.</summary>
 /// <remarks>Messages never quote a value or an unknown name, because a misplaced token could be part of either.</remarks>
