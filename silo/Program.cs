@@ -27,10 +27,21 @@ if (reading.Settings is not { } settings)
     return (int)(reading.LacksFile ? ExitCode.Failed : ExitCode.BadSettings);
 }
 
+if (reading.Report is { } report)
+{
+    if (await CredentialCheck.FindFailureAsync(settings, TimeProvider.System) is not { } failure)
+    {
+        return (int)Print(report);
+    }
+
+    Console.Error.WriteLine(failure.Message);
+    return (int)failure.Code;
+}
+
 BatchScheduling.Request();
 return (int)await SiloProcess.RunAsync(settings, MessageWriter.ForStandardOutput(), Console.Error);
 
-// Help and version are the result of the program, so losing them is a failure.
+// The text is the result of the program, so losing it is a failure.
 static ExitCode Print(string text)
 {
     try

@@ -20,6 +20,7 @@ using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Services;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Setup;
 using OrleansStore.Cli.Transfer;
 using OrleansStore.Cli.Verify;
 
@@ -126,6 +127,7 @@ internal static class CliApplication
             new ElectCommand(runner),
             new LeaseCommands(runner),
             new ServiceCommands(runner),
+            new InitCommand(runner),
             new StatusCommand(runner),
             new AccessCommands(runner),
             new CertificatesCommand(runner),

@@ -4,6 +4,9 @@ namespace OrleansStore.Silo.Settings;
 /// <remarks>A custom parser lets the program report all errors at once, in the same words as for the other sources.</remarks>
 internal static class CommandLine
 {
+    /// <summary>The flag that prints the settings instead of starting the server.</summary>
+    public const string CheckFlag = "--check";
+
     /// <summary>Whether help is requested. If so, all other arguments are ignored.</summary>
     public static bool IsHelpRequested(IEnumerable<string> arguments) => arguments.Any(argument => argument is "--help" or "-h" or "-?");
 
@@ -17,6 +20,11 @@ internal static class CommandLine
         for (var i = 0; i < arguments.Count; i++)
         {
             var argument = arguments[i];
+            if (argument == CheckFlag)
+            {
+                continue;
+            }
+
             var equals = argument.IndexOf('=', StringComparison.Ordinal);
             var flag = equals < 0 ? argument : argument[..equals];
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Flag == flag) is not { } definition)

@@ -1,4 +1,6 @@
 using System.Net;
+using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 
 namespace OrleansStore.Silo.Settings;
@@ -10,4 +12,10 @@ internal sealed record EmbeddedSettings(EmbeddedOptions Engine, IPEndPoint Http)
 {
     /// <inheritdoc/>
     public override string EngineName => "embedded";
+
+    /// <inheritdoc/>
+    public override PeerSecurityOptions PeerSecurity => Engine.Security;
+
+    /// <inheritdoc/>
+    public override EncryptionOptions Encryption => Engine.Encryption;
 }

@@ -18,6 +18,7 @@ internal static class HelpText
             text.AppendLine($"  {$"{definition.Flag} {definition.Placeholder}".PadRight(DescriptionColumn)} {definition.Description}");
         }
 
+        text.AppendLine($"  {CommandLine.CheckFlag.PadRight(DescriptionColumn)} Check and print the settings, without secrets, and do not start.");
         text.AppendLine($"  {"--help, -h, -?".PadRight(DescriptionColumn)} Show this help.");
         text.AppendLine($"  {"--version".PadRight(DescriptionColumn)} Show the version.").AppendLine();
         text.AppendLine(

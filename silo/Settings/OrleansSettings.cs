@@ -1,4 +1,6 @@
 using System.Net;
+using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 
 namespace OrleansStore.Silo.Settings;
@@ -10,4 +12,10 @@ internal sealed record OrleansSettings(OrleansDatacenterOptions Engine, IPEndPoi
 {
     /// <inheritdoc/>
     public override string EngineName => "orleans";
+
+    /// <inheritdoc/>
+    public override PeerSecurityOptions PeerSecurity => Engine.Store.Security;
+
+    /// <inheritdoc/>
+    public override EncryptionOptions Encryption => Engine.Store.Encryption;
 }

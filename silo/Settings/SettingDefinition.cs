@@ -26,6 +26,12 @@ internal sealed record SettingDefinition(string Name, string Placeholder, string
     /// <summary>Whether each entry has the form <c>NAME=VALUE</c>.</summary>
     public bool IsMap => IsList && Placeholder.Contains('=', StringComparison.Ordinal);
 
+    /// <summary>Whether the value names files or folders.</summary>
+    public bool HasPaths => Placeholder.Split(',', '=').Any(static part => part is "FILE" or "DIR" or "PLACE");
+
+    /// <summary>Whether the value may contain a password or key, and must not be printed.</summary>
+    public bool IsSecret => Placeholder.Split(':', '[').Any(static part => part is "SECRET" or "CONNECTION" or "COMMAND");
+
     private static string FlagOf(string name)
     {
         var flag = new StringBuilder("-");

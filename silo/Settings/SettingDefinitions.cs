@@ -156,7 +156,7 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition OtlpEndpoint = new(
         "OtlpEndpoint", "URL", "Export traces to this OTLP receiver, such as http://127.0.0.1:4318. Default: OTEL_EXPORTER_OTLP_ENDPOINT, or no tracing.");
     public static readonly SettingDefinition Config = new(
-        "Config", "FILE", "A settings file in the format of appsettings.json. It overrides appsettings.json.");
+        "Config", "FILE", "A settings file in the format of appsettings.json. It overrides appsettings.json. In its paths, {config} is its own folder.");
     public static readonly SettingDefinition LogFormat = new(
         "LogFormat", "FORMAT", "The log format: text, or json for one JSON object per line. Default: text.");
     public static readonly SettingDefinition LogLevel = new(

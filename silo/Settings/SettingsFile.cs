@@ -10,6 +10,7 @@ namespace OrleansStore.Silo.Settings;
 internal static class SettingsFile
 {
     private const string Section = "OrleansStore";
+    private const string FolderPlaceholder = "{config}";
     private const int MaxFileBytes = 1024 * 1024;
 
     // These standard sections of .NET have members with the names of our settings.
@@ -127,11 +128,11 @@ internal static class SettingsFile
             }
             else if (EntriesOf(property.Value, definition) is { } entries)
             {
-                AddEntries(path, definition, entries, settings);
+                AddEntries(path, definition, Array.ConvertAll(entries, entry => ExpandFolder(path, definition, entry)), settings);
             }
             else if (TextOf(property.Value) is { } text)
             {
-                settings.Add(definition, new SettingValue(text, $"{Section}:{definition.Name}"));
+                settings.Add(definition, new SettingValue(ExpandFolder(path, definition, text), $"{Section}:{definition.Name}") { File = path });
             }
             else
             {
@@ -139,6 +140,10 @@ internal static class SettingsFile
             }
         }
     }
+
+    // A relative path starts at the current folder, so a file needs the placeholder to name the files beside it.
+    private static string ExpandFolder(string path, SettingDefinition definition, string text) =>
+        definition.HasPaths ? text.Replace(FolderPlaceholder, Path.GetDirectoryName(Path.GetFullPath(path)), StringComparison.Ordinal) : text;
 
     // Editors and shells of Windows begin files with a byte-order mark, and write some as UTF-16.
     private static ReadOnlyMemory<byte> ToUtf8(byte[] file) => file switch
@@ -157,7 +162,7 @@ internal static class SettingsFile
         }
         else if (entries.Length > 0)
         {
-            settings.Add(definition, new SettingValue(string.Join(',', entries), $"{Section}:{definition.Name}"));
+            settings.Add(definition, new SettingValue(string.Join(',', entries), $"{Section}:{definition.Name}") { File = path });
         }
     }
 

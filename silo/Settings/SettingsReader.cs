@@ -33,7 +33,8 @@ internal static class SettingsReader
         SettingsFile.Read(file, raw);
         var settings = new SettingsBinder(raw).Bind() with { Tracing = TracingBinder.Bind(raw, variables) };
         var reading = raw.Errors.Count == 0 ? new SettingsReading(settings, null, null) : new SettingsReading(null, Complain(raw.Errors), null);
-        return reading with { Warnings = raw.Warnings, LacksFile = raw.LacksFile };
+        var report = raw.Errors.Count == 0 && arguments.Contains(CommandLine.CheckFlag) ? SettingsReport.Create(raw, settings) : null;
+        return reading with { Report = report, Warnings = raw.Warnings, LacksFile = raw.LacksFile };
     }
 
     private static string Complain(List<string> errors) => errors.Count == 1

@@ -6,6 +6,9 @@ namespace OrleansStore.Silo.Settings;
 /// <param name="Information">The help or version text, if it was requested.</param>
 internal sealed record SettingsReading(SiloSettings? Settings, string? Complaint, string? Information)
 {
+    /// <summary>The description of valid settings, if <c>--check</c> requested it in place of a start.</summary>
+    public string? Report { get; init; }
+
     /// <inheritdoc cref="RawSettings.Warnings"/>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

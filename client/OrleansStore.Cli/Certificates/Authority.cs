@@ -10,6 +10,7 @@ internal sealed class Authority : IDisposable
     private static readonly Oid ServerRole = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid ClientRole = new("1.3.6.1.5.5.7.3.2");
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(3660);
+    private static readonly string[] Loopback = ["localhost", "127.0.0.1", "::1"];
 
     // The clock of another machine may be behind.
     private static readonly TimeSpan Backdating = TimeSpan.FromHours(1);
@@ -77,6 +78,10 @@ internal sealed class Authority : IDisposable
         using var certificate = request.Create(_certificate, start > first ? start : first, end < last ? end : last, RandomNumberGenerator.GetBytes(16));
         return new PemPair(certificate, key);
     }
+
+    /// <summary>Issues the HTTP certificate of a server, for the given hosts and those of loopback.</summary>
+    public PemPair IssueForServer(IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime) =>
+        Issue("OrleansStore server", [.. hosts.Union(Loopback, StringComparer.OrdinalIgnoreCase)], CertificateUse.Server, now, lifetime);
 
     public void Dispose() => _certificate.Dispose();
 

@@ -7,10 +7,8 @@ namespace OrleansStore.Cli.Certificates;
 /// <remarks>Peers have their own authority, because the holder of any certificate that it signs is part of the store.</remarks>
 internal sealed class CertificateFolder(string folder, DateTimeOffset now, TimeSpan lifetime) : IDisposable
 {
-    private const string HttpAuthority = "ca";
-    private const string PeerAuthority = "peer-ca";
-
-    private static readonly string[] Loopback = ["localhost", "127.0.0.1", "::1"];
+    public const string HttpAuthority = "ca";
+    public const string PeerAuthority = "peer-ca";
 
     private readonly Dictionary<string, Authority> _authorities = [];
     private readonly List<(string Path, string Text)> _files = [];
@@ -30,8 +28,7 @@ internal sealed class CertificateFolder(string folder, DateTimeOffset now, TimeS
     /// <param name="hosts">The names and addresses that clients use, in addition to those of loopback.</param>
     public string[] AddServer(string prefix, IReadOnlyList<string> datacenters, IEnumerable<string> hosts)
     {
-        string[] names = [.. hosts.Concat(Loopback).Distinct(StringComparer.OrdinalIgnoreCase)];
-        var http = Add($"{prefix}http", Find(HttpAuthority, "HTTP").Issue("OrleansStore server", names, CertificateUse.Server, now, lifetime));
+        var http = Add($"{prefix}http", Find(HttpAuthority, "HTTP").IssueForServer(hosts, now, lifetime));
         var peer = Add($"{prefix}peer", Find(PeerAuthority, "peer").Issue(datacenters[0], datacenters, CertificateUse.Peer, now, lifetime));
         return
         [

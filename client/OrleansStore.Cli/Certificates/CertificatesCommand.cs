@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using System.Text.Json.Serialization;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Options;
@@ -11,10 +10,6 @@ namespace OrleansStore.Cli.Certificates;
 /// <summary><c>ostore certificates</c></summary>
 internal sealed class CertificatesCommand : CliCommand
 {
-    // The limit of a common name (RFC 5280), less one to match the limit of datacenter names.
-    private const int MaxNameLength = 63;
-    private const int MaxHostLength = 253;
-
     private readonly Argument<string> _folder = new("folder") { Description = "Where to write the files. It is created if necessary." };
 
     private readonly Option<string[]> _datacenters = NewOption.Texts(
@@ -22,17 +17,13 @@ internal sealed class CertificatesCommand : CliCommand
 
     private readonly Option<string[]> _clients = NewOption.Texts("--client", "NAME", "Make a client certificate with this name.");
 
-    private readonly DefaultedOption<TimeSpan> _lifetime = new(
-        "--valid-for", "TIME", "How long the certificates are valid.", TimeSpan.FromDays(365), "365d", NewOption.Parser<TimeSpan?>(
-            "--valid-for",
-            "a time from 1s to 3650d",
-            static text => DurationOption.TryParse(text, out var time) && time.TotalSeconds >= 1 && time.TotalDays <= 3650 ? time : null));
+    private readonly DefaultedOption<TimeSpan> _lifetime = CertificateOptions.Lifetime();
 
     public CertificatesCommand(CommandRunner runner)
         : base(
             runner,
             "certificates",
-            "Makes TLS certificates for trying things out, and prints the flags that use them.\n"
+            "Makes TLS certificates, and prints the flags that use them. For a new store, use `ostore init`.\n"
                 + "Without options, they are for three datacenters in one process on this machine. All HTTP certificates are also valid for localhost. "
                 + "A later run adds certificates of the same authorities. It never overwrites a file, and exits with 4 instead.",
             "ostore certificates tls",
@@ -46,10 +37,10 @@ internal sealed class CertificatesCommand : CliCommand
 
     protected override Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var datacenters = (arguments.GetValue(_datacenters) ?? []).Select(ParseDatacenter).ToList();
+        var datacenters = CertificateOptions.ReadHosts(arguments, _datacenters);
         var clients = arguments.GetValue(_clients) ?? [];
-        CheckNames(_datacenters, datacenters.Select(static each => each.Name), "-_");
-        CheckNames(_clients, clients, "-_.@");
+        CertificateOptions.CheckNames(_datacenters, datacenters.Select(static each => each.Name), "-_");
+        CertificateOptions.CheckNames(_clients, clients, "-_.@");
         var path = arguments.GetValue(_folder) is { Length: > 0 } given ? given : throw new UsageException("The name of the folder is empty.");
         using var folder = new CertificateFolder(path, session.Host.Time.GetUtcNow(), _lifetime.Read(arguments));
 
@@ -78,41 +69,6 @@ internal sealed class CertificatesCommand : CliCommand
         {
             yield return $"Flags for ostore or curl as {name}, after `ostore access credential create USER --certificate {name}`:";
             yield return $"  {string.Join(' ', flags.Select(ShellText.Quote))}";
-        }
-    }
-
-    private static (string Name, string[] Hosts) ParseDatacenter(string text)
-    {
-        var parts = text.Split('=', 2);
-        string[] hosts = parts is [_, var list] ? [.. list.Split(',', StringSplitOptions.TrimEntries).Select(static host => host.Trim('[', ']'))] : [];
-        return Array.Find(hosts, static host => !IsHost(host)) is { } invalid
-            ? throw new UsageException($"--datacenter {parts[0]} has the invalid host '{invalid}'. Give DNS names or IP addresses, without scheme or port.")
-            : (parts[0], hosts);
-    }
-
-    private static bool IsHost(string host) => IPAddress.TryParse(host, out var address)
-        ? !host.Contains(']', StringComparison.Ordinal) && (host.Contains(':', StringComparison.Ordinal) || address.ToString() == host)
-        : host.Length <= MaxHostLength && !host.EndsWith('.')
-            && Uri.CheckHostName(host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host) == UriHostNameType.Dns;
-
-    // The names become parts of file names.
-    private static void CheckNames(Option option, IEnumerable<string> names, string punctuation)
-    {
-        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var name in names)
-        {
-            if (name.Length is 0 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
-                || !name.All(each => char.IsAsciiLetterOrDigit(each) || punctuation.Contains(each, StringComparison.Ordinal)))
-            {
-                throw new UsageException(
-                    $"{option.Name} has the invalid name '{name}'. A name has 1 to {MaxNameLength} ASCII letters, digits and {punctuation}, " +
-                    "and starts with a letter or digit. Repeat the option for each name.");
-            }
-
-            if (!seen.Add(name))
-            {
-                throw new UsageException($"{option.Name} names {name} twice.");
-            }
         }
     }
 }

@@ -24,8 +24,9 @@ internal static class SiloLocation
             return File.Exists(given) ? Path.GetFullPath(given) : throw new UsageException($"--silo is '{given}'; there is no such file.");
         }
 
-        var beside = Path.Combine(toolFolder, FileName);
-        return File.Exists(beside) ? beside : FindInstalled(toolFolder) ?? FindBuilt(toolFolder) ?? FindCommand(searchPath) ?? throw new UsageException(
+        // The executable comes first, because the machine of a self-contained release may have no dotnet to run the assembly.
+        var beside = Array.Find([Path.Combine(toolFolder, Command), Path.Combine(toolFolder, FileName)], File.Exists);
+        return beside ?? FindInstalled(toolFolder) ?? FindBuilt(toolFolder) ?? FindCommand(searchPath) ?? throw new UsageException(
             "No server was found. Install the tool OrleansStore.Server, build it with `dotnet build silo`, "
             + $"name it with --silo PATH ({FileName} or the executable), or name a running store with --endpoints.");
     }

@@ -9,6 +9,10 @@ namespace OrleansStore.Client.Tests.Guides;
 /// <param name="Output">The <c>text</c> block that follows it, or null.</param>
 internal sealed partial record GuideExample(int Line, string Language, string Code, string? Output)
 {
+    /// <summary>Reads the examples of a page, whose path is relative to the repository.</summary>
+    public static async Task<List<GuideExample>> ReadAsync(string page) =>
+        Parse((await File.ReadAllTextAsync(Repository.PathOf(page))).ReplaceLineEndings("\n"));
+
     /// <summary>Leaves out <c>console</c> blocks, and blocks with the word <c>fragment</c> after their language. Those cannot run as written.</summary>
     /// <remarks>A block with <c>file=NAME</c> after its language is appended to that file.</remarks>
     public static List<GuideExample> Parse(string markdown)

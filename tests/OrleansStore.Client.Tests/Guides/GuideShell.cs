@@ -15,6 +15,9 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 
         """;
 
+    private const string DefaultPorts = " --http-port 5101 --gateway-port 5201 --silo-port 5301";
+    private const string RunAsNobody = "chown -R 65534 . && HOME=$PWD exec setpriv --reuid 65534 --regid 65534 --clear-groups bash guide.sh";
+
     // Older releases of the AWS CLI ignore the variable, and would call Amazon.
     private const string PinAwsEndpoint = "aws() { command aws --endpoint-url \"${AWS_ENDPOINT_URL:?}\" \"$@\"; }\n";
 
@@ -27,8 +30,13 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
     // The pages use the ports 510x, 520x and 530x. Each of the three groups is moved to a free group of ten.
     private readonly int _firstGroup = (FreePorts.Take(40) + 9) / 10;
 
-    /// <summary>Returns what each example has printed. A command that fails stops the run and fails the test.</summary>
-    public async Task<string[]> RunAsync(IReadOnlyList<GuideExample> examples)
+    public string Folder => _folder.Path;
+
+    /// <summary>Whether the examples unpack the commands from a release in <see cref="Folder"/>. They then run without privileges.</summary>
+    public bool UsesRelease { get; init; }
+
+    /// <summary>Fails the test if a command fails, or if an example prints something other than the page says.</summary>
+    public async Task CheckAsync(IReadOnlyList<GuideExample> examples)
     {
         var script = new StringBuilder("set -e -o pipefail\ntrap 'set +e; kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n").Append(PinAwsEndpoint);
         if (!examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
@@ -38,18 +46,19 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 
         foreach (var example in examples)
         {
-            var code = MovePorts(example.Code);
+            var code = MovePorts(example.Code.Replace("ostore init", $"ostore init{DefaultPorts}", StringComparison.Ordinal));
             var commands = example.Language == "sh" ? code : $"dotnet '{await ExampleCompiler.CompileAsync(code, PathOf($"program-{example.Line}"))}'\n";
             script.Append($"{{\n{commands}}} > '{OutputOf(example)}' 2>&1\n");
         }
 
-        await InstallCommandsAsync();
+        await (UsesRelease ? InstallAsync("dotnet", "echo A release must not need dotnet.; exit 1") : InstallCommandsAsync());
         await File.WriteAllTextAsync(PathOf("guide.sh"), script.ToString());
         var failure = await RunScriptAsync();
         var started = examples.TakeWhile(example => File.Exists(OutputOf(example))).ToList();
         var printed = await Task.WhenAll(started.Select(example => File.ReadAllTextAsync(OutputOf(example))));
         Assert.True(failure is null, $"The example in line {started.LastOrDefault()?.Line} {failure}:\n{printed.LastOrDefault()}\n{ReadLogs()}");
-        return printed;
+        Assert.Equal(examples.Count, printed.Length);
+        Assert.All(examples.Zip(printed), run => Assert.True(run.First.Accepts(run.Second), $"The example in line {run.First.Line} printed:\n{run.Second}"));
     }
 
     public void Dispose() => _folder.Dispose();
@@ -57,9 +66,9 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
     private async Task InstallCommandsAsync()
     {
         var server = $"dotnet '{BuiltFiles.Output("silo", "OrleansStore.Silo")}'";
-        var ports = MovePorts(" --http-port 5101 --gateway-port 5201 --silo-port 5301");
+        var ports = MovePorts(DefaultPorts);
         await InstallAsync("ostore", $"exec dotnet '{BuiltFiles.Output("client/OrleansStore.Cli", "ostore")}' \"$@\"");
-        await InstallAsync("ostore-server", $"[ \"$1\" = --datacenter ] || set --{ports} \"$@\"\nexec {server} \"$@\"");
+        await InstallAsync("ostore-server", $"[ \"$1\" = --datacenter ] || [ \"$1\" = --config ] || set --{ports} \"$@\"\nexec {server} \"$@\"");
     }
 
     private async Task InstallAsync(string name, string commands)
@@ -75,7 +84,10 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
     /// <summary>Returns how the script failed, or null.</summary>
     private async Task<string?> RunScriptAsync()
     {
-        var start = new ProcessStartInfo("bash", ["guide.sh"]) { WorkingDirectory = _folder.Path };
+        var start = new ProcessStartInfo("bash", UsesRelease && Environment.IsPrivilegedProcess ? ["-c", RunAsNobody] : ["guide.sh"])
+        {
+            WorkingDirectory = _folder.Path,
+        };
         start.Environment["PATH"] = PathOf("tools") + Path.PathSeparator + start.Environment["PATH"];
         start.Environment["OSTORE_ENDPOINTS"] = MovePorts("http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103");
         start.Environment["no_proxy"] = "127.0.0.1,localhost";

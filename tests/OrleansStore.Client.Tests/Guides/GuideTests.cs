@@ -60,14 +60,11 @@ public sealed class GuideTests
 
     private static async Task RunAsync(string page, TimeSpan timeout, params GuideExample[] preparations)
     {
-        var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(Repository.Root, page))).ReplaceLineEndings("\n"));
+        var examples = await GuideExample.ReadAsync(page);
         Assert.Contains(examples, example => example.Output is not null);
         examples.InsertRange(0, preparations);
         using var shell = new GuideShell(timeout);
 
-        var printed = await shell.RunAsync(examples);
-
-        Assert.Equal(examples.Count, printed.Length);
-        Assert.All(examples.Zip(printed), run => Assert.True(run.First.Accepts(run.Second), $"The example in line {run.First.Line} printed:\n{run.Second}"));
+        await shell.CheckAsync(examples);
     }
 }

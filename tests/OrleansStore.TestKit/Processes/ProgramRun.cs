@@ -16,16 +16,20 @@ internal sealed class ProgramRun : IAsyncDisposable
     }
 
     /// <summary>Runs a program to its end, and fails the test with its output unless it succeeds.</summary>
-    public static async Task SucceedAsync(string folder, string program, params string[] arguments)
+    public static Task SucceedAsync(string folder, string program, params string[] arguments) =>
+        SucceedAsync(TimeSpan.FromMinutes(2), folder, program, arguments);
+
+    /// <inheritdoc cref="SucceedAsync(string, string, string[])"/>
+    public static async Task SucceedAsync(TimeSpan timeout, string folder, string program, params string[] arguments)
     {
         await using var run = new ProgramRun(folder, program, arguments);
-        await run._process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+        await run._process.WaitForExitAsync().WaitAsync(timeout);
         Assert.True(run._process.ExitCode == 0, string.Concat(await run._output));
     }
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
+        _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync();
         await _output;
         _process.Dispose();

@@ -1,0 +1,13 @@
+namespace OrleansStore.Cli.Setup;
+
+/// <summary>The options of the first run of <c>ostore init</c> that later runs inherit.</summary>
+/// <param name="FirstPorts">The ports of the first server on each machine.</param>
+/// <param name="BackupTargets">The entries of the server's <c>--backup-target</c>.</param>
+internal sealed record StoreDefaults(Dictionary<PortKind, int> FirstPorts, string[] BackupTargets)
+{
+    public static StoreDefaults Initial => new(new() { [PortKind.Http] = 5101, [PortKind.Gateway] = 5201, [PortKind.Silo] = 5301 }, []);
+
+    /// <summary>Whether the ports are valid, and include those that every server needs.</summary>
+    public static bool AreComplete(Dictionary<PortKind, int> ports) =>
+        Initial.FirstPorts.Keys.All(ports.ContainsKey) && ports.All(static port => Enum.IsDefined(port.Key) && port.Value is > 0 and <= ushort.MaxValue);
+}

@@ -1,0 +1,140 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Datacenters.Links;
+
+namespace OrleansStore.Cli.Tests.Security;
+
+[Trait("Category", "Unit")]
+public sealed class InitTests : IDisposable
+{
+    private const string Two = "--datacenter dc1=10.0.1.1 --datacenter dc2=10.0.2.1";
+
+    private readonly TestFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Servers_GetTheirOwnMasterKeys_AndShareTheOtherSecrets_InPrivateFiles()
+    {
+        var result = (await RunAsync(Two)).Ends(ExitCode.Ok);
+
+        var token = Read("admin/token").Trim();
+        Assert.DoesNotContain(token, result.Output, StringComparison.Ordinal);
+        Assert.Equal($"{TokenHash.Of(token)}\n", Read("dc2/root-token"));
+        Assert.NotEqual(Read("dc1/master.key"), Read("dc2/master.key"));
+        Assert.Equal(Read("dc1/backup.key"), Read("dc2/backup.key"));
+        Assert.Equal("on", Setting("dc1", "Access"));
+        Assert.Single(Snapshot(), file => file.Text == Read("authority/peer-ca.key"));
+        Assert.All(Snapshot(), static file =>
+            Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(file.Path) == (UnixFileMode.UserRead | UnixFileMode.UserWrite)));
+    }
+
+    [Fact]
+    public async Task Ports_Differ_OnlyOnTheSameMachine()
+    {
+        (await RunAsync("--datacenter a=10.0.1.1 --datacenter b=b.example,10.0.1.1 --datacenter c=[fd00::1] --s3-port 5102")).Ends(ExitCode.Ok);
+
+        Assert.Equal(("10.0.1.1:5101", "10.0.1.1:5102"), (Setting("a", "Http"), Setting("a", "S3")));
+        Assert.Equal(("10.0.1.1:5103", "10.0.1.1:5104"), (Setting("b", "Http"), Setting("b", "S3")));
+        Assert.Equal("b=b.example:5202,c=[fd00::1]:5201", Setting("a", "Remotes"));
+        using var certificate = X509Certificate2.CreateFromPem(Read("b/http.pem"));
+        Assert.True(certificate.MatchesHostname(new Uri(Setting("b", "PublicHttp")).Host));
+    }
+
+    [Fact]
+    public async Task LaterRuns_NeedOnlyTheAuthority_AndChangeNoFile()
+    {
+        (await RunAsync($"{Two} --postgres Database={{datacenter}} --http-port 443 --backup-target main=s3://backups")).Ends(ExitCode.Ok);
+        var masterKey = Read("dc1/master.key");
+        Directory.Delete(_folder.Child("dc1"), recursive: true);
+        var before = Snapshot();
+
+        var silo = (await RunAsync("--silo dc1=10.0.1.2")).Ends(ExitCode.Ok);
+        (await RunAsync("--datacenter dc3=10.0.2.1 --join ticket")).Ends(ExitCode.Ok);
+
+        Assert.Superset(before, Snapshot());
+        Assert.Contains("dc1=10.0.1.2:5201", silo.Output, StringComparison.Ordinal);
+        Assert.Equal((masterKey, "Database={datacenter}"), (Read("dc1.2/master.key"), Setting("dc1.2", "Postgres")));
+        Assert.Equal(("10.0.2.1:444", "main=s3://backups", "ticket"), (Setting("dc3", "Http"), Setting("dc3", "BackupTarget"), Setting("dc3", "Join")));
+        Assert.Equal("dc1=10.0.1.1:5201,dc1=10.0.1.2:5201,dc2=10.0.2.1:5201", Setting("dc3", "Remotes"));
+        Assert.False(File.Exists(_folder.Child("dc3/root-token")));
+        Assert.Equal(Read("dc2/peer-ca.pem"), Read("dc3/peer-ca.pem"));
+        using var peer = X509Certificate2.CreateFromPem(Read("dc1.2/peer.pem"));
+        Assert.Null(PeerCredentials.FindNameMismatch(peer, "dc1"));
+    }
+
+    [Theory]
+    [InlineData("", "Name the datacenters")]
+    [InlineData("--datacenter dc1", "needs the host")]
+    [InlineData("--datacenter dc1=0.0.0.0", "without a wildcard")]
+    [InlineData("--datacenter dc1=10.0.1.1:5101", "without scheme or port")]
+    [InlineData("--datacenter a/b=10.0.1.1", "invalid name")]
+    [InlineData("--datacenter Admin=10.0.1.1", "another folder of that name")]
+    [InlineData($"{Two} --datacenter dc3=localhost", "loopback")]
+    [InlineData($"{Two} --datacenter dc3=10.0.1.1 --http-port 65535", "no port left")]
+    [InlineData($"{Two} --silo dc1=10.0.1.2", "--postgres")]
+    [InlineData($"{Two} --silo dc9=10.0.1.2", "no datacenter dc9")]
+    [InlineData($"{Two} --postgres Database=one", "its own database")]
+    [InlineData($"{Two} --join ticket", "for a new store")]
+    [InlineData($"{Two} --backup-target backups", "NAME=file:DIR")]
+    public Task FirstRun_WritesNothing_AfterAMistake(string arguments, string message) => RefusesAsync(arguments, ExitCode.Usage, message);
+
+    [Fact]
+    public async Task LaterRun_WritesNothing_AfterAMistake()
+    {
+        (await RunAsync(Two)).Ends(ExitCode.Ok);
+        Directory.Move(_folder.Child("dc2"), _folder.Child("dc3"));
+        await File.WriteAllTextAsync(_folder.Child("dc4"), "This file is in the way of a folder.");
+
+        await RefusesAsync(Two, ExitCode.PreconditionFailed, "dc1 already exists");
+        await RefusesAsync("--datacenter dc3=10.0.1.1", ExitCode.Usage, "ostore datacenter add dc3 --address 10.0.1.1:5202");
+        await RefusesAsync("--datacenter dc3=10.0.3.1 --join ticket", ExitCode.PreconditionFailed, "http.key already exists");
+        await RefusesAsync("--datacenter dc4=10.0.4.1 --join ticket", ExitCode.Failed, "dc4");
+    }
+
+    [Fact]
+    public async Task FailedWrite_RemovesTheFilesBeforeIt()
+    {
+        await File.WriteAllTextAsync(_folder.Child("dc2"), "This file is in the way of a folder.");
+
+        await RefusesAsync(Two, ExitCode.Failed, "dc2");
+    }
+
+    [Fact]
+    public async Task SavedServer_IsRefused_IfAnyMemberIsMissing()
+    {
+        const string Saved = "authority/dc1.server.json";
+        (await RunAsync(Two)).Ends(ExitCode.Ok);
+        var complete = JsonNode.Parse(Read(Saved))!.AsObject();
+        foreach (var (name, _) in complete)
+        {
+            var damaged = complete.DeepClone().AsObject();
+            damaged.Remove(name);
+            await File.WriteAllTextAsync(_folder.Child(Saved), damaged.ToJsonString());
+
+            await RefusesAsync("--datacenter dc3=10.0.3.1 --join ticket", ExitCode.Usage, "dc1.server.json is damaged");
+        }
+    }
+
+    private async Task RefusesAsync(string arguments, ExitCode exit, string message)
+    {
+        var before = Snapshot();
+        Assert.Contains(message, (await RunAsync(arguments)).Ends(exit).Error, StringComparison.Ordinal);
+        Assert.Equal(before, Snapshot());
+    }
+
+    private Task<CliResult> RunAsync(string arguments) =>
+        new Ostore(new Uri("https://127.0.0.1:1")).RunAsync(["init", _folder.Path, .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+
+    private string Read(string name) => File.ReadAllText(_folder.Child(name));
+
+    private string Setting(string server, string name)
+    {
+        var value = JsonNode.Parse(Read($"{server}/settings.json"))!["OrleansStore"]![name]!;
+        return value is JsonArray entries ? string.Join(',', entries) : value.ToString();
+    }
+
+    private HashSet<(string Path, string Text)> Snapshot() =>
+        [.. Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories).Select(static path => (path, File.ReadAllText(path)))];
+}
