@@ -120,7 +120,7 @@ public sealed class InitTests : IDisposable
     private async Task RefusesAsync(string arguments, ExitCode exit, string message)
     {
         var before = Snapshot();
-        Assert.Contains(message, (await RunAsync(arguments)).Ends(exit).Error, StringComparison.Ordinal);
+        Assert.Contains(message, (await RunAsync(arguments)).Ends(exit).Errors, StringComparison.Ordinal);
         Assert.Equal(before, Snapshot());
     }
 
