@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>The tool as a process whose output goes into pipes and files.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PipeTests
 {
     // One page fills the output buffer of an export.

@@ -6,7 +6,7 @@ using OrleansStore.Client.Analyzers;
 namespace OrleansStore.Client.Tests;
 
 /// <summary>The compiler says so where nobody looks at what became of a write.</summary>
-[Trait("Category", "Unit")]
+[Trait("Category", "Slow")]
 public sealed class IgnoredOutcomeAnalyzerTests
 {
     private static readonly MetadataReference[] References =

@@ -1,7 +1,7 @@
 namespace OrleansStore.Client.Tests;
 
 /// <summary>The samples run, as programs, against a real store, and say what they should.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SampleTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     [Theory]

@@ -8,7 +8,7 @@ public sealed class TransactTests(StoreFixture real) : IDisposable, IClassFixtur
 
     public void Dispose() => _store.Dispose();
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Transact_SaysSo_WhenOthersAreAlwaysFaster()
     {
         var rounds = 0;

@@ -63,7 +63,7 @@ public sealed class TransactionCostTests(ReplicatedStoreFixture real, ITestOutpu
     }
 
     // Whoever comes first gets it, so that nobody waits for ever.
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task EverybodyGetsThrough_WhenAllWantTheSameTwoKeys()
     {
         const int Callers = 16;

@@ -7,7 +7,7 @@ using System.Text.Json;
 namespace OrleansStore.Integration;
 
 /// <summary>This release opens the data folders of all earlier ones and finds every byte.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class StoredDataTests : IDisposable
 {
     // Of the 1,000 records that the default keyspace has in the data of every release.

@@ -75,7 +75,7 @@ public sealed class ConfigurationFuzzTests : IDisposable
         Assert.InRange(accepted, Runs / 50, Runs * 9 / 10);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public void File_IsReadOrRefused_WhateverItsBytesAre()
     {
         var accepted = 0;

@@ -6,7 +6,7 @@ using OrleansStore.Client;
 namespace OrleansStore.Cli.Tests.Bench;
 
 /// <summary>bench as it is typed: against a real store, and against servers that fail.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     private static readonly string[] Percentiles = ["p50", "p90", "p99", "p999", "max"];

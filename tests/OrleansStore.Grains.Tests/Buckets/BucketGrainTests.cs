@@ -7,7 +7,7 @@ using OrleansStore.Service.Replicas;
 namespace OrleansStore.Grains.Tests.Buckets;
 
 /// <summary>A replica is in memory exactly while its grain is active.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class BucketGrainTests
 {
     [Fact]
