@@ -115,7 +115,7 @@ internal sealed record KvOperation(string Verb, byte[] Key)
         return (Verb, failure.Count) switch
         {
             _ when failure.Outcome == StepOutcome.TooLarge => $"the transaction reads more than {OrderedTransaction.MaxResultBytes} bytes",
-            _ when LacksSession(failure) => $"invalid session \"{Session}\"",
+            _ when LacksSession(failure) => Session is null ? "missing session" : $"invalid session \"{Session}\"",
             (Lock, IsFree) => $"failed to lock key {key}, lock is already held",
             (Lock, _) => $"failed to lock key {key} due to lock delay",
             (Unlock, _) => $"failed to unlock key {key}, lock isn't held, or is held by another session",

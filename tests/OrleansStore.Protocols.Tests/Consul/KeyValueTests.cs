@@ -108,7 +108,7 @@ public sealed class KeyValueTests(ConsulFixture store) : IClassFixture<ConsulFix
     [InlineData("PUT", "kv/refused?ns=team", "v", 400, "namespaces")]
     [InlineData("PUT", "kv/refused?dc=elsewhere", "v", 500, "No path to datacenter")]
     [InlineData("PUT", "kv/refused?cas=", "v", 400, "Invalid cas")]
-    [InlineData("PUT", "kv/refused?acquire=", "v", 500, "invalid session")]
+    [InlineData("PUT", "kv/refused?acquire=", "v", 500, "missing session")]
     [InlineData("PUT", "kv/refused?flags=-1", "v", 400, "Invalid flags")]
     [InlineData("DELETE", "kv/", null, 400, "Missing key name")]
     [InlineData("DELETE", "kv/?recurse&cas=1", null, 400, "Conflicting flags")]
