@@ -5,11 +5,10 @@ import { badge, muted, table } from '../ui/widgets.js';
 
 const COLUMNS = [
   ['Datacenter', ({ datacenter, silo }) => [h('strong', {}, datacenter), silo !== datacenter && muted(` ${silo}`)]],
-  ['Worker', worker => worker.name],
+  ['Worker and last error', ({ name, lastError, lastFailure }) => [name, lastError && h('div', {}, muted(time(lastFailure)), ' ', code(lastError))], 'main'],
   ['State', worker => (worker.consecutiveFailures > 0 ? badge('warning', 'failing') : badge('good', worker.running > 0 ? 'running' : 'idle'))],
   ['Last success', worker => (worker.lastSuccess ? time(worker.lastSuccess) : muted('none')), 'wide'],
   ['Failures', worker => number(worker.failures), 'wide.number'],
-  ['Last error', worker => (worker.lastError ? [muted(time(worker.lastFailure)), ' ', worker.lastError] : muted('none'))],
 ];
 
 export function drawWorkers({ silos }, showsAll) {
