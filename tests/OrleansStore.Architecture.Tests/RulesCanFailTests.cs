@@ -144,7 +144,8 @@ public sealed class RulesCanFailTests
     [InlineData("/// a (invariant 5).", 1)]
     public void InvariantRule_RefusesNamesThatTheDesignLacks(string code, int errors) => Assert.Equal(
         errors,
-        DocumentRules.CheckInvariants([File("src/A/A.cs", code), File("infra/docs/design/README.md", "| name | rule |\n|---|---|\n| exactly once | a |\n")]).Count());
+        DocumentRules.CheckInvariants([File("src/A/A.cs", code), File("infra/docs/design/README.md", "| name | rule |\n|---|---|\n| exactly once | a |\n")])
+            .Count());
 
     [Theory]
     [InlineData("src/OrleansStore.Service/A.cs", "FrozenSet<string> a;", 1)]

@@ -39,6 +39,6 @@ public sealed class PairDatabaseTests
         Assert.Equal(0, pairs.Log.Count("restored from an older copy"));
     }
 
-    private static Task UntilAllAsync(string condition, Func<int, Task<bool>> check) => Until.TrueAsync(
+    private static Task<TimeSpan> UntilAllAsync(string condition, Func<int, Task<bool>> check) => Until.TrueAsync(
         condition, async () => !(await Task.WhenAll(Enumerable.Range(0, SiloPairs.Datacenters).Select(check))).Contains(false), seconds: 60);
 }

@@ -145,7 +145,7 @@ public sealed class ServerConnectionTests
         await server.Host.AwaitMetricAsync("""orleansstore_http_answer_bytes{datacenter="overtaken"} 0""");
     }
 
-    private static Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> check) => Until.TrueAsync("the server has acted", () =>
+    private static Task<TimeSpan> AdvanceUntilAsync(FakeTimeProvider time, Func<bool> check) => Until.TrueAsync("the server has acted", () =>
     {
         time.Advance(ServerConnection.IdleInterval);
         return check();

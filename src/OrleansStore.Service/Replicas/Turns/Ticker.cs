@@ -1,4 +1,3 @@
-using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Turns;
