@@ -12,6 +12,9 @@ public interface IReplicaStorage : IAsyncDisposable
     /// <summary>The snapshots.</summary>
     ISnapshotStore Snapshots { get; }
 
+    /// <summary>The tables. If it is null, the buckets stay in memory.</summary>
+    internal Tables.ITableStore? Tables => null;
+
     /// <summary>The failure that stopped the storage, or null while it works. Once set, it never changes (invariant "a failed fsync is final").</summary>
     StoreException? Failure { get; }
 

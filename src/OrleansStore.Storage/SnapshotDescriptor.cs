@@ -7,4 +7,8 @@ namespace OrleansStore.Storage;
 /// <param name="Revision">The bucket's revision as of the snapshot.</param>
 /// <param name="Metadata">Index, term and configuration as of the snapshot.</param>
 /// <param name="SizeBytes">The length in its stored form, which is also what is sent to other datacenters.</param>
-public sealed record SnapshotDescriptor(BucketId Bucket, Revision Revision, SnapshotMetadata Metadata, long SizeBytes);
+public sealed record SnapshotDescriptor(BucketId Bucket, Revision Revision, SnapshotMetadata Metadata, long SizeBytes)
+{
+    /// <summary>The mark of the tables that hold the rest of the state, or 0 if the snapshot holds all of it. Only the latter kind is sent as it is.</summary>
+    internal ulong TableMark { get; init; }
+}

@@ -1,0 +1,42 @@
+namespace OrleansStore.Tables;
+
+/// <summary>Builds the caller's form of an entry. The spans are valid only during the call.</summary>
+internal delegate byte[] EntryDecoder(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+
+/// <summary>An immutable ordered map that consists of sorted tables on disk. Safe for concurrent use.</summary>
+/// <remarks>
+/// <para>The first byte of a key is its section. Cursors and counts stay within one section.</para>
+/// <para>
+/// Reads block, and need a pin. They throw <see cref="CorruptionException"/> if a table is damaged, and a transient <see cref="StoreException"/> if it cannot
+/// be read now. A failed read is never a result.
+/// </para>
+/// </remarks>
+internal interface ITableSet
+{
+    /// <summary>Names the content among all that its bucket has had in this storage. It is never 0, and merges do not change it.</summary>
+    ulong Mark { get; }
+
+    /// <summary>Whether reads that miss the cache have lately waited for a device, so that they are worth moving to another thread.</summary>
+    bool IsSlow { get; }
+
+    /// <summary>Returns the decoded entry of a key, or null if there is none.</summary>
+    byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode);
+
+    /// <summary>Whether <see cref="Find"/> could answer from the cache alone. It reads nothing.</summary>
+    bool IsCached(ReadOnlySpan<byte> key);
+
+    /// <summary>Returns a cursor before the first entry that is not below a key. It ends with the section of that key.</summary>
+    ITableCursor Seek(ReadOnlySpan<byte> start);
+
+    /// <summary>Sums the weights of the entries that are in the section of a key, and below that key.</summary>
+    long CountBelow(ReadOnlySpan<byte> key);
+
+    /// <summary>Adds a pin, which keeps the tables on disk. Returns false if the last pin has been released.</summary>
+    bool TryPin();
+
+    /// <summary>Releases one pin. It does no IO.</summary>
+    void Release();
+
+    /// <summary>Returns a pinned set with the same content in newer tables, or null if no table of this one has been replaced. It does no IO.</summary>
+    ITableSet? PinMerged();
+}
