@@ -125,6 +125,9 @@ public sealed class RaftCore
         set => _parts.Log.ApplyAllowanceBytes = value;
     }
 
+    /// <summary>The last entry that the state machine is ready for; null if it takes all committed entries.</summary>
+    internal LogIndex? ApplyLimit { get => _parts.Log.ApplyLimit; set => _parts.Log.ApplyLimit = value; }
+
     /// <summary>Set by the driver when the group has had no requests for a while. The leader of an idle group sends fewer heartbeats.</summary>
     public bool IsIdle
     {

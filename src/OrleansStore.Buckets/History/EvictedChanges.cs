@@ -1,3 +1,5 @@
+using OrleansStore.Tables;
+
 namespace OrleansStore.Buckets.History;
 
 /// <summary>Keeps the changes that the size limits push out of a history early, until the watches have had time to read them.</summary>
@@ -14,6 +16,7 @@ internal sealed class EvictedChanges
     public const long MaxBytes = 32 * 1024 * 1024;
 
     private readonly HistoryLog _log = new();
+    private WallTime _keptFrom;
 
     /// <param name="compacted">The last revision that the history has dropped so far.</param>
     public EvictedChanges(Revision compacted) => _log.RestoreCompacted(compacted);
@@ -23,5 +26,26 @@ internal sealed class EvictedChanges
 
     public void Add(ChangeEvent change) => _log.Append(change);
 
-    public void Trim(WallTime now) => _log.TrimWritten(now + -Lifetime, MaxBytes);
+    /// <summary>Adds a revision from tables. It is not read if it has expired already.</summary>
+    public void Add(RevisionSummary revision, ITableSet tables)
+    {
+        if (revision.Time < _keptFrom)
+        {
+            _log.DropAll(revision.Revision);
+            return;
+        }
+
+        foreach (var change in HistoryEntries.ReadEvents(tables, revision.Revision).Take(revision.Count))
+        {
+            Add(change);
+        }
+
+        _log.TrimWritten(_keptFrom, MaxBytes);
+    }
+
+    public void Trim(WallTime now)
+    {
+        _keptFrom = now + -Lifetime;
+        _log.TrimWritten(_keptFrom, MaxBytes);
+    }
 }

@@ -1,14 +1,18 @@
 using OrleansStore.Diagnostics;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.History;
 
 /// <summary>The latest change events of a bucket, without gaps, bounded by count, bytes and age; older revisions are dropped as a whole.</summary>
 /// <remarks>
-/// Events are stored in a linked list of chunks that only grows at the end and shrinks at the front. A view is therefore just a position and a count, and later
-/// changes do not affect it.
+/// The newer events are in a linked list of chunks that only grows at the end and shrinks at the front. A view is therefore just a position and a count, and
+/// later changes do not affect it. The older ones may be in tables.
 /// </remarks>
 internal sealed class HistoryLog
 {
+    // The memory of an event in its chunk, and of the array header of its previous record.
+    private const int EventBytes = 64;
+
     private HistoryChunk _first;
     private HistoryChunk _last;
     private int _offset;
@@ -17,8 +21,12 @@ internal sealed class HistoryLog
     // The number of events in the first revision, or 0 if they have not been counted yet.
     private int _firstLength;
 
-    // The part of Bytes that is previous records.
+    // The part of Bytes that is previous records in memory.
     private long _previousBytes;
+    private StoredEvents _stored;
+
+    // The oldest stored revisions, which are read ahead. Nearly every command drops one.
+    private ArraySegment<RevisionSummary> _oldest;
 
     public HistoryLog() => _first = _last = new HistoryChunk(_era);
 
@@ -33,13 +41,27 @@ internal sealed class HistoryLog
     public EvictedChanges? Evicted { get; set; }
 
     /// <summary>The current history. Valid until the next change.</summary>
-    public HistoryView Current => new(_first, _offset, Count, Compacted);
+    public HistoryView Current => new(_first, _offset, Count, Compacted, _stored);
+
+    /// <summary>An estimate of the memory that a flush would free. A new record is either live or the previous record of a later event.</summary>
+    public long FlushableBytes => _previousBytes + ((long)EventBytes * (Count - _stored.Count));
+
+    private WallTime FirstTime => _stored.Count > 0 ? ReadOldest(1)[0].Time : _first[_offset].Time;
+
+    private Revision FirstRevision => _stored.Count > 0 ? ReadOldest(1)[0].Revision : _first[_offset].Revision;
 
     /// <summary>Returns an immutable view of the current history.</summary>
     public HistoryView View()
     {
         _era++;
         return Current;
+    }
+
+    /// <summary>Returns a copy that any thread may read, and that must not be changed.</summary>
+    public HistoryLog Freeze()
+    {
+        _era++;
+        return (HistoryLog)MemberwiseClone();
     }
 
     public void Append(ChangeEvent change)
@@ -67,7 +89,7 @@ internal sealed class HistoryLog
     /// <summary>Drops the oldest revisions until the bounds hold, but none that was made at or after a time.</summary>
     public void Trim(int maxEvents, long maxBytes, WallTime sparedFrom)
     {
-        while ((Count > maxEvents || Bytes > maxBytes) && _first[_offset].Time < sparedFrom)
+        while ((Count > maxEvents || Bytes > maxBytes) && FirstTime < sparedFrom)
         {
             DropRevision();
         }
@@ -78,7 +100,7 @@ internal sealed class HistoryLog
     /// </summary>
     public void TrimBefore(WallTime time)
     {
-        while (Count > 0 && _first[_offset].Time <= time && FindSecond() is { } second && second <= time)
+        while (Count > 0 && FirstTime <= time && FindSecond() is { } second && second <= time)
         {
             DropRevision();
         }
@@ -87,7 +109,7 @@ internal sealed class HistoryLog
     /// <summary>Drops the revisions before a time, and then the oldest ones until the bytes without previous records are within a limit.</summary>
     public void TrimWritten(WallTime time, long maxBytes)
     {
-        while (Count > 0 && (_first[_offset].Time < time || Bytes - _previousBytes > maxBytes))
+        while (Count > 0 && (FirstTime < time || Bytes - _previousBytes > maxBytes))
         {
             DropRevision();
         }
@@ -96,7 +118,7 @@ internal sealed class HistoryLog
     /// <summary>Drops the revisions below one.</summary>
     public void TrimBelow(Revision revision)
     {
-        while (Count > 0 && _first[_offset].Revision < revision)
+        while (Count > 0 && FirstRevision < revision)
         {
             DropRevision();
         }
@@ -117,9 +139,41 @@ internal sealed class HistoryLog
         Compacted = compacted;
     }
 
+    /// <summary>Sets the events of a history that was loaded without them.</summary>
+    public void Attach(StoredEvents stored, Revision compacted, long bytes)
+    {
+        RestoreCompacted(compacted);
+        (_stored, Count, Bytes) = (stored, stored.Count, bytes);
+    }
+
+    /// <summary>Switches to other tables with the same content.</summary>
+    public void Use(ITableSet tables) => _stored = _stored with { Tables = tables };
+
+    /// <summary>Switches to tables that hold the events up to a revision, and frees the memory of those events.</summary>
+    public void Rebase(Revision through, ITableSet tables)
+    {
+        var stored = _stored.Count;
+        for (; stored < Count && _first[_offset].Revision <= through; stored++)
+        {
+            FreeFirst();
+        }
+
+        (_stored, _firstLength) = (new StoredEvents(tables, stored, through), 0);
+    }
+
+    /// <summary>Returns at least the given number of the oldest stored revisions, which must exist.</summary>
+    private ArraySegment<RevisionSummary> ReadOldest(int count) => _oldest.Count >= count
+        ? _oldest
+        : _oldest = HistoryEntries.ReadRevisions(_stored.Tables!, Compacted.Next).Take(HistoryEntries.SummariesPerEntry).ToArray();
+
     /// <returns>The time of the second revision, or null if there is none.</returns>
     private WallTime? FindSecond()
     {
+        if (_stored.Count > 0)
+        {
+            return ReadOldest(1)[0].Count < _stored.Count ? ReadOldest(2)[1].Time : Count > _stored.Count ? _first[_offset].Time : null;
+        }
+
         if (_firstLength == 0)
         {
             var cursor = new HistoryCursor(_first, _offset, Count);
@@ -145,21 +199,30 @@ internal sealed class HistoryLog
 
     private void DropRevision()
     {
+        if (_stored.Count > 0)
+        {
+            var dropped = ReadOldest(1)[0];
+            Evicted?.Add(dropped, _stored.Tables!);
+            (_oldest, _stored) = (_oldest[1..], _stored with { Count = _stored.Count - dropped.Count });
+            (Compacted, Count, Bytes) = (dropped.Revision, Count - dropped.Count, Bytes - dropped.Bytes);
+            return;
+        }
+
         // A reader that resumes needs all events of a revision or none.
         Compacted = _first[_offset].Revision;
         _firstLength = 0;
         while (Count > 0 && _first[_offset].Revision == Compacted)
         {
-            DropFirst();
+            Count--;
+            Bytes -= _first[_offset].SizeBytes;
+            Evicted?.Add(_first[_offset]);
+            FreeFirst();
         }
     }
 
-    private void DropFirst()
+    private void FreeFirst()
     {
-        Count--;
-        Bytes -= _first[_offset].SizeBytes;
         _previousBytes -= _first[_offset].Previous.Bytes.Length;
-        Evicted?.Add(_first[_offset]);
 
         // Release the event's value now instead of with its chunk. A chunk of large values would otherwise hold several times the history limit.
         if (_first.Era == _era)

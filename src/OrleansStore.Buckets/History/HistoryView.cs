@@ -1,16 +1,37 @@
 namespace OrleansStore.Buckets.History;
 
 /// <summary>The events of a <see cref="HistoryLog"/> at one moment.</summary>
-internal readonly struct HistoryView(HistoryChunk first, int offset, int count, Revision compacted)
+internal readonly struct HistoryView(HistoryChunk first, int offset, int count, Revision compacted, StoredEvents stored = default)
 {
-    private readonly HistoryChunk _first = first;
-    private readonly int _offset = offset;
+    public int Count => count;
 
-    public int Count { get; } = count;
+    public Revision Compacted => compacted;
 
-    public Revision Compacted { get; } = compacted;
+    /// <summary>The events that are in memory.</summary>
+    public HistoryView Resident => new(first, offset, count - stored.Count, stored.Count > 0 ? stored.Last : compacted);
 
-    public HistoryCursor Start() => new(_first, _offset, Count);
+    public HistoryCursor Start() => new(first, offset, count - stored.Count, stored, compacted);
+
+    /// <summary>Lists the revisions from the oldest on, without reading the stored events.</summary>
+    public IEnumerable<RevisionSummary> ListRevisions()
+    {
+        foreach (var summary in stored.Count > 0 ? HistoryEntries.ReadRevisions(stored.Tables!, compacted.Next) : [])
+        {
+            yield return summary;
+        }
+
+        var cursor = Resident.Start();
+        for (var hasMore = cursor.MoveNext(); hasMore;)
+        {
+            var summary = new RevisionSummary(cursor.Current.Revision, cursor.Current.Time, Count: 0, Bytes: 0);
+            for (; hasMore && cursor.Current.Revision == summary.Revision; hasMore = cursor.MoveNext())
+            {
+                summary = summary with { Count = summary.Count + 1, Bytes = summary.Bytes + cursor.Current.SizeBytes };
+            }
+
+            yield return summary;
+        }
+    }
 
     /// <summary>Returns the time of a revision, or null if it has no event here.</summary>
     public WallTime? FindTime(Revision revision)

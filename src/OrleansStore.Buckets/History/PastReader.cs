@@ -59,9 +59,9 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
 
         // The time of the last compacted change is unknown, except that it is not after the first retained change.
         var found = history.Compacted == Revision.None || (history.Count == 0 && appliedTime <= time) ? history.Compacted : default(Revision?);
-        for (var cursor = history.Start(); cursor.MoveNext() && cursor.Current.Time <= time;)
+        foreach (var summary in history.ListRevisions().TakeWhile(each => each.Time <= time))
         {
-            found = cursor.Current.Revision;
+            found = summary.Revision;
         }
 
         return found;

@@ -24,10 +24,10 @@ internal sealed class LeaseReader(RecordTable records)
 
         var timeToLive = record.ValueBytes > 0 ? LeaseState.TimeToLiveOf(record.Value.Span) : TimeSpan.Zero;
         var bytes = 0;
-        ImmutableArray<StoreKey> keys = [.. records.Owned.Of(lease.Owner)
+        ImmutableArray<StoreKey> keys = [.. records.OwnedBy(lease.Owner)
             .TakeWhile(owned => (bytes += owned.Key.Length) <= LeaseState.MaxKeyBytes)
             .Select(static owned => new StoreKey(owned.Namespace, owned.Key))];
-        return new LeaseState(timeToLive, records.Owned.CountOf(lease.Owner), keys) { Remaining = remaining }.InPlaceOf(record.ToRecord());
+        return new LeaseState(timeToLive, records.CountOwnedBy(lease.Owner), keys) { Remaining = remaining }.InPlaceOf(record.ToRecord());
     }
 
     /// <summary>Returns the reason the lease-related steps cannot be performed, or null if they can.</summary>
@@ -76,7 +76,7 @@ internal sealed class LeaseReader(RecordTable records)
         }
 
         var limit = LocalLease.Read(record.Value.Span) is null ? StoreLimits.MaxLeaseRecords : LocalLease.MaxRecords;
-        return records.Owned.CountOf(lease.Owner) >= limit && !(records.Reader.TryGet(key, out var present) && present.Owner == lease.Owner)
+        return records.CountOwnedBy(lease.Owner) >= limit && !(records.Reader.TryGet(key, out var present) && present.Owner == lease.Owner)
             ? WriteStatus.LeaseLimit
             : null;
     }

@@ -59,7 +59,7 @@ internal readonly record struct LockQueue(int Count, int Holders, PackedRecord F
         var line = LockToken.LineOf(place).Span;
         Span<byte> start = stackalloc byte[PackedRecord.NamespaceBytes + line.Length];
         PackedRecord.WriteMapKey(start, NamespaceId.System, line);
-        return records.Seek(start);
+        return records.SeekSystem(start);
     }
 
     private static bool TryNext(ref TreeCursor<ByKey> cursor, StoreKey place, out PackedRecord record)

@@ -11,7 +11,7 @@ internal static class LockRecords
     {
         Span<byte> start = stackalloc byte[PackedRecord.NamespaceBytes];
         PackedRecord.WriteMapKey(start, NamespaceId.System, []);
-        return records.Seek(start);
+        return records.SeekSystem(start);
     }
 
     public static bool TryNext(ref TreeCursor<ByKey> cursor, out PackedRecord record)

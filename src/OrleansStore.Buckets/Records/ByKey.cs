@@ -1,10 +1,16 @@
-using OrleansStore.Buckets.Map;
+using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.Records;
 
 /// <summary>Orders packed records by namespace and key.</summary>
-internal readonly struct ByKey : IItemKey
+internal readonly struct ByKey : IStoredKey
 {
+    public static TableSection Section => TableSection.Records;
+
+    public static bool IsIndex => false;
+
+    public static bool StaysInMemory(byte[] item) => new PackedRecord(item).Namespace == NamespaceId.System;
+
     public static ReadOnlySpan<byte> Of(byte[] item) =>
         item.AsSpan(PackedRecord.NamespaceOffset(item), PackedRecord.NamespaceBytes + PackedRecord.KeyLength(item));
 }

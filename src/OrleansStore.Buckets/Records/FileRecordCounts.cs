@@ -1,18 +1,18 @@
 namespace OrleansStore.Buckets.Records;
 
 /// <summary>Counts of the records that belong to a bucket's files.</summary>
-internal struct FileRecordCounts
+internal struct FileRecordCounts(int records, int names, long fileBytes, int kept)
 {
     /// <summary>All records of both namespaces of files.</summary>
-    public int Records { get; private set; }
+    public int Records { get; private set; } = records;
 
-    public int Names { get; private set; }
+    public int Names { get; private set; } = names;
 
     /// <summary>The sum of the file sizes in the names.</summary>
-    public long FileBytes { get; private set; }
+    public long FileBytes { get; private set; } = fileBytes;
 
     /// <summary>The block records, trash entries and leftovers, which a keeper looks after.</summary>
-    public int Kept { get; private set; }
+    public int Kept { get; private set; } = kept;
 
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>

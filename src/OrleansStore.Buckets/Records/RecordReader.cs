@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Map;
+using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.Records;
 
@@ -9,9 +10,9 @@ public readonly struct RecordReader
 {
     private static readonly byte[] AboveAllKeys = [.. Enumerable.Repeat(byte.MaxValue, StoreLimits.MaxKeyBytes + 1)];
 
-    private readonly TreeView<ByKey> _records;
+    private readonly LayeredView<ByKey> _records;
 
-    internal RecordReader(TreeView<ByKey> records) => _records = records;
+    internal RecordReader(LayeredView<ByKey> records) => _records = records;
 
     /// <summary>How many records there are, in all namespaces.</summary>
     public int Count => _records.Count;
@@ -23,7 +24,7 @@ public readonly struct RecordReader
     {
         Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
         PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
-        var item = _records.Find(mapKey);
+        var item = In(key.Namespace).Find(mapKey);
         record = item is null ? default : new PackedRecord(item);
         return item is not null;
     }
@@ -67,20 +68,27 @@ public readonly struct RecordReader
 
     /// <summary>Counts the records of a range in logarithmic time.</summary>
     internal int CountIn(KeyRange range) =>
-        range.IsEmpty ? 0 : CountBelow(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End.Span) - CountBelow(range.Namespace, range.Start.Span);
+        range.IsEmpty ? 0
+        : range.IsOneKey ? Range(range).Count()
+        : CountBelow(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End.Span) - CountBelow(range.Namespace, range.Start.Span);
 
     /// <summary>Returns the records of all namespaces that follow a key, or all records for null.</summary>
     internal IEnumerable<PackedRecord> After(StoreKey? key)
     {
         // The first possible key after a key is that key with a zero byte appended.
-        var cursor = _records.Seek(key is { } last ? [.. MapKeyOf(last), 0] : []);
-        while (cursor.MoveNext())
-        {
-            yield return new PackedRecord(cursor.Current);
-        }
+        return _records.From(key is { } last ? [.. MapKeyOf(last), 0] : []).Select(static item => new PackedRecord(item));
     }
 
-    internal TreeCursor<ByKey> Seek(ReadOnlySpan<byte> mapKey) => _records.Seek(mapKey);
+    /// <summary>Returns a cursor over the system records, which are all in memory. What follows them is incomplete.</summary>
+    internal TreeCursor<ByKey> SeekSystem(ReadOnlySpan<byte> mapKey) => _records.Resident.Seek(mapKey);
+
+    /// <summary>Whether <see cref="TryGet"/> needs no read from storage.</summary>
+    internal bool IsCached(StoreKey key)
+    {
+        Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
+        PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
+        return In(key.Namespace).IsCached(mapKey);
+    }
 
     /// <summary>Returns the records with a key prefix, in key order. Enumerate them before the state's next command.</summary>
     internal IEnumerable<PackedRecord> Range(StoreKey prefix) => Range(prefix, prefix);
@@ -90,10 +98,12 @@ public readonly struct RecordReader
     {
         var start = new byte[PackedRecord.NamespaceBytes + range.Start.Length];
         PackedRecord.WriteMapKey(start, range.Namespace, range.Start.Span);
-        var cursor = _records.Seek(start);
-        while (cursor.MoveNext())
+
+        // A lookup skips most tables by their filters, which a cursor cannot.
+        var records = In(range.Namespace);
+        foreach (var item in !range.IsOneKey ? records.From(start) : records.Find(start) is { } only ? [only] : [])
         {
-            var record = new PackedRecord(cursor.Current);
+            var record = new PackedRecord(item);
             if (record.Namespace != range.Namespace || IsAtOrAfter(record.Key.Span, range.End.Span))
             {
                 yield break;
@@ -107,18 +117,17 @@ public readonly struct RecordReader
     internal IEnumerable<PackedRecord> Range(StoreKey prefix, StoreKey start)
     {
         var common = MapKeyOf(prefix);
-        var cursor = _records.Seek(MapKeyOf(start));
-        while (cursor.MoveNext() && ByKey.Of(cursor.Current).StartsWith(common))
-        {
-            yield return new PackedRecord(cursor.Current);
-        }
+        return In(prefix.Namespace).From(MapKeyOf(start)).TakeWhile(item => ByKey.Of(item).StartsWith(common)).Select(static item => new PackedRecord(item));
     }
+
+    /// <summary>Returns the layers that can have records of a namespace.</summary>
+    private LayeredView<ByKey> In(NamespaceId space) => space == NamespaceId.System ? new LayeredView<ByKey>(_records.Resident) : _records;
 
     private int CountBelow(NamespaceId space, ReadOnlySpan<byte> key)
     {
         Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Length];
         PackedRecord.WriteMapKey(mapKey, space, key);
-        return _records.CountBelow(mapKey);
+        return In(space).CountBelow(mapKey);
     }
 
     private static byte[] MapKeyOf(StoreKey key)

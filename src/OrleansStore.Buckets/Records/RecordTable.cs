@@ -1,20 +1,30 @@
-using OrleansStore.Buckets.Map;
+using System.Buffers.Binary;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Diagnostics;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Records;
 
 /// <summary>The records of a bucket, indexed by key, expiry and owner.</summary>
 internal sealed class RecordTable
 {
-    private ByteTree<ByKey> _records = new();
+    private readonly LayeredTree<ByKey> _records;
 
     // Invariant: exactly the items of _records that have an expiry.
-    private ByteTree<ByExpiry> _expiring = new();
+    private readonly LayeredTree<ByExpiry> _expiring;
 
     // Invariant: exactly the items of _records that have an owner.
-    private OwnedRecords _owned = new();
+    private readonly LayeredTree<ByOwner> _owned;
     private SystemRecordCounts _own;
     private FileRecordCounts _files;
+
+    public RecordTable() => (_records, _expiring, _owned) = (new(), new(), new());
+
+    private RecordTable(RecordTable other)
+    {
+        (_records, _expiring, _owned) = (other._records.Fork(), other._expiring.Fork(), other._owned.Fork());
+        (Bytes, _own, _files) = (other.Bytes, other._own, other._files);
+    }
 
     /// <summary>The bytes of all packed records.</summary>
     public long Bytes { get; private set; }
@@ -25,30 +35,29 @@ internal sealed class RecordTable
     /// <summary>The counts of the records of files.</summary>
     public FileRecordCounts Files => _files;
 
-    /// <summary>The records that belong to leases.</summary>
-    public OwnedRecords Owned => _owned;
+    public RecordTotals Totals => new(_records.Count - _own.Records, _expiring.Count - _own.Expiring, _owned.Count - _own.Owned, Bytes - _own.Bytes, _files);
+
+    /// <inheritdoc cref="LayeredTree{TKey}.FlushableBytes"/>
+    public long FlushableBytes => _records.FlushableBytes + _expiring.FlushableBytes + _owned.FlushableBytes;
 
     /// <summary>How many tree nodes were copied because a view might hold them.</summary>
     public long CopiedNodes => _records.CopiedNodes + _expiring.CopiedNodes + _owned.CopiedNodes;
 
     /// <summary>The earliest expiry; null if no record has one.</summary>
-    public WallTime? NextExpiry => _expiring.Current.First() is { } item ? new PackedRecord(item).ExpiresAt : null;
+    public WallTime? NextExpiry => _expiring.First() is { } item ? new PackedRecord(item).ExpiresAt : null;
 
     /// <summary>The number of records that belong neither to the store nor to files.</summary>
     public long UserRecords => _records.Count - _own.Records - _files.Records;
 
-    public TreeView<ByKey> Current => _records.Current;
-
     /// <summary>A reader of the current records, valid until the next change.</summary>
     public RecordReader Reader => new(_records.Current);
 
-    public TreeView<ByKey> View() => _records.View();
+    public RecordsView View() => new(_records.View(), _expiring.View(), _owned.View());
 
-    /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
-    public RecordTable Fork() =>
-        new() { _records = _records.Fork(), _expiring = _expiring.Fork(), _owned = _owned.Fork(), Bytes = Bytes, _own = _own, _files = _files };
+    /// <inheritdoc cref="LayeredTree{TKey}.Fork"/>
+    public RecordTable Fork() => new(this);
 
-    public PackedRecord? Find(ReadOnlySpan<byte> mapKey) => _records.Find(mapKey) is { } item ? new PackedRecord(item) : null;
+    public PackedRecord? Find(ReadOnlySpan<byte> mapKey) => _records.Current.Find(mapKey) is { } item ? new PackedRecord(item) : null;
 
     public void Put(PackedRecord record)
     {
@@ -60,10 +69,14 @@ internal sealed class RecordTable
         Bytes += record.Item.Length;
         _own.Count(record, 1);
         _files.Count(record, 1);
-        _owned.Add(record);
+        if (record.Owner is not null)
+        {
+            _owned.Add(record.Item);
+        }
+
         if (PackedRecord.HasExpiry(record.Item))
         {
-            _expiring.Put(record.Item);
+            _expiring.Add(record.Item);
         }
     }
 
@@ -85,41 +98,87 @@ internal sealed class RecordTable
     /// <returns>False if no record's expiry is at or before <paramref name="now"/>.</returns>
     public bool TryGetDue(WallTime now, out PackedRecord record)
     {
-        record = default;
-        if (_expiring.Current.First() is not { } item)
-        {
-            return false;
-        }
-
-        record = new PackedRecord(item);
-        return record.ExpiresAt <= now;
+        record = NextExpiry <= now ? Complete(new PackedRecord(_expiring.First()!)) : default;
+        return record.IsValid;
     }
 
-    /// <summary>Returns the matching record with the earliest expiry, or null if there is none.</summary>
+    /// <summary>Returns the matching record with the earliest expiry, or null if there is none. Use <see cref="Complete"/> to read beyond its key.</summary>
     public PackedRecord? FindNext(Func<PackedRecord, bool> isWanted)
     {
-        var cursor = _expiring.Current.Seek([]);
-        while (cursor.MoveNext())
+        var item = _expiring.First();
+        if (item is not null && !isWanted(new PackedRecord(item)))
         {
-            if (isWanted(new PackedRecord(cursor.Current)))
-            {
-                return new PackedRecord(cursor.Current);
-            }
+            item = _expiring.Current.From(ByExpiry.Of(item).ToArray()).FirstOrDefault(each => isWanted(new PackedRecord(each)));
         }
 
-        return null;
+        return item is null ? null : new PackedRecord(item);
+    }
+
+    /// <summary>The records of a lease or intent; valid until the next change. Use <see cref="Complete"/> to read beyond their keys.</summary>
+    public IEnumerable<PackedRecord> OwnedBy(RecordOwner owner) =>
+        _owned.Current.From(PrefixOf(owner)).Select(static item => new PackedRecord(item)).TakeWhile(record => record.Owner == owner);
+
+    public int CountOwnedBy(RecordOwner owner)
+    {
+        var keys = KeyRange.Of(NamespaceId.Default, PrefixOf(owner));
+        return _owned.Current.CountBelow(keys.End.Span) - _owned.Current.CountBelow(keys.Start.Span);
+    }
+
+    /// <summary>Returns the whole record for an entry of an index, which may end after its key.</summary>
+    public PackedRecord Complete(PackedRecord indexed)
+    {
+        var record = Find(ByKey.Of(indexed.Item));
+        Invariant.Check(record is not null, "an indexed record exists");
+        return record.Value;
+    }
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Attach"/>
+    public void Attach(ITableSet tables, RecordTotals stored)
+    {
+        _records.Attach(tables, stored.Count);
+        _expiring.Attach(tables, stored.Expiring);
+        _owned.Attach(tables, stored.Owned);
+        (Bytes, _files) = (Bytes + stored.Bytes, stored.Files);
+    }
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Use"/>
+    public void Use(ITableSet tables)
+    {
+        _records.Use(tables);
+        _expiring.Use(tables);
+        _owned.Use(tables);
+    }
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Rebase"/>
+    public void Rebase(RecordsView flushed, ITableSet tables)
+    {
+        _records.Rebase(flushed.ByKey, tables);
+        _expiring.Rebase(flushed.ByExpiry, tables);
+        _owned.Rebase(flushed.ByOwner, tables);
+    }
+
+    private static byte[] PrefixOf(RecordOwner owner)
+    {
+        var prefix = new byte[PackedRecord.OwnerBytes];
+        prefix[0] = (byte)owner.Kind;
+        BinaryPrimitives.WriteUInt128LittleEndian(prefix.AsSpan(1), owner.Id);
+        return prefix;
     }
 
     private void Forget(byte[] item)
     {
+        var record = new PackedRecord(item);
         Bytes -= item.Length;
-        _own.Count(new PackedRecord(item), -1);
-        _files.Count(new PackedRecord(item), -1);
-        _owned.Remove(new PackedRecord(item));
+        _own.Count(record, -1);
+        _files.Count(record, -1);
+        if (record.Owner is not null)
+        {
+            _owned.RemoveExisting(ByOwner.Of(item));
+        }
+
         if (PackedRecord.HasExpiry(item))
         {
-            var removed = _expiring.Remove(ByExpiry.Of(item));
-            Invariant.Check(ReferenceEquals(removed, item), "a record with an expiry is in the index");
+            _expiring.RemoveExisting(ByExpiry.Of(item));
         }
     }
 }

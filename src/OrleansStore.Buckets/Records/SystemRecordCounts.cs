@@ -9,6 +9,12 @@ internal struct SystemRecordCounts
     /// <summary>The packed size of all records of the system namespace.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The records with an expiry.</summary>
+    public int Expiring { get; private set; }
+
+    /// <summary>The records with an owner.</summary>
+    public int Owned { get; private set; }
+
     /// <summary>Entries in the wait queues of locks.</summary>
     public int Locks { get; private set; }
 
@@ -38,6 +44,8 @@ internal struct SystemRecordCounts
         }
 
         Records += change;
+        Expiring += record.ExpiresAt is null ? 0 : change;
+        Owned += record.Owner is null ? 0 : change;
         Bytes += change * record.Item.Length;
         if (record.IsLockEntry)
         {

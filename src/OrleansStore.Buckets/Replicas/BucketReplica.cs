@@ -3,6 +3,7 @@ using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Driving;
@@ -230,6 +231,8 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>The time of the latest input.</summary>
     internal MonotonicTime LastInputAt => _parts.Clock.Now;
 
+    internal ReplicaTables Tables => _parts.Tables;
+
     private bool HasUnflushedInput => _parts.Proposals.IsAppendDue || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
 
     /// <summary>Submits a request. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
@@ -293,7 +296,9 @@ public sealed class BucketReplica : ISnapshotSource
             _parts.Requests.ResumeWaiting();
             _parts.Duties.ProposeAll();
             _parts.ReadQueue.StartRound();
+            _parts.Prefetcher.Advance();
             _parts.Readys.ProcessAll();
+            _parts.Prefetcher.Advance();
             _parts.Reads.AnswerConfirmed();
             _parts.Acknowledgements.SendDue();
             _parts.Reads.AnswerLockPolls();
@@ -539,6 +544,7 @@ public sealed class BucketReplica : ISnapshotSource
     internal void ApplyCommitted()
     {
         _parts.Replay.End();
+        _parts.Prefetcher.Hurry();
         Flush();
     }
 

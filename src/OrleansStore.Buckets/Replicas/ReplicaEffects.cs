@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Buckets.Replicas;
@@ -26,12 +27,15 @@ public sealed class ReplicaEffects
     /// <summary>The changes in <see cref="NamespaceId.Contents"/> that this replica has applied as the leader.</summary>
     internal List<ChangeEvent> ContentChanges { get; } = [];
 
+    /// <summary>The reads to run outside the turns.</summary>
+    internal List<TableRead> TableReads { get; } = [];
+
     /// <summary>A snapshot to take; null for none.</summary>
     public SnapshotOrder? Snapshot { get; internal set; }
 
     /// <summary>Whether there is nothing to do.</summary>
     public bool IsEmpty => Messages.Count == 0 && Writes.Count == 0 && Replies.Count == 0 && Errands.Count == 0 && Settlements.Count == 0 && Snapshot is null
-        && ContentChanges.Count == 0;
+        && ContentChanges.Count == 0 && TableReads.Count == 0;
 
     /// <summary>Empties all lists.</summary>
     public void Clear()
@@ -42,6 +46,7 @@ public sealed class ReplicaEffects
         Errands.Clear();
         Settlements.Clear();
         ContentChanges.Clear();
+        TableReads.Clear();
         Snapshot = null;
     }
 }

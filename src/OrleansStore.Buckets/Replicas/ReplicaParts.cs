@@ -6,6 +6,7 @@ using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.Replicas.Raft;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Buckets.Replicas.Sleep;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
@@ -20,10 +21,12 @@ internal sealed class ReplicaParts
         ReplicaTime time)
     {
         // The state and the inputs of the driver.
-        Applied = new AppliedState(core.Id, state, start.Applied, snapshot?.Metadata.Term ?? Term.None);
+        Applied = new AppliedState(core.Id, state, start.Applied, core.TermAt(start.Applied) ?? snapshot?.Metadata.Term ?? Term.None);
         Clock = new ReplicaClock(Applied, time);
         Replay = new DeferredReplay(core, Applied, Conditions);
         Uncommitted = new UncommittedState(core, Applied);
+        var background = new BackgroundReads(effects);
+        Prefetcher = new Prefetcher(core, Applied, background);
 
         // The waiting requests and the duties of a leader.
         Responder = new Responder(effects, core, Applied, options.ThrottleDelay);
@@ -33,19 +36,21 @@ internal sealed class ReplicaParts
         Blocked = new BlockedRequests(core, Applied, Clock, Proposals, Responder);
         Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
         Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, options);
-        Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, options.MaxPendingRequests);
+        Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, options.MaxPendingRequests);
 
         // The log and the members.
         Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted.Index);
         var compactor = new LogCompactor(core, Applied, Conditions, Writes, options);
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
+        Snapshots.CountReplayed(start.Entries.Span);
+        Tables = new ReplicaTables(Applied, Uncommitted, Snapshots, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
         Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
 
         // The handling of requests, sleep, and the output of the core.
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership);
-        var reader = new StateReader(core, Applied, Uncommitted, Clock, options);
+        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, Responder);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
@@ -67,6 +72,10 @@ internal sealed class ReplicaParts
     public DeferredReplay Replay { get; }
 
     public UncommittedState Uncommitted { get; }
+
+    public Prefetcher Prefetcher { get; }
+
+    public ReplicaTables Tables { get; }
 
     public Responder Responder { get; }
 

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Replicas;
 
@@ -15,6 +16,7 @@ internal sealed class RetainedState(LogIndex index)
 
     // A copy of _state in which the backup's prepared parts are committed. Votes are always read from the original.
     private volatile BucketState? _decided;
+    private ITableSet? _pinned;
     private volatile bool _isLost;
     private volatile bool _isOutdated;
 
@@ -44,11 +46,22 @@ internal sealed class RetainedState(LogIndex index)
         else
         {
             _state = state.Fork();
+            Interlocked.Exchange(ref _pinned, state.Tables.Pin());
+        }
+
+        // Another thread may have discarded the state just before it was pinned.
+        if (_isLost)
+        {
+            Discard();
         }
     }
 
     /// <summary>Frees the state. Later requests get <see cref="CutStatus.Lost"/>.</summary>
-    public void Discard() => (_isLost, _state, _decided) = (true, null, null);
+    public void Discard()
+    {
+        (_isLost, _state, _decided) = (true, null, null);
+        Interlocked.Exchange(ref _pinned, null)?.Release();
+    }
 
     public CutAnswer Answer(CutRequest request)
     {
@@ -62,6 +75,24 @@ internal sealed class RetainedState(LogIndex index)
             return CutAnswer.Unavailable;
         }
 
+        // Another thread may discard the state while it is read.
+        if (state.Tables.Current?.TryPin() == false)
+        {
+            return CutAnswer.Lost;
+        }
+
+        try
+        {
+            return Answer(request, state);
+        }
+        finally
+        {
+            state.Tables.Current?.Release();
+        }
+    }
+
+    private CutAnswer Answer(CutRequest request, BucketState state)
+    {
         var answer = request.Query switch
         {
             CutQuery.Prepared => List(state, [.. state.PreparedParts.Select(static prepared => (prepared.Part.Id, prepared.Part.Others))], request.Skip),

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
@@ -13,4 +14,7 @@ public sealed record SnapshotOrder(BucketView View, SnapshotMetadata Metadata)
 {
     /// <summary>The estimated size of the snapshot, or 0 if unknown.</summary>
     public long ExpectedBytes { get; init; }
+
+    /// <summary>The changes to write to a table first, or null if the snapshot holds the whole state. The driver releases the pin of their basis.</summary>
+    internal StateFlush? Flush { get; init; }
 }

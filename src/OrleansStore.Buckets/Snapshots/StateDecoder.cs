@@ -8,6 +8,7 @@ using OrleansStore.Buckets.Map;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.Snapshots;
 
@@ -81,6 +82,11 @@ public sealed class StateDecoder
     /// <summary>Returns the decoded state.</summary>
     /// <exception cref="CorruptionException">The encoding is cut short.</exception>
     public BucketState Complete() => IsCompleted ? _state! : throw new CorruptionException($"{Subject} is truncated in section {_section}.");
+
+    /// <summary>Takes what has been decoded so far for a table. Returns null if the state must stay in memory, or has not begun.</summary>
+    internal StateFlush? BeginFlush() =>
+        // More events of the last revision may follow.
+        _builder?.BeginFlush(_state?.Revision ?? new Revision(Math.Max(_previousRevision.Value, 1) - 1));
 
     private void Take()
     {

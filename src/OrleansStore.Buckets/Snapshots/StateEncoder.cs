@@ -3,10 +3,8 @@ using System.IO.Hashing;
 using OrleansStore.Buckets.Binary;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
-using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Buckets.Parts;
-using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Snapshots;
@@ -18,8 +16,9 @@ public sealed class StateEncoder
     private readonly BucketView _view;
     private readonly byte[] _small = new byte[StateFormat.HeaderBytes];
     private readonly XxHash64 _hash = new();
-    private TreeCursor<ByKey> _records;
-    private TreeCursor<KeyByText> _keys;
+    private readonly bool _isResidentOnly;
+    private readonly IEnumerator<byte[]> _records;
+    private readonly IEnumerator<byte[]> _keys;
     private TreeCursor<PartById> _parts;
     private HistoryCursor _history;
     private int _settingsWritten;
@@ -36,13 +35,21 @@ public sealed class StateEncoder
     /// <summary>Creates an encoder.</summary>
     /// <param name="view">The view to encode.</param>
     public StateEncoder(BucketView view)
+        : this(view, isResidentOnly: false)
+    {
+    }
+
+    /// <param name="view">The view to encode.</param>
+    /// <param name="isResidentOnly">Whether to leave out what belongs in tables. The rest is still a valid state.</param>
+    internal StateEncoder(BucketView view, bool isResidentOnly)
     {
         ArgumentNullException.ThrowIfNull(view);
-        _view = view;
-        _records = view.RecordTree.Seek([]);
-        _keys = view.Keys.Seek([]);
+        (_view, _isResidentOnly) = (view, isResidentOnly);
+        var records = isResidentOnly ? view.Records.Range(new KeyRange(NamespaceId.System, default, default)) : view.Records.After(null);
+        _records = records.Select(static record => record.Item).GetEnumerator();
+        _keys = (isResidentOnly ? [] : view.Keys.ByText.From([])).GetEnumerator();
         _parts = view.Parts.Seek([]);
-        _history = view.History.Start();
+        _history = isResidentOnly ? default : view.History.Start();
         EncodeHeader();
     }
 
@@ -69,6 +76,21 @@ public sealed class StateEncoder
         }
 
         return written;
+    }
+
+    /// <summary>Returns the length of the whole encoding of a view. It reads no table.</summary>
+    internal static long Measure(BucketView view)
+    {
+        var totals = view.Totals;
+        var length = totals.Records.Bytes + totals.KeyBytes + (StateFormat.ItemHeaderBytes * ((long)totals.Records.Count + totals.Keys))
+            + totals.EventBytes + ((long)(StateFormat.EventHeaderBytesAt(view.FeatureLevel) - ChangeEvent.OverheadBytes) * totals.Events);
+        Span<byte> discarded = stackalloc byte[1024];
+        for (var encoder = new StateEncoder(view, isResidentOnly: true); !encoder.IsCompleted;)
+        {
+            length += encoder.Write(discarded);
+        }
+
+        return length;
     }
 
     private void Consume(ReadOnlySpan<byte> written)
@@ -104,11 +126,11 @@ public sealed class StateEncoder
         var hasItem = _section switch
         {
             StateSection.Settings => LoadSetting(),
-            StateSection.Records => LoadItem(ref _records),
+            StateSection.Records => _records.MoveNext() && LoadItem(_records.Current),
             StateSection.Sessions => LoadItem(_view.Sessions.Sessions, ref _sessionsWritten),
             StateSection.SessionResults => LoadItem(_view.Sessions.Results, ref _resultsWritten),
-            StateSection.Keys => LoadItem(ref _keys),
-            StateSection.Parts => LoadItem(ref _parts),
+            StateSection.Keys => _keys.MoveNext() && LoadItem(_keys.Current),
+            StateSection.Parts => _parts.MoveNext() && LoadItem(_parts.Current),
             StateSection.History => LoadEvent(),
             _ => false,
         };
@@ -125,10 +147,11 @@ public sealed class StateEncoder
             SetSmall(_section switch
             {
                 StateSection.Settings => StateFormat.SettingCount,
-                StateSection.Records => (ulong)_view.RecordTree.Count,
+                StateSection.Records => (ulong)(_view.Records.Count - (_isResidentOnly ? _view.Totals.Records.Count : 0)),
+                StateSection.Keys or StateSection.History when _isResidentOnly => 0,
                 StateSection.Sessions => (ulong)_view.Sessions.Sessions.Length,
                 StateSection.SessionResults => (ulong)_view.Sessions.Results.Length,
-                StateSection.Keys => (ulong)_view.Keys.Count,
+                StateSection.Keys => (ulong)_view.Totals.Keys,
                 StateSection.Parts => (ulong)_view.Parts.Count,
                 StateSection.History => (ulong)_view.History.Count,
                 _ => _hash.GetCurrentHashAsUInt64(),
@@ -142,9 +165,6 @@ public sealed class StateEncoder
         1 => LoadItem(CommandCodec.Encode(_view.Stateless.ToCommand(WallTime.Zero))),
         _ => false,
     };
-
-    private bool LoadItem<TKey>(ref TreeCursor<TKey> cursor)
-        where TKey : struct, IItemKey => cursor.MoveNext() && LoadItem(cursor.Current);
 
     private bool LoadItem(byte[][] items, ref int written) => written < items.Length && LoadItem(items[written++]);
 
@@ -196,7 +216,7 @@ public sealed class StateEncoder
         _view.Limits.Write(ref writer);
         writer.Write(_view.AppliedTime);
         writer.Write(_view.Revision.Value);
-        writer.Write(_view.History.Compacted.Value);
+        writer.Write((_isResidentOnly ? _view.Revision : _view.History.Compacted).Value);
         writer.Write(_view.KeysForgottenThrough);
         writer.Finish();
         (_smallStart, _smallEnd) = (0, StateFormat.HeaderBytes);

@@ -11,6 +11,7 @@ using OrleansStore.Buckets.StateMachine.Deduplication;
 using OrleansStore.Buckets.StateMachine.Prepared;
 using OrleansStore.Buckets.StateMachine.Requests;
 using OrleansStore.Buckets.StateMachine.Transactions;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -106,6 +107,14 @@ public sealed class BucketState
         set => _state.Journal.History.Evicted = value;
     }
 
+    /// <summary>The part of the state that is on disk. It differs between replicas.</summary>
+    internal StateTables Tables => _state.Tables;
+
+    internal bool HasTables => Tables.Current is not null;
+
+    /// <summary>The size of the records that stay in memory, and that every snapshot writes again.</summary>
+    internal long ResidentRecordBytes => HasTables ? _state.Records.Own.Bytes : RecordBytes;
+
     internal long CopiedNodes => _state.Records.CopiedNodes;
 
     /// <summary>The revision below which reads of the past fail even if the history has it. <see cref="Revision.None"/> if there is none.</summary>
@@ -146,12 +155,13 @@ public sealed class BucketState
         var journal = _state.Journal;
         Invariant.Check(!journal.IsApplying, "an earlier command failed halfway");
         journal.ClearEvents();
-        if (data.IsEmpty)
-        {
-            return default;
-        }
+        return data.IsEmpty ? default : Run(CommandCodec.Decode(data));
+    }
 
-        var command = CommandCodec.Decode(data);
+    /// <summary>Applies a decoded command. The events of the previous one must have been cleared.</summary>
+    internal ApplyResult Run(BucketCommand command)
+    {
+        var journal = _state.Journal;
         if (command is RaiseFeatureLevelCommand { Level: > FeatureLevels.Supported } tooHigh)
         {
             throw new UnknownCommandException($"Feature level {tooHigh.Level} is above {FeatureLevels.Supported}, the highest that this release supports.");
@@ -173,7 +183,8 @@ public sealed class BucketState
     /// <summary>Returns an immutable view of the current state. Only the sessions are copied; later commands use copy-on-write for the rest.</summary>
     public BucketView TakeView() => new(Limits, FeatureLevel, AppliedTime, Revision)
     {
-        RecordTree = _state.Records.View(),
+        RecordTrees = _state.Records.View(),
+        Totals = Tables.Totals,
         Sessions = _state.Sessions.View(),
         Keys = _state.Keys.View(),
         Parts = _state.Parts.View(),
@@ -260,6 +271,15 @@ public sealed class BucketState
 
     /// <summary>Returns an independent copy of this state, without its history. Only the sessions are copied; the rest uses copy-on-write.</summary>
     internal BucketState Fork() => new(_state.Fork());
+
+    /// <summary>Returns a copy that any thread may use for reads, pages and queries.</summary>
+    internal BucketState Freeze() => new(_state.ForkRecords(withHistory: true));
+
+    /// <summary>Takes the changes for a new table. The state goes on, and frees their memory in <see cref="StateTables.Complete"/>.</summary>
+    internal StateFlush BeginFlush() => new(Tables, TakeView(), Revision);
+
+    /// <inheritdoc cref="Rehearsal.Prepare"/>
+    internal Action? PrepareRehearsal(ReadOnlyMemory<byte> data) => data.IsEmpty ? null : Rehearsal.Prepare(_state, CommandCodec.Decode(data));
 
     /// <summary>Returns a log-only state with the same settings.</summary>
     internal BucketState ToLogOnly() => new(_state.Settings.ToLogOnly());

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -30,13 +31,15 @@ public sealed class BucketView
     public Revision Revision { get; }
 
     /// <summary>The records.</summary>
-    public RecordReader Records => new(RecordTree);
+    public RecordReader Records => new(RecordTrees.ByKey);
 
-    internal TreeView<ByKey> RecordTree { get; init; }
+    internal RecordsView RecordTrees { get; init; }
+
+    internal StoredTotals Totals { get; init; }
 
     internal SessionsView Sessions { get; init; }
 
-    internal TreeView<KeyByText> Keys { get; init; }
+    internal KeysView Keys { get; init; }
 
     internal TreeView<PartById> Parts { get; init; }
 

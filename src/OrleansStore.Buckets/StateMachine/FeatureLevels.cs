@@ -19,6 +19,9 @@ public static class FeatureLevels
     /// <remarks>Transactions can also combine ranges with any other steps, and have a second branch over several buckets.</remarks>
     public const ushort Trimming = 4;
 
+    /// <summary>The level from which a replica may keep its state in tables. No earlier release reads those.</summary>
+    internal const ushort Tables = Trimming;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
     public const ushort Supported = Trimming;
 }

@@ -5,6 +5,7 @@ using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Changes;
 using OrleansStore.Buckets.StateMachine.Prepared;
+using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -99,7 +100,7 @@ internal sealed class StateBuilder
                 && ByKey.Of(change.Previous.Item).SequenceEqual(ByKey.Of(change.Record.Item))
                 && (change.Kind != ChangeKind.Put || change.Record.Version == change.Previous.Version + 1)),
             "an event does not match the previous record");
-        if (_state.Records.Find(ByKey.Of(change.Record.Item)) is { } live && live.ModifyRevision == change.Revision)
+        if (_state.Tables.Current is null && _state.Records.Find(ByKey.Of(change.Record.Item)) is { } live && live.ModifyRevision == change.Revision)
         {
             // Within a revision the same key may first have expired.
             change = live == change.Record ? change with { Record = live } : change;
@@ -113,6 +114,18 @@ internal sealed class StateBuilder
 
         _latest[change.StoreKey] = change.Record;
         History.Append(change);
+    }
+
+    /// <summary>Takes the items so far, and the events up to a revision, for a table. Returns null if the state must stay in memory.</summary>
+    public StateFlush? BeginFlush(Revision through)
+    {
+        if (FeatureLevel < FeatureLevels.Tables || _state.Settings.IsLogOnly)
+        {
+            return null;
+        }
+
+        _latest.Clear();
+        return new BucketState(_state).BeginFlush() with { Through = through };
     }
 
     /// <summary>Returns the state. Call this after the last event.</summary>

@@ -6,6 +6,8 @@ using OrleansStore.Buckets.StateMachine.Deduplication;
 using OrleansStore.Buckets.StateMachine.Prepared;
 using OrleansStore.Buckets.StateMachine.Requests;
 using OrleansStore.Buckets.StateMachine.Transactions;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -18,9 +20,11 @@ internal sealed class StateParts
     {
     }
 
-    private StateParts(BucketSettings settings, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys, PartTable parts)
+    private StateParts(
+        BucketSettings settings, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys, PartTable parts, ITableSet? tables = null)
     {
         (Settings, Journal, Records, Sessions, Keys, Parts) = (settings, journal, records, sessions, keys, parts);
+        Tables = new StateTables(records, keys, journal, tables);
         Outbox = new OutboxReader(records);
         Leases = new LeaseReader(records);
         Writer = new RecordWriter(settings, journal, records, Outbox);
@@ -46,6 +50,8 @@ internal sealed class StateParts
     public KeyTable Keys { get; }
 
     public PartTable Parts { get; }
+
+    public StateTables Tables { get; }
 
     public OutboxReader Outbox { get; }
 
@@ -73,6 +79,15 @@ internal sealed class StateParts
     public StateParts Fork()
     {
         var settings = Settings.Fork();
-        return new StateParts(settings, Journal.Fork(settings), Records.Fork(), Sessions.Fork(), Keys.Fork(), Parts.Fork());
+        return new StateParts(settings, Journal.Fork(settings), Records.Fork(), Sessions.Fork(), Keys.Fork(), Parts.Fork(), Tables.Current);
+    }
+
+    /// <summary>Returns a copy without sessions and votes, in constant time. No command may be applied to a copy with the history.</summary>
+    public StateParts ForkRecords(bool withHistory)
+    {
+        var settings = Settings.Fork();
+        var journal = withHistory ? Journal.Freeze(settings) : Journal.Fork(settings);
+        return new StateParts(
+            settings, journal, Records.Fork(), new SessionTable(settings.Limits), Keys.Fork(), new PartTable(settings.Limits), Tables.Current);
     }
 }

@@ -135,5 +135,5 @@ internal sealed partial class RaftLog
         return entries;
     }
 
-    private LogIndex MaxAppliable(bool allowUndurable) => allowUndurable ? Commit : Min(Commit, Durable);
+    private LogIndex MaxAppliable(bool allowUndurable) => Min(allowUndurable ? Commit : Min(Commit, Durable), ApplyLimit ?? Commit);
 }

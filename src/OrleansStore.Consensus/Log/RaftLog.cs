@@ -72,6 +72,9 @@ internal sealed partial class RaftLog
     /// </summary>
     public long ApplyAllowanceBytes { get; set; } = long.MaxValue;
 
+    /// <inheritdoc cref="RaftCore.ApplyLimit"/>
+    public LogIndex? ApplyLimit { get; set; }
+
     /// <summary>A snapshot that replaces the log and is not durable yet; null if there is none.</summary>
     public RaftSnapshot? InstallingSnapshot { get; private set; }
 

@@ -20,7 +20,8 @@ internal sealed class HistoryTrimmer(RaftCore core, AppliedState applied, Replic
 
     public void Tick()
     {
-        if (applied.State.HistoryBytes > AffordableBytes && applied.State.FeatureLevel >= FeatureLevels.Trimming
+        // A flush frees the history of a bucket with tables, and loses nothing.
+        if (!applied.State.HasTables && applied.State.HistoryBytes > AffordableBytes && applied.State.FeatureLevel >= FeatureLevels.Trimming
             && core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake } && clock.Now - _last.At >= Interval
             && (applied.Index > _last.After || applied.Index == core.LastEntry.Index)
             && HistoryRetention.CanHalve(applied.State.CurrentHistory, applied.State.HistoryBytes, clock.ReadBucketTime()))

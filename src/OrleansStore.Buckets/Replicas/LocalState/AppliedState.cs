@@ -38,6 +38,8 @@ internal sealed class AppliedState(ReplicaId id, BucketState initial, LogIndex i
     /// <summary>Replaces the state with that of a snapshot from the leader.</summary>
     public void Install(BucketState state, SnapshotMetadata position)
     {
+        State.Tables.Release();
+        state.Tables.FollowMerges();
         (State, Index, Term, ConfigIndex) = (state, position.Index, position.Term, LogIndex.None);
         FillRetained();
     }
@@ -46,6 +48,7 @@ internal sealed class AppliedState(ReplicaId id, BucketState initial, LogIndex i
     public void DropRecords(bool hasMovedAway)
     {
         VacatedAt = hasMovedAway ? Index : VacatedAt;
+        State.Tables.Release();
         State = State.ToLogOnly();
     }
 

@@ -57,7 +57,14 @@ internal sealed class UncommittedState(RaftCore core, AppliedState applied)
         {
             var fork = new RetainedState(last.Index);
             fork.Observe(last.Index, state);
-            return fork.Answer(request with { Index = last.Index });
+            try
+            {
+                return fork.Answer(request with { Index = last.Index });
+            }
+            finally
+            {
+                fork.Discard();
+            }
         }
 
         var (statistics, uncommitted) = (state.GetStatistics(), (int)(last.Index.Value - core.CommitIndex.Value));

@@ -35,6 +35,9 @@ internal sealed class SnapshotKeeper(
     // Set if a snapshot is needed however short the log is, for example by a member that lacks entries. Cleared when a snapshot completes or fails.
     private bool _isWanted;
 
+    // Set if the next snapshot must free memory. Cleared when it is ordered.
+    private bool _wantsTables;
+
     /// <summary>The newest durable snapshot, or null if there is none.</summary>
     public RaftSnapshot? Latest { get; private set; } = loaded;
 
@@ -63,6 +66,18 @@ internal sealed class SnapshotKeeper(
         _logBytesSinceSnapshot += bytes;
         compactor.CountApplied(bytes);
     }
+
+    /// <summary>Counts the entries after the snapshot that the driver has applied before the start.</summary>
+    public void CountReplayed(ReadOnlySpan<Entry> entries)
+    {
+        foreach (ref readonly var entry in entries)
+        {
+            CountApplied(entry.Index > LatestIndex && entry.Index <= applied.Index ? entry.SizeBytes : 0);
+        }
+    }
+
+    /// <summary>As <see cref="Request"/>, for a snapshot with tables. It is taken even if the newest snapshot covers the whole log.</summary>
+    public void RequestTables() => _wantsTables = true;
 
     /// <summary>Has a flush order a snapshot as soon as it can, however short the log is.</summary>
     public void Request() => _isWanted = true;
@@ -131,9 +146,28 @@ internal sealed class SnapshotKeeper(
     }
 
     /// <summary>Keeps the state of a leader's snapshot until it is installed or discarded.</summary>
-    public void AddReceived(RaftSnapshot snapshot, BucketState state) => _received[snapshot.Handle] = state;
+    public void AddReceived(RaftSnapshot snapshot, BucketState state)
+    {
+        DiscardReceived(snapshot);
+        _received[snapshot.Handle] = state;
+    }
 
-    public void DiscardReceived(RaftSnapshot snapshot) => _received.Remove(snapshot.Handle);
+    public void DiscardReceived(RaftSnapshot snapshot)
+    {
+        if (_received.Remove(snapshot.Handle, out var state))
+        {
+            state.Tables.Release();
+        }
+    }
+
+    /// <summary>Releases the tables of the received snapshots, because the replica is dropped.</summary>
+    public void ReleaseReceived()
+    {
+        foreach (var (_, state) in _received)
+        {
+            state.Tables.Release();
+        }
+    }
 
     /// <summary>Replaces the applied state with that of a received snapshot.</summary>
     public void Install(RaftSnapshot snapshot)
@@ -148,7 +182,8 @@ internal sealed class SnapshotKeeper(
 
     private void OrderIfDue()
     {
-        if (IsTaking || !MayTake || applied.Index <= LatestIndex || applied.Index != core.AppliedIndex)
+        _wantsTables &= !applied.State.IsHollow;
+        if (IsTaking || !MayTake || (applied.Index <= LatestIndex && !_wantsTables) || applied.Index != core.AppliedIndex)
         {
             return;
         }
@@ -162,8 +197,8 @@ internal sealed class SnapshotKeeper(
         // Snapshot early if memory is short, because the log uses memory. Also do so if a member is short of resources: it accepts no entries, so the leader
         // retains them until the next snapshot.
         var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
-        var allowed = isDueEarly ? state.RecordBytes / SleepingLogDivisor : state.RecordBytes;
-        if ((!_isWanted && gain < Math.Max(minGain, allowed)) || AwaitsRetry)
+        var allowed = isDueEarly ? state.ResidentRecordBytes / SleepingLogDivisor : state.ResidentRecordBytes;
+        if ((!_isWanted && !_wantsTables && gain < Math.Max(minGain, allowed)) || AwaitsRetry)
         {
             return;
         }
@@ -171,9 +206,13 @@ internal sealed class SnapshotKeeper(
         IsTaking = true;
         _ordered = (state.RecordBytes, _logBytesSinceSnapshot);
         _logBytesSinceSnapshot = 0;
-        effects.Snapshot = new SnapshotOrder(state.TakeView(), new SnapshotMetadata(applied.Index, applied.Term, core.Config))
+        var flush = state.HasTables || _wantsTables ? state.BeginFlush() : null;
+        _wantsTables = false;
+        state.Tables.Pin();
+        effects.Snapshot = new SnapshotOrder(flush?.View ?? state.TakeView(), new SnapshotMetadata(applied.Index, applied.Term, core.Config))
         {
-            ExpectedBytes = state.RecordBytes + state.HistoryBytes + OverheadBytes,
+            Flush = flush,
+            ExpectedBytes = state.RecordBytes + (flush is null ? state.HistoryBytes : -flush.View.Totals.Records.Bytes) + OverheadBytes,
         };
     }
 }

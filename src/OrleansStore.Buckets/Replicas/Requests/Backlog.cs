@@ -1,16 +1,17 @@
 using OrleansStore.Buckets.Replicas.Leader;
 using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Tables;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Counts the requests and own commands that wait anywhere in a replica (invariant "everything is bounded").</summary>
 internal sealed class Backlog(
     ElectionWaiters election, ProposalQueue proposals, ReadQueue reads, LockKeeper locks, BlockedRequests blocked, AcknowledgementQueue acknowledgements,
-    int capacity)
+    BackgroundReads background, int capacity)
 {
     public bool IsEmpty => Count == 0;
 
     public bool IsFull => Count >= capacity;
 
-    private int Count => election.Count + proposals.Count + reads.Count + locks.HeldPollCount + blocked.Count + acknowledgements.Count;
+    private int Count => election.Count + proposals.Count + reads.Count + locks.HeldPollCount + blocked.Count + acknowledgements.Count + background.Count;
 }

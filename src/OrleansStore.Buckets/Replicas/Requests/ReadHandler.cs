@@ -120,7 +120,7 @@ internal sealed class ReadHandler(
             return;
         }
 
-        responder.Reply(reader.Read(token, request));
+        reader.Answer(token, request);
     }
 
     /// <summary>Whether a linearizable read covers keys of a prepared transaction, which may already have been reported as committed.</summary>

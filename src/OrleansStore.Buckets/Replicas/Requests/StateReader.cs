@@ -1,45 +1,86 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Reads records, pages and queries from the state of a replica, once the read is known to be consistent.</summary>
-internal sealed class StateReader(RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, BucketReplicaOptions options)
+/// <remarks>A read that would wait for the disk finishes in the background, on a copy of the state. Its result is fixed by then.</remarks>
+internal sealed class StateReader(
+    RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, BackgroundReads background, Backlog backlog, Responder responder,
+    BucketReplicaOptions options)
 {
-    public BucketReply Read(ulong token, BucketRequest request) => request switch
+    public void Answer(ulong token, BucketRequest request)
     {
-        ReadRequest read => new BucketReply(token, Read: ReadRecord(read)),
-        QueryRequest query => new BucketReply(token)
+        var state = request is ReadRequest { Consistency: ReadConsistency.Uncommitted } or PageRequest { Scan.Consistency: ReadConsistency.Uncommitted }
+            ? uncommitted.Read()
+            : applied.State;
+        var copies = request is QueryRequest ? core.CountDurableCopies(applied.Index) : default;
+        if (request is PageRequest { Scan.Moment.Time: { } time } && TimeUntilSettled(time) is { Ticks: > 0 } wait)
         {
-            Query = applied.State.Query(query.Transaction, query.Since) with { DurableCopies = core.CountDurableCopies(applied.Index) },
-        },
-        _ => new BucketReply(token, Page: ReadPage(((PageRequest)request).Scan)),
-    };
-
-    private BucketState StateFor(ReadConsistency consistency) => consistency == ReadConsistency.Uncommitted ? uncommitted.Read() : applied.State;
-
-    private ReadResult ReadRecord(ReadRequest read)
-    {
-        var state = StateFor(read.Consistency);
-        var found = state.Records.TryGet(read.Key, out var record);
-        return new ReadResult(found ? ReadStatus.Found : ReadStatus.NotFound, found ? record.ToRecord() : null, state.Revision, applied.Index);
+            responder.Reply(new BucketReply(token, Page: new ScanPage(ReadStatus.Throttled, [], null, Revision.None, LogIndex.None) { RetryAfter = wait }));
+        }
+        else if (!state.Tables.IsSlow || IsCached(state, request))
+        {
+            responder.Reply(Read(token, request, state, applied.Index, copies));
+        }
+        else if (backlog.IsFull)
+        {
+            responder.Refuse(token, request, Refusal.Throttled);
+        }
+        else
+        {
+            AnswerLater(token, request, state.Freeze(), applied.Index, copies);
+        }
     }
 
-    private ScanPage ReadPage(ScanRequest scan)
+    private static bool IsCached(BucketState state, BucketRequest request) => request switch
     {
-        var state = StateFor(scan.Consistency);
-        if (scan.Moment.Time is { } time && TimeUntilSettled(time) is { Ticks: > 0 } wait)
-        {
-            return new ScanPage(ReadStatus.Throttled, [], null, Revision.None, LogIndex.None) { RetryAfter = wait };
-        }
+        ReadRequest read => state.Records.IsCached(read.Key),
+        QueryRequest query => Rehearsal.IsCached(state.Records, query.Transaction),
+        _ => ((PageRequest)request).Scan is { Moment.IsNow: true } scan && scan.Namespace == NamespaceId.System,
+    };
 
+    private static BucketReply Read(ulong token, BucketRequest request, BucketState state, LogIndex index, int copies) => request switch
+    {
+        ReadRequest read => new BucketReply(token, Read: ReadRecord(read, state, index)),
+        QueryRequest query => new BucketReply(token) { Query = state.Query(query.Transaction, query.Since) with { DurableCopies = copies } },
+        _ => new BucketReply(token, Page: ReadPage(((PageRequest)request).Scan, state, index)),
+    };
+
+    private static ReadResult ReadRecord(ReadRequest read, BucketState state, LogIndex index)
+    {
+        var found = state.Records.TryGet(read.Key, out var record);
+        return new ReadResult(found ? ReadStatus.Found : ReadStatus.NotFound, found ? record.ToRecord() : null, state.Revision, index);
+    }
+
+    private static ScanPage ReadPage(ScanRequest scan, BucketState state, LogIndex index)
+    {
         var page = new List<PackedRecord>();
         var shown = state.ReadPage(scan, page);
         ImmutableArray<StoreRecord> records = [.. page.Select(record => PageCollector.Show(record, scan))];
-        return new ScanPage(shown.Status, records, shown.Next, shown.Revision, applied.Index) { Oldest = shown.Oldest, Totals = shown.Totals };
+        return new ScanPage(shown.Status, records, shown.Next, shown.Revision, index) { Oldest = shown.Oldest, Totals = shown.Totals };
+    }
+
+    private void AnswerLater(ulong token, BucketRequest request, BucketState frozen, LogIndex index, int copies)
+    {
+        BucketReply? result = null;
+        background.Start(frozen, () => result = Read(token, request, frozen, index, copies), () =>
+        {
+            if (result is { } reply)
+            {
+                responder.Reply(reply);
+            }
+            else
+            {
+                responder.Refuse(token, request, Refusal.Unavailable);
+            }
+        });
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
@@ -95,7 +96,8 @@ internal sealed class WriteHandler(
             return null;
         }
 
-        return State.FindRejection(request.Transaction);
+        // The log decides instead if the records would have to come from a slow disk.
+        return State.Tables.IsSlow && !Rehearsal.IsCached(State.Records, request.Transaction) ? null : State.FindRejection(request.Transaction);
     }
 
     /// <summary>

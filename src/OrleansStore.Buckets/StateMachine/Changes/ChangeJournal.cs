@@ -22,7 +22,7 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>The revision that <see cref="BeginChange"/> would return.</summary>
     public Revision RevisionOfNextChange => _isRevisionOpen ? Revision : Revision.Next;
 
-    public HistoryLog History { get; } = new();
+    public HistoryLog History { get; private init; } = new();
 
     /// <summary>Whether a command has begun and not ended. It stays true if the command throws.</summary>
     public bool IsApplying { get; private set; }
@@ -40,6 +40,9 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
         fork.History.RestoreCompacted(Revision);
         return fork;
     }
+
+    /// <summary>Returns a copy with the history, to which no command may be applied.</summary>
+    public ChangeJournal Freeze(BucketSettings forkedSettings) => new(forkedSettings, Time, Revision) { History = History.Freeze() };
 
     /// <summary>Discards the events of the last command, which would keep its values alive.</summary>
     public void ClearEvents()

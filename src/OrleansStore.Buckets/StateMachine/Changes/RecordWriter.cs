@@ -142,7 +142,7 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     /// <param name="terms">Its terms if it is a local lease.</param>
     private void EndOwned(LeaseId lease, LocalLease? terms)
     {
-        foreach (var record in records.Owned.Of(lease.Owner).ToArray())
+        foreach (var record in records.OwnedBy(lease.Owner).Select(records.Complete).ToArray())
         {
             var isDefault = record.Namespace == NamespaceId.Default;
             if (isDefault && terms is { End: LeaseEnd.Release })

@@ -1,8 +1,8 @@
 using System.Text;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Identity;
-using OrleansStore.Buckets.Map;
-using OrleansStore.Diagnostics;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine.Deduplication;
 
@@ -13,10 +13,10 @@ namespace OrleansStore.Buckets.StateMachine.Deduplication;
 /// </remarks>
 internal sealed class KeyTable(BucketLimits limits)
 {
-    private ByteTree<KeyByText> _byText = new();
+    private LayeredTree<KeyByText> _byText = new();
 
     // Invariant: the same items as in _byText.
-    private ByteTree<KeyByTime> _byTime = new();
+    private LayeredTree<KeyByTime> _byTime = new();
 
     public int Count => _byText.Count;
 
@@ -26,10 +26,17 @@ internal sealed class KeyTable(BucketLimits limits)
     /// <summary>Slots reserved for pending results.</summary>
     public int Reserved { get; set; }
 
-    public TreeView<KeyByText> View() => _byText.View();
+    /// <summary>The size of all items.</summary>
+    public long Bytes { get; private set; }
 
-    /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
-    public KeyTable Fork() => new(limits) { _byText = _byText.Fork(), _byTime = _byTime.Fork(), ForgottenThrough = ForgottenThrough, Reserved = Reserved };
+    /// <inheritdoc cref="LayeredTree{TKey}.FlushableBytes"/>
+    public long FlushableBytes => _byText.FlushableBytes + _byTime.FlushableBytes;
+
+    public KeysView View() => new(_byText.View(), _byTime.View());
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Fork"/>
+    public KeyTable Fork() =>
+        new(limits) { _byText = _byText.Fork(), _byTime = _byTime.Fork(), ForgottenThrough = ForgottenThrough, Reserved = Reserved, Bytes = Bytes };
 
     /// <summary>Looks up a request without changing the table.</summary>
     /// <param name="key">The idempotency key.</param>
@@ -38,7 +45,7 @@ internal sealed class KeyTable(BucketLimits limits)
     {
         Span<byte> text = stackalloc byte[RequestId.MaxKeyLength];
         text = text[..Encoding.ASCII.GetBytes(key, text)];
-        if (_byText.Find(text) is { } item)
+        if (_byText.Current.Find(text) is { } item)
         {
             return DeduplicationLookup.Of(new KeyItem(item).Memory, content);
         }
@@ -67,13 +74,13 @@ internal sealed class KeyTable(BucketLimits limits)
     {
         for (var i = 0; i < limits.MaxKeyForgetsPerCommand; i++)
         {
-            if (_byTime.Current.First() is not { } item || now - new KeyItem(item).RememberedAt < limits.KeyRetention)
+            if (FindOld(now) is not { } item)
             {
                 return;
             }
 
-            _byTime.Remove(KeyByTime.Of(item));
-            _byText.Remove(KeyByText.Of(item));
+            _byTime.RemoveExisting(KeyByTime.Of(item));
+            Bytes -= _byText.Remove(KeyByText.Of(item))!.Length;
             ForgottenThrough = new KeyItem(item).RememberedAt is var at && at > ForgottenThrough ? at : ForgottenThrough;
         }
     }
@@ -81,11 +88,38 @@ internal sealed class KeyTable(BucketLimits limits)
     /// <summary>Adds a key from a snapshot.</summary>
     public void Restore(KeyItem item)
     {
-        var replaced = _byText.Put(item.Bytes);
-        Invariant.Check(replaced is null, "a request is decided once");
-        _byTime.Put(item.Bytes);
+        _byText.Add(item.Bytes);
+        _byTime.Add(item.Bytes);
+        Bytes += item.Bytes.Length;
     }
 
     /// <summary>Sets the eviction time from a snapshot, or to the start of a restore.</summary>
     public void RestoreForgottenThrough(WallTime time) => ForgottenThrough = time;
+
+    /// <summary>Whether a command with this key, or without one, needs no read from storage.</summary>
+    public bool IsCached(string? key, WallTime now) => FindOld(now) is null && (key is null || _byText.Current.IsCached(Encoding.ASCII.GetBytes(key)));
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Attach"/>
+    public void Attach(ITableSet tables, int count, long bytes)
+    {
+        _byText.Attach(tables, count);
+        _byTime.Attach(tables, count);
+        Bytes = bytes;
+    }
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Use"/>
+    public void Use(ITableSet tables)
+    {
+        _byText.Use(tables);
+        _byTime.Use(tables);
+    }
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Rebase"/>
+    public void Rebase(KeysView flushed, ITableSet tables)
+    {
+        _byText.Rebase(flushed.ByText, tables);
+        _byTime.Rebase(flushed.ByTime, tables);
+    }
+
+    private byte[]? FindOld(WallTime now) => _byTime.First() is { } item && now - new KeyItem(item).RememberedAt >= limits.KeyRetention ? item : null;
 }

@@ -54,8 +54,8 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
             return records.TryGetDue(now, out due);
         }
 
-        due = records.FindNext(record => !IsKept(record)) ?? default;
-        return due.IsValid && due.ExpiresAt <= now;
+        due = records.FindNext(record => !IsKept(record)) is { } next && next.ExpiresAt <= now ? records.Complete(next) : default;
+        return due.IsValid;
     }
 
     private bool UsesLockedRecordDueBy(Transaction transaction, WallTime time) =>
@@ -86,5 +86,5 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
     private bool EndsLockedRecords(StoreKey key) =>
         key.Namespace == NamespaceId.System
             && ((LeaseId.TryRead(key, out var lease, out var rest) && rest.IsEmpty) || LeaseReference.TryRead(key.Bytes.Span, out lease))
-        && records.Owned.Of(lease.Owner).Any(record => parts.Locks.IsLocked(new StoreKey(record.Namespace, record.Key)));
+        && records.OwnedBy(lease.Owner).Any(record => parts.Locks.IsLocked(new StoreKey(record.Namespace, record.Key)));
 }

@@ -90,15 +90,9 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
     private RestoreOutcome AbortRestore(Epoch epoch)
     {
         // If the restore never began here, the records belong to users.
-        List<PackedRecord> loaded = [];
-        for (var cursor = records.Current.Seek([]); epoch == LastRestore.Epoch && loaded.Count < MaxRemovalsPerAbort && cursor.MoveNext();)
-        {
-            if (new PackedRecord(cursor.Current) is var record && RestoreRules.IsRestored(record.Namespace))
-            {
-                loaded.Add(record);
-            }
-        }
-
+        List<PackedRecord> loaded = epoch == LastRestore.Epoch
+            ? [.. records.Reader.After(null).Where(static record => RestoreRules.IsRestored(record.Namespace)).Take(MaxRemovalsPerAbort)]
+            : [];
         loaded.ForEach(record => writer.Remove(record, ChangeKind.Delete));
         var hasMore = loaded.Count == MaxRemovalsPerAbort;
         SetRestore(LastRestore with { Epoch = epoch, Phase = hasMore ? RestorePhase.Aborting : RestorePhase.Aborted });

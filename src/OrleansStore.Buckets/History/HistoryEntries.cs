@@ -1,0 +1,128 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using OrleansStore.Buckets.Binary;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Buckets.History;
+
+/// <summary>The form of a history in tables. Its entries are never removed: merges drop those of compacted revisions.</summary>
+/// <remarks>
+/// <code>
+/// keys big-endian, values little-endian
+/// Events     revision 8 | number in the revision 4   kind 1 | time 8 | record length 4 | packed record | previous packed record, if any
+/// Revisions  last revision 8 | 0 4                   for up to 128 revisions: revision 8 | time 8 | events 4 | bytes 8
+/// </code>
+/// </remarks>
+internal static class HistoryEntries
+{
+    public const int SummariesPerEntry = 128;
+
+    /// <summary>The most bytes that an event needs in addition to its <see cref="ChangeEvent.SizeBytes"/>.</summary>
+    public const int OverheadBytes = KeyBytes + SummaryBytes;
+
+    private const int KeyBytes = 13;
+    private const int EventHeaderBytes = 13;
+    private const int SummaryBytes = 28;
+
+    /// <summary>Returns the keys below which the entries are compacted.</summary>
+    public static ImmutableArray<byte[]> FloorsOf(Revision compacted) =>
+        [WriteKey(new byte[KeyBytes], TableSection.Events, compacted.Next), WriteKey(new byte[KeyBytes], TableSection.Revisions, compacted.Next)];
+
+    /// <summary>Encodes the events in memory, up to a revision.</summary>
+    public static IEnumerable<TableChange> ListChanges(HistoryView history, Revision through, ArrayBufferWriter<byte> buffer)
+    {
+        var (key, revision, number) = (new byte[KeyBytes], Revision.None, 0);
+        for (var cursor = history.Resident.Start(); cursor.MoveNext() && cursor.Current.Revision <= through;)
+        {
+            (revision, number) = (cursor.Current.Revision, cursor.Current.Revision == revision ? number + 1 : 0);
+            yield return new TableChange(WriteKey(key, TableSection.Events, revision, number), Encode(cursor.Current, buffer), Weight: 0);
+        }
+
+        foreach (var summaries in history.Resident.ListRevisions().TakeWhile(each => each.Revision <= through).Chunk(SummariesPerEntry))
+        {
+            yield return new TableChange(WriteKey(key, TableSection.Revisions, summaries[^1].Revision), Encode(summaries, buffer), Weight: 0);
+        }
+    }
+
+    public static IEnumerable<ChangeEvent> ReadEvents(ITableSet tables, Revision from)
+    {
+        using var cursor = tables.Seek(WriteKey(new byte[KeyBytes], TableSection.Events, from));
+        while (cursor.MoveNext())
+        {
+            yield return DecodeEvent(cursor.Value);
+        }
+    }
+
+    public static IEnumerable<RevisionSummary> ReadRevisions(ITableSet tables, Revision from)
+    {
+        using var cursor = tables.Seek(WriteKey(new byte[KeyBytes], TableSection.Revisions, from));
+        while (cursor.MoveNext())
+        {
+            for (var offset = 0; offset < cursor.Value.Length; offset += SummaryBytes)
+            {
+                if (DecodeSummary(cursor.Value[offset..]) is var summary && summary.Revision >= from)
+                {
+                    yield return summary;
+                }
+            }
+        }
+    }
+
+    private static byte[] WriteKey(byte[] key, TableSection section, Revision revision, int number = 0)
+    {
+        key[0] = (byte)section;
+        BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(1), revision.Value);
+        BinaryPrimitives.WriteInt32BigEndian(key.AsSpan(1 + sizeof(ulong)), number);
+        return key;
+    }
+
+    private static ReadOnlyMemory<byte> Encode(ChangeEvent change, ArrayBufferWriter<byte> buffer)
+    {
+        buffer.ResetWrittenCount();
+        var value = buffer.GetMemory(EventHeaderBytes + change.Record.Bytes.Length + change.Previous.Bytes.Length);
+        var writer = new SpanWriter(value.Span);
+        writer.Write((byte)change.Kind);
+        writer.Write(change.Time);
+        writer.Write((uint)change.Record.Bytes.Length);
+        writer.Write(change.Record.Bytes.Span);
+        writer.Write(change.Previous.Bytes.Span);
+        return value[..writer.Offset];
+    }
+
+    private static ReadOnlyMemory<byte> Encode(RevisionSummary[] summaries, ArrayBufferWriter<byte> buffer)
+    {
+        buffer.ResetWrittenCount();
+        var value = buffer.GetMemory(summaries.Length * SummaryBytes);
+        var writer = new SpanWriter(value.Span);
+        foreach (var summary in summaries)
+        {
+            writer.Write(summary.Revision.Value);
+            writer.Write(summary.Time);
+            writer.Write((uint)summary.Count);
+            writer.Write((ulong)summary.Bytes);
+        }
+
+        return value[..writer.Offset];
+    }
+
+    private static ChangeEvent DecodeEvent(ReadOnlySpan<byte> value)
+    {
+        var reader = new SpanReader(value, "A stored event");
+        var (kind, time) = ((ChangeKind)reader.ReadByte("kind"), reader.ReadWallTime("time"));
+        var record = reader.Take(reader.ReadLength("record length", 1, PackedRecord.MaxExtendedBytes), "record");
+        return new ChangeEvent(kind, new PackedRecord(record.ToArray()), time)
+        {
+            Previous = reader.Remaining == 0 ? default : new PackedRecord(value[^reader.Remaining..].ToArray()),
+        };
+    }
+
+    private static RevisionSummary DecodeSummary(ReadOnlySpan<byte> value)
+    {
+        var reader = new SpanReader(value, "A stored revision");
+        return new RevisionSummary(
+            new Revision(reader.ReadUInt64("revision")), reader.ReadWallTime("time"), (int)reader.ReadUInt32("events"), (long)reader.ReadUInt64("bytes"));
+    }
+}

@@ -1,0 +1,58 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Buckets.Replicas.Tables;
+
+/// <summary>The inputs with which a driver moves the state of a replica to tables. Without them, the state stays in memory.</summary>
+internal sealed class ReplicaTables(AppliedState applied, UncommittedState uncommitted, SnapshotKeeper snapshots, ReplicaEffects effects)
+{
+    /// <summary>An estimate of the memory that a flush would free; 0 if the bucket cannot have tables yet.</summary>
+    public long FlushableBytes => applied.State.FeatureLevel >= FeatureLevels.Tables ? applied.State.Tables.FlushableBytes : 0;
+
+    /// <summary>Whether a snapshot is being saved, so that a request for a flush would have to wait.</summary>
+    public bool IsSaving => snapshots.IsTaking;
+
+    /// <summary>Orders a snapshot with tables, unless one is being saved. All later snapshots then have tables too.</summary>
+    public void RequestFlush()
+    {
+        if (FlushableBytes > 0 && !IsSaving)
+        {
+            snapshots.RequestTables();
+        }
+    }
+
+    /// <summary>Takes over the pin of the tables that a flush has led to. Call this before <see cref="BucketReplica.CompleteSnapshot"/>.</summary>
+    public void CompleteFlush(StateFlush flush, ITableSet tables)
+    {
+        if (flush.Source != applied.State.Tables)
+        {
+            // A snapshot from the leader has replaced the state.
+            tables.Release();
+            return;
+        }
+
+        uncommitted.Invalidate();
+        applied.State.Tables.Complete(flush, tables);
+    }
+
+    /// <inheritdoc cref="StateTables.FollowMerges"/>
+    public void FollowMerges()
+    {
+        uncommitted.Invalidate();
+        applied.State.Tables.FollowMerges();
+    }
+
+    /// <summary>Releases all pins of a replica that is dropped, including those of the effects that will not be performed.</summary>
+    public void Release()
+    {
+        effects.TableReads.ForEach(static read => read.Tables.Release());
+        effects.TableReads.Clear();
+        effects.Snapshot?.Flush?.Basis?.Release();
+        effects.Snapshot = null;
+        snapshots.ReleaseReceived();
+        applied.State.Tables.Release();
+    }
+}

@@ -1,0 +1,15 @@
+using OrleansStore.Buckets.Map;
+
+namespace OrleansStore.Buckets.Tables;
+
+/// <summary>The key of a <see cref="LayeredTree{TKey}"/>. It also says how the items are stored in tables.</summary>
+internal interface IStoredKey : IItemKey
+{
+    static abstract TableSection Section { get; }
+
+    /// <summary>Whether another tree owns the items. An item that is read from the tables of an index ends after its key.</summary>
+    static abstract bool IsIndex { get; }
+
+    /// <summary>Whether an item is never moved to tables. This depends only on its key.</summary>
+    static virtual bool StaysInMemory(byte[] item) => false;
+}

@@ -1,0 +1,42 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Restores;
+using OrleansStore.Buckets.StateMachine;
+
+namespace OrleansStore.Buckets.Tables;
+
+/// <summary>Brings the blocks that a command needs into the cache, by applying it to a copy of the state that is then discarded.</summary>
+/// <remarks>The copy may lack earlier commands, so the real command can still miss the cache. That costs time, and never changes a result.</remarks>
+internal static class Rehearsal
+{
+    /// <summary>Whether a transaction touches only single keys, and all of them are in memory.</summary>
+    public static bool IsCached(RecordReader records, Transaction transaction) =>
+        transaction is { Ordered: null, UsesRanges: false, UsesLeases: false } && !RestoreStep.IsStep(transaction)
+        && transaction.Guards.All(guard => guard.Kind == GuardKind.Before || (guard.Kind != GuardKind.CompareRange && records.IsCached(guard.Key)))
+        && transaction.AllOperations.All(step => step.Keys.IsOneKey && records.IsCached(step.Key));
+
+    /// <summary>Returns the rehearsal of a command, which any thread may run, or null if the command seems to need no read from storage.</summary>
+    public static Action? Prepare(StateParts state, BucketCommand command)
+    {
+        var (transaction, id) = command switch
+        {
+            TransactionCommand write => (write.Transaction, write.Identity.Id),
+            PrepareCommand prepare => (prepare.Part.Transaction, default),
+            _ => (null, default(RequestId)),
+        };
+        var key = id.Form == RequestIdForm.Opaque ? id.Key : null;
+        if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, command.Stamp)
+            && (transaction is null || IsCached(state.Records.Reader, transaction)))
+        {
+            return null;
+        }
+
+        var copy = state.ForkRecords(withHistory: false);
+        return () =>
+        {
+            _ = key is null ? default : copy.Keys.Recall(key, content: null);
+            new BucketState(copy).Run(
+                transaction is null ? new AdvanceTimeCommand(command.Stamp) : new TransactionCommand(command.Stamp, default, transaction));
+        };
+    }
+}

@@ -1,0 +1,31 @@
+using System.Buffers;
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Buckets.Tables;
+
+/// <summary>The changes of a state that are on their way to a table. Any thread may enumerate them.</summary>
+/// <param name="Source">The tables of the state.</param>
+/// <param name="View">The state when the flush began.</param>
+/// <param name="Through">The last revision whose events are flushed.</param>
+internal sealed record StateFlush(StateTables Source, BucketView View, Revision Through)
+{
+    /// <summary>The tables that the changes apply to; null if there are none. They must stay pinned until the new table is written.</summary>
+    public ITableSet? Basis { get; } = Source.Current;
+
+    // A record and its event share their bytes only in memory.
+    private long ExpectedBytes { get; } = Source.FlushableBytes + Math.Min(Source.FlushableBytes, View.Totals.EventBytes);
+
+    public TableFlush ToTableFlush()
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        var changes = View.RecordTrees.ByKey.ListChanges(buffer)
+            .Concat(View.RecordTrees.ByExpiry.ListChanges(buffer))
+            .Concat(View.RecordTrees.ByOwner.ListChanges(buffer))
+            .Concat(View.Keys.ByText.ListChanges(buffer))
+            .Concat(View.Keys.ByTime.ListChanges(buffer))
+            .Concat(HistoryEntries.ListChanges(View.History, Through, buffer));
+        return new TableFlush(Basis, changes, ExpectedBytes, View.Totals.LiveBytes, HistoryEntries.FloorsOf(View.History.Compacted));
+    }
+}

@@ -1,0 +1,75 @@
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Deduplication;
+using OrleansStore.Diagnostics;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Buckets.Tables;
+
+/// <summary>Switches the records, idempotency keys and history of a state from one set of tables to the next. No switch changes their content.</summary>
+/// <remarks>A state owns one pin of its tables. Views and forks own none: whoever keeps one beyond the turn calls <see cref="Pin"/>.</remarks>
+internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJournal journal, ITableSet? initial)
+{
+    /// <summary>The tables; null if the whole state is in memory, or has been released.</summary>
+    public ITableSet? Current { get; private set; } = initial;
+
+    /// <inheritdoc cref="ITableSet.IsSlow"/>
+    public bool IsSlow => Current is { IsSlow: true };
+
+    /// <inheritdoc cref="LayeredTree{TKey}.FlushableBytes"/>
+    public long FlushableBytes => records.FlushableBytes + keys.FlushableBytes + History.FlushableBytes;
+
+    public StoredTotals Totals => new(records.Totals, keys.Count, keys.Bytes, History.Count, History.Bytes, History.Compacted);
+
+    private HistoryLog History => journal.History;
+
+    /// <summary>Returns the tables with a pin that the caller must release, or null if there are none.</summary>
+    public ITableSet? Pin()
+    {
+        var isPinned = Current?.TryPin() ?? true;
+        Invariant.Check(isPinned, "the tables of a state in use are pinned");
+        return Current;
+    }
+
+    /// <summary>Completes a state that was decoded from the resident part of a snapshot, and takes over the caller's pin.</summary>
+    public void Attach(ITableSet tables, StoredTotals totals)
+    {
+        records.Attach(tables, totals.Records);
+        keys.Attach(tables, totals.Keys, totals.KeyBytes);
+        History.Attach(new StoredEvents(tables, totals.Events, journal.Revision), totals.Compacted, totals.EventBytes);
+        Current = tables;
+    }
+
+    /// <summary>Frees the memory of the changes that a flush has written, and takes over the caller's pin.</summary>
+    public void Complete(StateFlush flush, ITableSet tables)
+    {
+        Invariant.Check(flush.Source == this && flush.Basis?.Mark == Current?.Mark, "a state has one flush at a time");
+        records.Rebase(flush.View.RecordTrees, tables);
+        keys.Rebase(flush.View.Keys, tables);
+        History.Rebase(flush.Through, tables);
+        SwitchTo(tables);
+        FollowMerges();
+    }
+
+    /// <summary>Switches to the results of merges, so that their inputs can be deleted.</summary>
+    public void FollowMerges()
+    {
+        if (Current?.PinMerged() is { } merged)
+        {
+            records.Use(merged);
+            keys.Use(merged);
+            History.Use(merged);
+            SwitchTo(merged);
+        }
+    }
+
+    /// <summary>Releases the pin of a state that is no longer used. Further calls do nothing.</summary>
+    public void Release() => SwitchTo(null);
+
+    private void SwitchTo(ITableSet? tables)
+    {
+        Current?.Release();
+        Current = tables;
+    }
+}

@@ -1,0 +1,79 @@
+using System.Buffers;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Buckets.Tables;
+
+/// <summary>The items of one section of a set of tables. Safe for concurrent use.</summary>
+/// <remarks>The key of an item is stored only once. The value of its entry is: offset of the key 1 | bytes before the key | bytes after it.</remarks>
+internal sealed class StoredItems<TKey>(ITableSet tables, int count)
+    where TKey : struct, IStoredKey
+{
+    private const int MaxRememberedBytes = 16 * 1024;
+
+    // A write looks up its key several times. The tables never change, so the last results stay true.
+    private volatile byte[]? _lastFound;
+    private volatile byte[]? _lastMissingKey;
+
+    public int Count => count;
+
+    /// <summary>Encodes an item that is new or replaces a stored one. The result is valid until the buffer is used again.</summary>
+    public static TableChange EncodePut(byte[] item, bool replaces, ArrayBufferWriter<byte> buffer)
+    {
+        var key = TKey.Of(item);
+        _ = item.AsSpan().Overlaps(key, out var offset);
+        var keyBytes = EncodeRemoval(key, buffer).Key.Length;
+        buffer.Write([checked((byte)offset)]);
+        buffer.Write(item.AsSpan(0, offset));
+        buffer.Write(TKey.IsIndex ? [] : item.AsSpan(offset + key.Length));
+        return new TableChange(buffer.WrittenMemory[..keyBytes], buffer.WrittenMemory[keyBytes..], Weight: replaces ? 0 : 1);
+    }
+
+    /// <summary>Encodes the removal of a stored item. The result is valid until the buffer is used again.</summary>
+    public static TableChange EncodeRemoval(ReadOnlySpan<byte> key, ArrayBufferWriter<byte> buffer)
+    {
+        buffer.ResetWrittenCount();
+        buffer.Advance(InSection(key, buffer.GetSpan(1 + key.Length)).Length);
+        return new TableChange(buffer.WrittenMemory, default, Weight: -1);
+    }
+
+    public static byte[] Decode(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => [.. value.Slice(1, value[0]), .. key[1..], .. value[(1 + value[0])..]];
+
+    public byte[]? Find(ReadOnlySpan<byte> key)
+    {
+        if (count == 0 || key.SequenceEqual(_lastMissingKey))
+        {
+            return null;
+        }
+
+        if (_lastFound is { } last && key.SequenceEqual(TKey.Of(last)))
+        {
+            return last;
+        }
+
+        var item = tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode);
+        if (item is null)
+        {
+            _lastMissingKey = key.ToArray();
+        }
+        else if (item.Length <= MaxRememberedBytes)
+        {
+            _lastFound = item;
+        }
+
+        return item;
+    }
+
+    public bool IsCached(ReadOnlySpan<byte> key) => count == 0 || tables.IsCached(InSection(key, stackalloc byte[1 + key.Length]));
+
+    public int CountBelow(ReadOnlySpan<byte> key) => count == 0 ? 0 : (int)tables.CountBelow(InSection(key, stackalloc byte[1 + key.Length]));
+
+    /// <summary>Returns a cursor whose keys begin with the section.</summary>
+    public ITableCursor Seek(ReadOnlySpan<byte> start) => tables.Seek(InSection(start, stackalloc byte[1 + start.Length]));
+
+    private static Span<byte> InSection(ReadOnlySpan<byte> key, Span<byte> buffer)
+    {
+        buffer[0] = (byte)TKey.Section;
+        key.CopyTo(buffer[1..]);
+        return buffer[..(1 + key.Length)];
+    }
+}
