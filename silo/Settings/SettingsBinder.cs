@@ -58,6 +58,7 @@ internal sealed class SettingsBinder
             new SiloOptions
             {
                 MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit),
+                Tables = new() { SilosInProcess = raw.Find(SettingDefinitions.Datacenter) is null ? 3 : 1 },
                 CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate),
                 ScrubInterval = _values.Duration(SettingDefinitions.RecordScrubInterval, TimeSpan.FromDays(30)) ?? new SiloOptions().ScrubInterval,
             })

@@ -21,6 +21,7 @@ using OrleansStore.Service.Routing;
 using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Service.Replicas;
 
@@ -146,6 +147,10 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal MemoryReading Memory => _parts.Memory.Reading;
 
+    internal TableStatistics? TableStatistics => _parts.Storage.Current?.Tables?.Statistics;
+
+    internal long UnflushedBytes => _parts.TableBudget.UsedBytes;
+
     internal IReplicaStorage Storage => _parts.Storage.Opened;
 
     internal StoreException? StorageFailure => _parts.Storage.Failure;
@@ -181,6 +186,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         }
 
         _parts.Quorums.Tick();
+        _parts.Tables.Tick();
         _ticker.Start(_parts.Clock.Time, Options.Raft.TickInterval);
     }
 
@@ -424,6 +430,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.SnapshotSender.CancelAll();
         _parts.SnapshotReceiver.CancelAll();
         _parts.PeerPositions.CancelAll();
+        await _parts.TableThreads.StopAsync();
         await _parts.Work.StopAsync();
         Metrics.Dispose();
         _parts.Watches.Dispose();
@@ -484,6 +491,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
             _parts.CatchUp.Tick(ReadinessDecider.IsCutOff(_parts.Quorums.Reach));
             _parts.Rebalancer.Tick();
             _parts.Learners.Tick();
+            _parts.Tables.Tick();
         }
 
         _parts.Loaded.Tick(ClusterView);
@@ -492,6 +500,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.HistoryTimer.Tick();
         _parts.PeerPositions.Tick();
         _parts.SnapshotSender.Tick(_parts.Peers);
+        _parts.SnapshotReceiver.Tick(Now);
         _parts.Space.Tick();
     }
 

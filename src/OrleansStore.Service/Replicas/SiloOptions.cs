@@ -1,13 +1,14 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
+using OrleansStore.Service.Replicas.Tables;
 
 namespace OrleansStore.Service.Replicas;
 
 /// <summary>The options for the buckets of one process.</summary>
 public sealed class SiloOptions
 {
-    private const long MinMemoryLimitBytes = 64L << 20;
+    internal const long MinMemoryLimitBytes = 64L << 20;
     private const long MinCopyBytesPerSecond = 1L << 20;
 
     /// <summary>Times and bounds of consensus; <see cref="RaftOptions.Id"/> and <see cref="RaftOptions.Priority"/> are set per bucket.</summary>
@@ -62,6 +63,8 @@ public sealed class SiloOptions
     /// refused. Null uses the runtime's limit (heap limit, container limit or physical memory), which is never exceeded in any case.
     /// </summary>
     public long? MemoryLimitBytes { get; init; }
+
+    internal BudgetOptions Tables { get; set; } = new();
 
     /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()

@@ -14,6 +14,7 @@ using OrleansStore.Service.Replicas.Moves;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Watches;
@@ -39,7 +40,8 @@ internal sealed class SiloParts
         Metrics = new SiloMetrics(initial.Datacenters.Single(each => each.Id == local).Name, () => Storage.Current?.Statistics, () => Memory.Reading);
         Topology = new SiloTopology(local, environment.Members, environment.Placement);
         Peers = new PeerFeatures(local, links);
-        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, environment.IsMemoryShort, logger);
+        TableBudget = new TableBudget(options.Tables, Memory, Storage);
+        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, environment.IsMemoryShort, logger);
         Messenger = new PeerMessenger(links) { Epoch = initial.Epoch };
 
         // The buckets.
@@ -49,6 +51,8 @@ internal sealed class SiloParts
         Outbox = new OutboxCourier(Work);
         Cuts = new CutTable(options.Raft.TickInterval);
         Contents = new ContentFeed(Loaded, Cuts);
+        TableThreads = new TableThreads(environment, Work.Supervisor);
+        SnapshotLoader = new SnapshotLoader(Storage, TableBudget, TableThreads);
         var copyRate = options.CopyBytesPerSecond is { } rate ? RateLimiter.ForPacing(rate) : null;
         SnapshotSender = new SnapshotSender(Storage, Messenger, Topology, copyRate, Clock, Work, failures, logger, lastTransferId: seed >> 1);
         Hosts = new HostTable(Topology, Storage, CreateHostServices(environment, options, failures));
@@ -60,7 +64,7 @@ internal sealed class SiloParts
         var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => logger.LogBadPayload(local, reason)) : null;
         Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
         Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, logger);
-        SnapshotReceiver = new SnapshotReceiver(Storage, Messenger, environment.Members, Memory, Work, logger);
+        SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, environment.Members, Memory, Work, logger);
         var localPositions = new LocalPositions(Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
         PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
         PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);
@@ -72,6 +76,7 @@ internal sealed class SiloParts
         CatchUp = new CatchUpCheck(Work, PeerPositions, localPositions, Waker, Topology, Peers, Clock);
         Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
+        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, failures, Clock);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
         MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
         Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
@@ -84,6 +89,7 @@ internal sealed class SiloParts
         Watches = new WatchHub(
             new WatchedBuckets(Caller, PeerPositions, localPositions, Waker, Topology, Peers, Storage, gate, Work, Clock, options.MaxWatches));
         Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);
+        Metrics.ObserveTables(() => Storage.Current?.Tables?.Statistics ?? default, () => TableBudget.UsedBytes);
         Metrics.ObserveWork(Work.Supervisor);
     }
 
@@ -122,6 +128,14 @@ internal sealed class SiloParts
     public ContentFeed Contents { get; }
 
     public SnapshotSender SnapshotSender { get; }
+
+    public SnapshotLoader SnapshotLoader { get; }
+
+    public TableBudget TableBudget { get; }
+
+    public TableThreads TableThreads { get; }
+
+    public TableUpkeep Tables { get; }
 
     public HostTable Hosts { get; }
 
@@ -190,6 +204,9 @@ internal sealed class SiloParts
         DueTimes = DueTimes,
         RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Clock),
         SnapshotSaver = new SnapshotSaver(Storage, Work, options.MaxConcurrentSnapshots, environment.Logger),
+        SnapshotLoader = SnapshotLoader,
+        TableBudget = TableBudget,
+        TableThreads = TableThreads,
         Outbox = Outbox,
         Contents = Contents,
         Cuts = Cuts,

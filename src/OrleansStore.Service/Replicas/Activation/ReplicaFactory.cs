@@ -16,7 +16,7 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
     public BucketReplica Create(BucketId bucket, ReplicaId id, StoredReplica loaded, MonotonicTime promisedUntil)
     {
         var stored = loaded.Opened.State;
-        var applied = stored.Snapshot?.Metadata.Index ?? LogIndex.None;
+        var applied = loaded.Applied;
 
         // Invariant "lease safety". A promise by another process expires one lease duration after its last message, which it sent before this process gained
         // the claim.

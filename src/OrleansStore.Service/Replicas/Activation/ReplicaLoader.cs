@@ -11,7 +11,8 @@ namespace OrleansStore.Service.Replicas.Activation;
 /// <summary>Reads the replica of one bucket from storage in the background, and holds the engine's permission to keep it in memory.</summary>
 /// <remarks>The result is consumed in a turn, so that only turns change the state of the host.</remarks>
 internal sealed class ReplicaLoader(
-    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, WorkGroup work, BucketLimits limits)
+    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, SnapshotLoader snapshots, WorkGroup work,
+    BucketLimits limits)
 {
     private volatile Task<StoredReplica?>? _finished;
 
@@ -58,16 +59,23 @@ internal sealed class ReplicaLoader(
         }
 
         var opened = await storage.Opened.OpenAsync(bucket, work.Stopping);
+        var (state, applied) = (BucketState.Create(limits), LogIndex.None);
         try
         {
-            var state = opened.State.Snapshot is { } snapshot ? await SnapshotLoader.LoadAsync(storage.Opened.Snapshots, snapshot) : BucketState.Create(limits);
+            if (opened.State.Snapshot is { } snapshot)
+            {
+                (state, snapshot) = await snapshots.LoadAsync(snapshot);
+                opened = opened with { State = opened.State with { Snapshot = snapshot } };
+                applied = state.HasTables ? await snapshots.ReplayAsync(state, opened.State) : snapshot.Metadata.Index;
+            }
 
             // Invariant "one writer per replica": do not start while an earlier activation may still hold the claim.
             await opened.Claim.WaitAsync(work.Stopping);
-            return new StoredReplica(opened, state);
+            return new StoredReplica(opened, state, applied);
         }
         catch
         {
+            state.Tables.Release();
             opened.Log.Close();
             throw;
         }

@@ -5,5 +5,6 @@ namespace OrleansStore.Service.Replicas.Activation;
 
 /// <summary>A replica as it was read from storage.</summary>
 /// <param name="Opened">Its log and its claim, which is held.</param>
-/// <param name="State">The state of its newest snapshot, or a new state.</param>
-internal sealed record StoredReplica(OpenedReplica Opened, BucketState State);
+/// <param name="State">Its state.</param>
+/// <param name="Applied">The last entry that the state contains. No entry between the snapshot and this one changes the members.</param>
+internal sealed record StoredReplica(OpenedReplica Opened, BucketState State, LogIndex Applied);

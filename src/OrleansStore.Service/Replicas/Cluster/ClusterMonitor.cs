@@ -3,6 +3,7 @@ using OrleansStore.Consensus.Membership;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Cluster;
@@ -14,6 +15,7 @@ internal sealed class ClusterMonitor
     private readonly IPeerLinks _links;
     private readonly SiloStorage _storage;
     private readonly MemoryMonitor _memory;
+    private readonly TableBudget _tables;
     private readonly Func<bool> _isMachineMemoryShort;
     private readonly ILogger _logger;
 
@@ -24,9 +26,10 @@ internal sealed class ClusterMonitor
     private bool _hasResigned;
 
     public ClusterMonitor(
-        SiloTopology topology, IPeerLinks links, SiloStorage storage, MemoryMonitor memory, Func<bool> isMachineMemoryShort, ILogger logger)
+        SiloTopology topology, IPeerLinks links, SiloStorage storage, MemoryMonitor memory, TableBudget tables, Func<bool> isMachineMemoryShort, ILogger logger)
     {
         (_topology, _links, _storage, _memory, _isMachineMemoryShort, _logger) = (topology, links, storage, memory, isMachineMemoryShort, logger);
+        _tables = tables;
         _view = ClusterView.Refresh(null, topology, links, MayLead, refusesWritesWith: null, DatacenterCondition.None, isMachineMemoryShort());
     }
 
@@ -60,6 +63,7 @@ internal sealed class ClusterMonitor
         {
             var (last, space) = (_view, _storage.Space);
             var refusal = space != DiskSpaceState.Ample ? WriteStatus.DiskFull : _memory.Reading.RefusesWritesWith;
+            refusal ??= _tables.IsOverrun ? WriteStatus.Throttled : null;
             var isMemoryShort = _memory.State >= MemoryState.Scarce || _isMachineMemoryShort();
             var next = _view = ClusterView.Refresh(last, _topology, _links, MayLead, refusal, condition, isMemoryShort, space);
             MeasureRoundTrip(next);

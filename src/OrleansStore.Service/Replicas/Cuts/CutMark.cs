@@ -12,12 +12,12 @@ namespace OrleansStore.Service.Replicas.Cuts;
 internal sealed class CutMark(ulong cut)
 {
     private readonly ConcurrentDictionary<BucketId, RetainedState> _states = new();
+    private volatile bool _hasEnded;
 
     public ulong Cut => cut;
 
     /// <summary>Returns the state that a replica retains for each mark. A mark that has none yet gets one at the present end of the log.</summary>
-    public static RetainedState[] Retain(CutMark[] marks, BucketId bucket, LogIndex last) =>
-        [.. marks.Select(mark => mark._states.GetOrAdd(bucket, static (_, index) => new RetainedState(index), last))];
+    public static RetainedState[] Retain(CutMark[] marks, BucketId bucket, LogIndex last) => [.. marks.Select(mark => mark.Retain(bucket, last))];
 
     /// <summary>Whether the replica must be loaded before a request can be answered.</summary>
     public bool Lacks(BucketId bucket) => !_states.TryGetValue(bucket, out var state) || state.IsPending;
@@ -40,6 +40,7 @@ internal sealed class CutMark(ulong cut)
         if (_states.TryGetValue(bucket, out var state) && state is { IsOutdated: false, IsBeingRead: false })
         {
             _states.TryRemove(bucket, out _);
+            state.Discard();
         }
     }
 
@@ -53,5 +54,26 @@ internal sealed class CutMark(ulong cut)
                 state.Discard();
             }
         }
+    }
+
+    /// <summary>Frees all states, so that their tables can be deleted.</summary>
+    public void End()
+    {
+        _hasEnded = true;
+        foreach (var state in _states.Values)
+        {
+            state.Discard();
+        }
+    }
+
+    private RetainedState Retain(BucketId bucket, LogIndex last)
+    {
+        var state = _states.GetOrAdd(bucket, static (_, index) => new RetainedState(index), last);
+        if (_hasEnded)
+        {
+            state.Discard();
+        }
+
+        return state;
     }
 }

@@ -108,7 +108,12 @@ internal sealed class CutTable(TimeSpan tickInterval)
         _isHolding = _entries.Exists(entry => now < entry.HoldsUntil);
         if (!_entries.Select(static entry => entry.Mark).SequenceEqual(_marks))
         {
+            var before = _marks;
             _marks = [.. _entries.Select(static entry => entry.Mark)];
+            foreach (var ended in before.Except(_marks))
+            {
+                ended.End();
+            }
         }
     }
 

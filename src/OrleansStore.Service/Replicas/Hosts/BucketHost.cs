@@ -13,6 +13,7 @@ using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Storage;
 
@@ -77,6 +78,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     public TickCounter Ticks { get; }
 
     public BucketSnapshots Snapshots { get; }
+
+    public BudgetShare Share => _lifecycle.Share;
 
     public HostState State => _lifecycle.State;
 
@@ -178,8 +181,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
         catch (Exception reason)
         {
-            // Any exception in a turn stops the replica, because its state can no longer be trusted. Only the first failure is reported.
-            _lifecycle.Fail(reason);
+            _lifecycle.OnTurnFailed(reason);
         }
 
         Mailbox.ReleaseTurn();
@@ -277,7 +279,10 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         if (Replica is { } replica)
         {
             PassToReplica(replica, _clock.Read(), input);
+            return;
         }
+
+        input.Discard();
     }
 
     private void PassToReplica(BucketReplica replica, ReplicaTime time, HostInput input)
@@ -302,6 +307,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 break;
             case HostInput.Fenced fenced when fenced.Writer == _log.Writer:
                 _lifecycle.UnloadOrFail(new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {Bucket} was opened elsewhere."));
+                break;
+            case HostInput.IfLoaded work:
+                work.Action(replica);
                 break;
             case HostInput.Capacity:
                 _lifecycle.FailIf(_log.RetryBlocked());
@@ -479,6 +487,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _services.Failures.ReportLostEntries(Bucket, replica);
         _history.AnswerApplied(replica);
         _status.Publish(replica);
+        Share.Publish(replica);
         if (_status.OldestPrepared is not null || replica.State.NeedsKeeper)
         {
             _services.Loaded.Monitor(this);
@@ -527,6 +536,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
 
         _services.Contents.Report(Bucket, effects.ContentChanges);
+        _services.TableThreads.Read(effects.TableReads, Mailbox);
         if (effects.Snapshot is { } order)
         {
             _services.SnapshotSaver.Save(Snapshots, _log.Writer, order);

@@ -8,6 +8,7 @@ using OrleansStore.Service.Replicas.History;
 using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
 
@@ -57,6 +58,12 @@ internal sealed class HostServices
     public required RaftSender RaftSender { get; init; }
 
     public required SnapshotSaver SnapshotSaver { get; init; }
+
+    public required SnapshotLoader SnapshotLoader { get; init; }
+
+    public required TableBudget TableBudget { get; init; }
+
+    public required TableThreads TableThreads { get; init; }
 
     public required OutboxCourier Outbox { get; init; }
 

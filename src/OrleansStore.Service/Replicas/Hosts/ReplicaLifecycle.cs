@@ -6,6 +6,7 @@ using OrleansStore.Service.Replicas.History;
 using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 
 namespace OrleansStore.Service.Replicas.Hosts;
@@ -22,7 +23,8 @@ internal sealed class ReplicaLifecycle(
     BucketId bucket, Mailbox mailbox, HostServices services, LogWriter log, PendingReplies replies, HistoryPolls history, MembershipDriver membership,
     BucketSnapshots snapshots, CutParticipant cuts, SleepTimer sleep)
 {
-    private readonly ReplicaLoader _loader = new(bucket, mailbox, services.Gate, services.Topology, services.Storage, services.Work, services.Options.Limits);
+    private readonly ReplicaLoader _loader =
+        new(bucket, mailbox, services.Gate, services.Topology, services.Storage, services.SnapshotLoader, services.Work, services.Options.Limits);
 
     // The lease promise of the last activation, which the next one must keep (invariant "lease safety").
     private MonotonicTime _promisedUntil;
@@ -32,6 +34,8 @@ internal sealed class ReplicaLifecycle(
 
     /// <summary>The replica; null unless the bucket is active.</summary>
     public BucketReplica? Replica { get; private set; }
+
+    public BudgetShare Share { get; } = new(services.TableBudget);
 
     /// <summary>Why the bucket failed; null while it has not.</summary>
     public Exception? Failure { get; private set; }
@@ -92,7 +96,7 @@ internal sealed class ReplicaLifecycle(
         membership.ReleaseSlot();
         history.OnUnloaded(replica, mayMoveToOtherProcess: services.Gate.IsShared);
         cuts.OnUnloaded();
-        Replica = null;
+        DropReplica();
         sleep.Cancel();
         log.Close();
         mailbox.Trim();
@@ -131,6 +135,23 @@ internal sealed class ReplicaLifecycle(
         }
     }
 
+    /// <summary>Drops the replica after an exception in a turn, because its state can no longer be trusted.</summary>
+    /// <remarks>If only a table could not be read, the replica is loaded again. Any other error is final.</remarks>
+    public void OnTurnFailed(Exception reason)
+    {
+        if (reason is not StoreException error || !(error.IsTransient || IsTakenOver(error)) || State == HostState.Activating)
+        {
+            Fail(reason);
+            return;
+        }
+
+        // The turn may have applied changes that the waiting readers have not received.
+        history.RefuseAll();
+        services.Logger.LogBucketNotLoaded(bucket, error.Message);
+        ForceUnload();
+        services.DueTimes.RetrySoon(bucket);
+    }
+
     public void FailIf(StoreException? reason)
     {
         if (reason is not null)
@@ -155,13 +176,20 @@ internal sealed class ReplicaLifecycle(
             services.Failures.ReportLostEntries(bucket, replica);
         }
 
-        Replica = null;
+        DropReplica();
         log.Close();
         replies.AbandonAll();
         history.RefuseAll();
         services.Loaded.Remove(bucket);
         services.Failures.ReportFailed(bucket, reason);
         ReleasePermission();
+    }
+
+    private void DropReplica()
+    {
+        Replica?.Tables.Release();
+        Replica = null;
+        Share.Publish(null);
     }
 
     // A single-process datacenter cannot lose a bucket legitimately. Fencing then means an operational error, and reopening would make two processes fence each

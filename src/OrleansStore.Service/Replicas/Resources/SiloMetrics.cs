@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Service.Replicas.Resources;
 
@@ -88,6 +89,18 @@ internal sealed class SiloMetrics : IDisposable
             "Local replicas by state.");
         Observe("orleansstore.buckets.queued_requests", "{request}", "Requests that wait in mailboxes.", countQueued);
         Observe("orleansstore.watches", "{watch}", "Open watches.", countWatches);
+    }
+
+    public void ObserveTables(Func<TableStatistics> tables, Func<long> unflushedBytes)
+    {
+        Observe("orleansstore.tables.files", "{table}", "Sorted tables.", () => tables().Tables);
+        Observe("orleansstore.tables.disk", "By", "Bytes that the tables take on disk.", () => tables().DiskBytes);
+        Observe("orleansstore.tables.unflushed", "By", "Memory of the records, history and idempotency keys that are not in tables.", unflushedBytes);
+        Observe("orleansstore.tables.pending_merges", "{bucket}", "Buckets whose tables wait for a merge or are being merged.", () => tables().PendingMerges);
+        Observe("orleansstore.tables.cache", "By", "Memory of the cached blocks of tables.", () => tables().CachedBytes);
+        Count("orleansstore.tables.cache_hits", "{block}", "Blocks of tables that were found in the cache.", () => tables().CacheHits);
+        Count("orleansstore.tables.reads", "{read}", "Reads of tables that missed the cache, without merges and scrubs.", () => tables().BlockReads);
+        Count("orleansstore.tables.written", "By", "Bytes that flushes and merges have written.", () => tables().WrittenBytes);
     }
 
     public void CountElection() => Interlocked.Increment(ref _elections);

@@ -41,7 +41,13 @@ internal sealed class BucketSnapshots(BucketId bucket, Mailbox mailbox)
         if (result.Writer != writer)
         {
             // An earlier activation ordered this snapshot, and the current one may not have applied that far. It can still be sent.
+            result.Discard();
             return;
+        }
+
+        if (result.Flushed is var (flush, tables))
+        {
+            replica.Tables.CompleteFlush(flush, tables);
         }
 
         if (saved is null)

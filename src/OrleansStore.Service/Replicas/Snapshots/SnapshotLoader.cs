@@ -1,24 +1,104 @@
+using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Consensus;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Service.Replicas.Snapshots;
 
-/// <summary>Reads stored snapshots.</summary>
-internal static class SnapshotLoader
+/// <summary>Loads the state of a stored snapshot, and converts a large one to tables on the way. Safe for concurrent use.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
+internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, TableThreads threads)
 {
-    /// <summary>Decodes the state that a snapshot holds.</summary>
-    public static async Task<BucketState> LoadAsync(ISnapshotStore snapshots, SnapshotDescriptor descriptor)
+    // Each conversion holds one piece of its state in memory.
+    private readonly SemaphoreSlim _conversions = new(2);
+
+    /// <summary>Returns the disk space that is needed to receive and load a snapshot.</summary>
+    public long SpaceFor(SnapshotDescriptor snapshot) =>
+        storage.Opened.Tables is not null && !FitsInMemory(snapshot) ? 2 * snapshot.SizeBytes : snapshot.SizeBytes;
+
+    /// <returns>The state, whose tables the caller must release, and the snapshot as it is stored afterwards.</returns>
+    public async Task<(BucketState State, SnapshotDescriptor Snapshot)> LoadAsync(SnapshotDescriptor snapshot)
     {
-        await using var reader = await snapshots.OpenAsync(descriptor, CancellationToken.None);
-        var decoder = new StateDecoder();
-        var buffer = new byte[StorageOptions.SnapshotBlockBytes];
-        int read;
-        while ((read = await reader.ReadAsync(buffer, CancellationToken.None)) > 0)
+        if (snapshot.TableMark != 0 || snapshot.SizeBytes <= budget.ConversionBytes || storage.Opened.Tables is not { } tables)
         {
-            decoder.Append(buffer.AsSpan(0, read));
+            return (await SnapshotContent.ReadAsync(storage.Opened, snapshot), snapshot);
         }
 
-        return decoder.Complete();
+        await _conversions.WaitAsync();
+        try
+        {
+            return await threads.Work.CallBlockingAsync(() => ConvertAsync(snapshot, tables));
+        }
+        catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull && FitsInMemory(snapshot))
+        {
+            // The bucket must serve the deletes that free the disk.
+            return (await SnapshotContent.ReadAsync(storage.Opened, snapshot), snapshot);
+        }
+        finally
+        {
+            _conversions.Release();
+        }
+    }
+
+    /// <summary>Applies the committed entries of a log to the state of its snapshot, up to the first change of the members.</summary>
+    /// <remarks>After a start, every entry may need a read from the disk. In a turn, that would delay the heartbeats of other buckets.</remarks>
+    /// <returns>The index that the state has reached.</returns>
+    public Task<LogIndex> ReplayAsync(BucketState state, LogState log) => threads.Work.CallBlockingAsync(() =>
+    {
+        var applied = log.Snapshot!.Metadata.Index;
+        var committed = log.Entries.SkipWhile(entry => entry.Index <= applied).TakeWhile(entry => entry.Index <= log.HardState.Commit);
+        foreach (var entry in committed.TakeWhile(static entry => entry.Type != EntryType.ConfigChange))
+        {
+            threads.Work.Stopping.ThrowIfCancellationRequested();
+            state.Apply(entry.Data);
+            applied = entry.Index;
+        }
+
+        return Task.FromResult(applied);
+    });
+
+    private bool FitsInMemory(SnapshotDescriptor snapshot) => snapshot.SizeBytes <= budget.MaxLoadedBytes;
+
+    private async Task<(BucketState, SnapshotDescriptor)> ConvertAsync(SnapshotDescriptor snapshot, ITableStore tables)
+    {
+        var (decoder, unflushed, written) = (new StateDecoder(), 0L, default(StateTables));
+        try
+        {
+            await foreach (var block in SnapshotContent.ReadBlocksAsync(storage.Opened.Snapshots, snapshot))
+            {
+                decoder.Append(block.Span);
+                unflushed += block.Length;
+                if ((unflushed >= budget.ConversionBytes || decoder.IsCompleted) && decoder.BeginFlush() is { } flush)
+                {
+                    (written, unflushed) = (flush.Source, 0);
+                    written.Complete(flush, await tables.FlushAsync(snapshot.Bucket, flush.ToTableFlush(), threads.Work.Stopping));
+                    await tables.MergeAsync(written.Current!, threads.Work.Stopping);
+                    written.FollowMerges();
+                }
+            }
+
+            var state = decoder.Complete();
+            return (state, state.HasTables ? await ReplaceAsync(snapshot, state, tables) : snapshot);
+        }
+        catch
+        {
+            written?.Release();
+            throw;
+        }
+    }
+
+    private static async Task<SnapshotDescriptor> ReplaceAsync(SnapshotDescriptor snapshot, BucketState state, ITableStore tables)
+    {
+        await using var writer = await tables.CreateSnapshotAsync(
+            snapshot.Bucket, snapshot.Revision, snapshot.Metadata, state.Tables.Current!, state.ResidentRecordBytes);
+        var newest = await SnapshotContent.WriteAsync(writer, state.TakeView(), hasTables: true);
+
+        // A later snapshot may have overtaken this one. The caller needs the position of the state.
+        return newest.Metadata.Index == snapshot.Metadata.Index ? newest : snapshot;
     }
 }

@@ -15,9 +15,12 @@ namespace OrleansStore.Service.Replicas.Snapshots;
 /// <summary>Receives snapshots from other datacenters: stages the chunks, verifies and commits the file, loads it, and passes it to the replica.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed class SnapshotReceiver(
-    SiloStorage storage, PeerMessenger messenger, IMemberDirectory members, MemoryMonitor memory, WorkGroup work, ILogger logger)
+    SiloStorage storage, SnapshotLoader loader, PeerMessenger messenger, IMemberDirectory members, MemoryMonitor memory, WorkGroup work, ILogger logger)
 {
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
+    private MonotonicTime _nextProgress;
 
     /// <param name="from">The sending datacenter.</param>
     /// <param name="offer">The offer.</param>
@@ -25,7 +28,7 @@ internal sealed class SnapshotReceiver(
     public void OnOffer(DatacenterId from, SnapshotOffer offer, SnapshotRecipient? recipient)
     {
         var (bucket, transfer, snapshot) = (offer.Snapshot.Bucket, offer.TransferId, offer.Snapshot);
-        if (recipient is null || work.IsStopping || !storage.Opened.Snapshots.HasRoomFor(snapshot.SizeBytes) || !HasMemoryFor(snapshot)
+        if (recipient is null || work.IsStopping || !storage.Opened.Snapshots.HasRoomFor(loader.SpaceFor(snapshot)) || !HasMemoryFor(snapshot)
             || offer.To != recipient.Id || offer.From != members.Current(from))
         {
             // The snapshot is unwanted, or there is no space for it. The remaining space is reserved for the log (invariant "a failed fsync is final").
@@ -72,6 +75,21 @@ internal sealed class SnapshotReceiver(
         if (_receptions.TryGetValue(chunk.Bucket, out var reception) && reception.From == from && reception.Transfer == chunk.TransferId)
         {
             reception.Add(chunk.Offset, chunk.Bytes, maxBytes: 2 * SnapshotSender.WindowBytes);
+        }
+    }
+
+    /// <summary>Tells the senders of complete snapshots to keep waiting, because verifying and converting a large one takes long.</summary>
+    public void Tick(MonotonicTime now)
+    {
+        if (now < _nextProgress)
+        {
+            return;
+        }
+
+        _nextProgress = now + ProgressInterval;
+        foreach (var reception in _receptions.Values.Where(static each => each.NextOffset == each.Snapshot.SizeBytes))
+        {
+            Acknowledge(reception, reception.NextOffset);
         }
     }
 
@@ -133,8 +151,7 @@ internal sealed class SnapshotReceiver(
         }
 
         // This may be newer than the announced snapshot. Take the index and the state from the same one.
-        var snapshot = await file.CommitAsync();
-        var state = await SnapshotLoader.LoadAsync(storage.Opened.Snapshots, snapshot);
+        var (state, snapshot) = await loader.LoadAsync(await file.CommitAsync());
         mailbox.Post(new HostInput.Received(reception.Offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value), snapshot, state));
         return !state.IsHollow;
     }

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Service.Replicas.Snapshots;
 
@@ -39,15 +39,19 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
 
     private void Start(Job job) => work.RunBlocking("snapshot-save", async () =>
     {
-        SnapshotDescriptor? saved = null;
+        (SnapshotDescriptor? Snapshot, ITableSet? Tables) saved = default;
         try
         {
             // A bucket can order a snapshot after the shutdown has waited for all work. The storage is being closed by then.
-            saved = work.IsStopping ? null : await SaveAsync(job.Source.Bucket, job.Order);
+            saved = work.IsStopping ? default : await SaveAsync(job.Source.Bucket, job.Order);
         }
         finally
         {
-            job.Source.Mailbox.Post(new HostInput.Snapshotted(job.Writer, job.Order.Metadata, saved, job.Order.View.IsHollow));
+            job.Order.Flush?.Basis?.Release();
+            job.Source.Mailbox.Post(new HostInput.Snapshotted(job.Writer, job.Order.Metadata, saved.Snapshot, job.Order.View.IsHollow)
+            {
+                Flushed = saved.Tables is { } tables ? (job.Order.Flush!, tables) : null,
+            });
             if (TakeNextOrRetire() is { } next)
             {
                 Start(next);
@@ -70,21 +74,18 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
     }
 
     /// <remarks>A failed write leaves the bucket as it was, and a failed sync stops the whole storage by itself.</remarks>
-    private async Task<SnapshotDescriptor> SaveAsync(BucketId bucket, SnapshotOrder order)
+    private async Task<(SnapshotDescriptor, ITableSet?)> SaveAsync(BucketId bucket, SnapshotOrder order)
     {
         try
         {
-            await using var writer = await storage.Opened.Snapshots.CreateAsync(
-                bucket, order.View.Revision, order.Metadata, order.ExpectedBytes, CancellationToken.None);
-            var encoder = new StateEncoder(order.View);
-            var buffer = new byte[StorageOptions.SnapshotBlockBytes];
-            while (!encoder.IsCompleted)
+            if (order.Flush is { } flush)
             {
-                var written = encoder.Write(buffer);
-                await writer.WriteAsync(buffer.AsMemory(0, written), CancellationToken.None);
+                return await FlushAsync(bucket, order, flush.ToTableFlush());
             }
 
-            return await writer.CommitAsync();
+            await using var writer = await storage.Opened.Snapshots.CreateAsync(
+                bucket, order.View.Revision, order.Metadata, order.ExpectedBytes, CancellationToken.None);
+            return (await SnapshotContent.WriteAsync(writer, order.View, hasTables: false), null);
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
         {
@@ -95,6 +96,23 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
         catch (Exception reason) when (reason is StoreException or IOException or ArgumentException)
         {
             logger.LogSnapshotNotTaken(bucket, reason);
+            throw;
+        }
+    }
+
+    /// <summary>Writes a table, and then the snapshot that commits it. The tables are returned with their pin.</summary>
+    private async Task<(SnapshotDescriptor, ITableSet?)> FlushAsync(BucketId bucket, SnapshotOrder order, TableFlush flush)
+    {
+        var store = storage.Opened.Tables!;
+        var tables = await store.FlushAsync(bucket, flush, work.Stopping);
+        try
+        {
+            await using var writer = await store.CreateSnapshotAsync(bucket, order.View.Revision, order.Metadata, tables, order.ExpectedBytes);
+            return (await SnapshotContent.WriteAsync(writer, order.View, hasTables: true), tables);
+        }
+        catch
+        {
+            tables.Release();
             throw;
         }
     }

@@ -120,18 +120,20 @@ internal sealed class SnapshotSender(
         }
     }
 
-    private async Task<bool> SendAsync(BucketId bucket, DatacenterId peer, SnapshotDescriptor snapshot, SnapshotSending sending)
+    private async Task<bool> SendAsync(BucketId bucket, DatacenterId peer, SnapshotDescriptor stored, SnapshotSending sending)
     {
+        await using var reader = await OutgoingSnapshot.CreateAsync(storage.Opened, stored);
+        var snapshot = reader.Descriptor;
         await OfferAsync(peer, snapshot, sending);
         if (sending.Read().IsEnded)
         {
             return sending.Read().IsDelivered;
         }
 
-        // Open it only after the offer is accepted, because opening reads the whole snapshot.
-        await using var reader = await storage.Opened.Snapshots.OpenAsync(snapshot, CancellationToken.None);
-        sending.Expect(clock.Now);
+        // The first read can take long, so it comes after the offer is accepted and before the receiver's timeout starts.
         var chunk = new byte[ISnapshotReceiver.MaxChunkBytes];
+        await reader.ReadAsync(Math.Min(sending.Read().Acknowledged, snapshot.SizeBytes), chunk.AsMemory(0, 1));
+        sending.Expect(clock.Now);
         var (next, confirmed, advancedAt) = (-1L, -1L, MonotonicTime.Zero);
         while (true)
         {
@@ -157,7 +159,7 @@ internal sealed class SnapshotSender(
                 continue;
             }
 
-            var length = await reader.ReadStoredAsync(next, chunk, CancellationToken.None);
+            var length = await reader.ReadAsync(next, chunk);
 
             // The chunk waits here, because in the link's queue it would delay large client requests.
             if (copyRate?.Reserve(length, clock.Now) is { Ticks: > 0 } pause)

@@ -1,10 +1,12 @@
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Tracing;
 using OrleansStore.Storage;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Service.Replicas.Turns;
 
@@ -13,6 +15,11 @@ internal abstract record HostInput
 {
     /// <summary>Whether it wakes a bucket that is not in memory. Ticks, link changes and late completions do not.</summary>
     public virtual bool Wakes => false;
+
+    /// <summary>Releases what the input owns, because no replica takes it.</summary>
+    public virtual void Discard()
+    {
+    }
 
     /// <param name="Content">The request.</param>
     /// <param name="QueuedAt">When it was added to the mailbox.</param>
@@ -36,7 +43,10 @@ internal abstract record HostInput
         public override bool Wakes => true;
     }
 
-    public sealed record Received(RaftMessage Content, SnapshotDescriptor Snapshot, BucketState State) : HostInput;
+    public sealed record Received(RaftMessage Content, SnapshotDescriptor Snapshot, BucketState State) : HostInput
+    {
+        public override void Discard() => State.Tables.Release();
+    }
 
     public sealed record Due : HostInput
     {
@@ -54,6 +64,9 @@ internal abstract record HostInput
     {
         public override bool Wakes => true;
     }
+
+    /// <summary>Runs an action in a turn, unless the replica is not in memory.</summary>
+    public sealed record IfLoaded(Action<BucketReplica> Action) : HostInput;
 
     /// <summary>The process is about to stop, so the replica hands over leadership.</summary>
     public sealed record Resign : HostInput;
@@ -75,7 +88,13 @@ internal abstract record HostInput
 
     public sealed record Capacity : HostInput;
 
-    public sealed record Snapshotted(WriterEpoch Writer, SnapshotMetadata Metadata, SnapshotDescriptor? Snapshot, bool IsHollow = false) : HostInput;
+    public sealed record Snapshotted(WriterEpoch Writer, SnapshotMetadata Metadata, SnapshotDescriptor? Snapshot, bool IsHollow = false) : HostInput
+    {
+        /// <summary>The flush of a snapshot with tables, and the pinned tables that it has led to.</summary>
+        public (StateFlush Flush, ITableSet Tables)? Flushed { get; init; }
+
+        public override void Discard() => Flushed?.Tables.Release();
+    }
 
     public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered, LogIndex Index = default) : HostInput;
 

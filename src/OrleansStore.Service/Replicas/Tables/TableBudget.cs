@@ -1,0 +1,40 @@
+using OrleansStore.Service.Memory;
+using OrleansStore.Service.Replicas.Resources;
+
+namespace OrleansStore.Service.Replicas.Tables;
+
+/// <summary>Divides the memory of a silo between unflushed changes and cached blocks, and counts the former. Safe for concurrent use.</summary>
+internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, SiloStorage storage)
+{
+    // This also bounds what a restart must load.
+    private const long MaxChangeBytes = 256L << 20;
+
+    // A larger cache would gain little over the page cache of the operating system.
+    private const long MaxCacheBytes = 1L << 30;
+    private const long MinThrottleBytes = 16L << 20;
+
+    private long _usedBytes;
+
+    /// <summary>The memory that flushes of all loaded buckets would free.</summary>
+    public long UsedBytes => Volatile.Read(ref _usedBytes);
+
+    /// <summary>The largest buckets are flushed while <see cref="UsedBytes"/> exceeds this.</summary>
+    public long ChangeBytes => options.ChangeBytes ?? Math.Min(Share / 8, MaxChangeBytes) / Scarcity;
+
+    public long CacheBytes => options.CacheBytes ?? Math.Min(Share / 5, MaxCacheBytes) / Scarcity;
+
+    /// <summary>A snapshot that is larger than this is converted to tables as it is read, in pieces of this size.</summary>
+    public long ConversionBytes => ChangeBytes / 8;
+
+    /// <summary>The largest snapshot that is loaded into memory if the disk has no room to convert it.</summary>
+    public long MaxLoadedBytes => Share / 2;
+
+    /// <summary>Whether writes must wait, because they are faster than flushes or merges.</summary>
+    public bool IsOverrun => storage.Current?.Tables is { } tables && (tables.IsBehind || UsedBytes > Math.Max(Share / 4, MinThrottleBytes));
+
+    private long Share => Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes) / options.SilosInProcess;
+
+    private int Scarcity => memory.State >= MemoryState.Full ? 8 : memory.State == MemoryState.Scarce ? 2 : 1;
+
+    public void Add(long bytes) => Interlocked.Add(ref _usedBytes, bytes);
+}
