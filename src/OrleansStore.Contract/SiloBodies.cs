@@ -18,9 +18,19 @@ internal sealed record SilosAnswer(string Datacenter, IReadOnlyList<double> Boun
 /// <param name="Failed">How many of those requests failed because of the store. A missing key or a failed condition does not count.</param>
 /// <param name="Protection">Its protection, release and memory. Release 0.3 does not report them.</param>
 /// <param name="Workers">Its background work. Release 0.3 does not report it.</param>
+/// <param name="Tables">Its records on disk, unless its release or its storage keeps all of them in memory.</param>
 internal sealed record SiloEntry(
     string Datacenter, string Silo, long UptimeMs, bool Ready, IReadOnlyList<ReasonEntry> Reasons, IReadOnlyList<SiloLinkEntry> Links,
-    IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null, IReadOnlyList<WorkerEntry>? Workers = null);
+    IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null, IReadOnlyList<WorkerEntry>? Workers = null,
+    TablesEntry? Tables = null);
+
+/// <summary>The sorted tables of one process.</summary>
+/// <param name="Count">The number of tables.</param>
+/// <param name="DiskBytes">Their size on disk.</param>
+/// <param name="PendingMerges">The number of buckets whose merge is due or running.</param>
+/// <param name="CacheBytes">The memory of the cached blocks.</param>
+/// <param name="CacheHitRate">The share of blocks that reads have found in the cache since the start, from 0 to 1, if there was a read.</param>
+internal sealed record TablesEntry(int Count, long DiskBytes, int PendingMerges, long CacheBytes, double? CacheHitRate = null);
 
 /// <summary>The results of one kind of background work since the start of a process.</summary>
 /// <param name="Name">Its name, which may change between releases.</param>

@@ -22,7 +22,7 @@ internal sealed class DatacenterProtection(
         {
             _wasAsked = true;
             var report = SiloReport.Of(files.Router, context.Environment.Silo, environment.Time.GetElapsedTime(startedAt));
-            return (report with { Protection = Describe() }).Encode();
+            return (report with { Protection = Describe(), Tables = silo.TableStatistics }).Encode();
         };
         context.Tasks.Repeat("silo-comparison", SiloSurvey.Interval, stopping => IsComparisonNeeded() ? _survey.CompareAsync(stopping) : Task.CompletedTask);
     }

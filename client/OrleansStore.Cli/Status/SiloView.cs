@@ -14,6 +14,8 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
 {
     public IReadOnlyList<WorkerEntry> Workers { get; init; } = [];
 
+    public TablesEntry? Tables { get; init; }
+
     public string Name => Silo is null || Silo == Datacenter ? Datacenter : $"{Datacenter} ({Silo})";
 
     /// <summary>Merges the reports of all endpoints. Every datacenter of the topology gets at least one entry.</summary>
@@ -23,7 +25,9 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
         {
             var reported = store.SelectMany(static each => each.Silos).OrderBy(static silo => silo.Protection is null)
                 .DistinctBy(static silo => (silo.Datacenter, silo.Silo))
-                .Select(static silo => new SiloView(silo.Datacenter, silo.Silo, silo.Reasons, silo.Protection) { Workers = silo.Workers ?? [] }).ToList();
+                .Select(static silo =>
+                    new SiloView(silo.Datacenter, silo.Silo, silo.Reasons, silo.Protection) { Workers = silo.Workers ?? [], Tables = silo.Tables })
+                .ToList();
             var silent = store.MaxBy(static each => each.Status!.Epoch)!.Status!.Datacenters.Select(static each => each.Name)
                 .Except(reported.Select(static silo => silo.Datacenter));
             return reported.Concat(silent.Select(static name => new SiloView(name, null, [], null)))

@@ -30,6 +30,8 @@ internal static class StatusReport
         ContractJson.Write(json, silo.Protection);
         json.WritePropertyName("workers"u8);
         ContractJson.Write(json, silo.Workers);
+        json.WritePropertyName("tables"u8);
+        ContractJson.Write(json, silo.Tables);
         json.WriteEndObject();
     }
 

@@ -4,6 +4,7 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Work;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Files.Silos;
 
@@ -24,6 +25,9 @@ internal sealed record SiloReport(
 
     /// <summary>Its background work. Null in the report of release 0.3.</summary>
     public WorkerStatus[]? Workers { get; init; }
+
+    /// <summary>Null if its storage cannot have tables.</summary>
+    public TableStatistics? Tables { get; init; }
 
     /// <summary>Describes the process of a router. It does not block, and wakes no bucket.</summary>
     public static SiloReport Of(KeyspaceRouter router, string silo, TimeSpan uptime)

@@ -5,6 +5,7 @@ using OrleansStore.Service.Access.Modes;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Work;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Http.Administration;
 
@@ -24,8 +25,13 @@ internal static class SilosHandler
         var links = report.Links.Select(static link => new SiloLinkEntry(link.Peer, StatusHandler.NameOf(link.State), link.Reason, link.RoundTripMs));
         return new(
             report.Datacenter, report.Silo, report.UptimeMs, readiness.IsReady, HealthHandler.ReasonsOf(readiness), [.. links], report.Reads, report.Writes,
-            report.Failed, report.Protection is { } own ? ToEntry(own) : null, report.Workers?.Select(ToEntry).ToList());
+            report.Failed, report.Protection is { } own ? ToEntry(own) : null, report.Workers?.Select(ToEntry).ToList(),
+            report.Tables is { } tables ? ToEntry(tables) : null);
     }
+
+    private static TablesEntry ToEntry(TableStatistics tables) => new(
+        tables.Tables, tables.DiskBytes, tables.PendingMerges, tables.CachedBytes,
+        tables.CacheHits + tables.BlockReads is > 0 and var all ? (double)tables.CacheHits / all : null);
 
     private static ProtectionEntry ToEntry(SiloProtection own) => new(
         EncryptionHandler.NameOf(own.Encryption), AccessModeNames.Of(own.Access), own.Tls, own.RequiresClientCertificate, own.Release, own.MemoryUsedBytes,

@@ -10,6 +10,7 @@ import { badge, button, card, code, empty, heading, rowButton, table } from '../
 import { disksCard } from './disks.js';
 import { drawMoves } from './moves.js';
 import { drawProtection } from './protection.js';
+import { drawTables } from './tables.js';
 import { drawWorkers } from './workers.js';
 
 function post(name, verb, options = {}) {
@@ -100,7 +101,7 @@ export function datacentersPage({ signal }) {
   }
 
   const [datacenters, protection, moves] = [h('div.region', {}, empty('Loading…')), h('div.region'), h('div.region')];
-  const [workers, showsAll] = [h('div.region'), h('input', { type: 'checkbox' })];
+  const [tables, workers, showsAll] = [h('div.region'), h('div.region'), h('input', { type: 'checkbox' })];
   const updateWorkers = () => update(workers, drawWorkers(monitor.state ?? {}, showsAll.checked));
   showsAll.addEventListener('change', updateWorkers);
   monitor.subscribe(() => {
@@ -109,6 +110,7 @@ export function datacentersPage({ signal }) {
       update(datacenters, drawTable(monitor.state));
       update(protection, drawProtection(monitor.state));
       update(moves, drawMoves(monitor.state.topology));
+      update(tables, drawTables(monitor.state));
       updateWorkers();
     }
   }, signal);
@@ -117,6 +119,7 @@ export function datacentersPage({ signal }) {
     h('section.card', { 'aria-label': 'Datacenters' }, datacenters),
     card('Protection', null, protection),
     card('Bucket moves', null, moves),
+    card('Records on disk', null, tables),
     disksCard(signal),
     card('Background work', h('div.checks', {}, h('label', {}, showsAll, 'Show workers without errors')), workers),
   ];
