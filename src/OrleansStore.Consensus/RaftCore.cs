@@ -195,6 +195,15 @@ public sealed class RaftCore
     /// <summary>The role changes, for tests of single transitions.</summary>
     internal RoleTransitions Transitions => _parts.Transitions;
 
+    /// <summary>The reads of the stored log that the driver must perform. There are none unless it sets <see cref="StoredPrev"/>.</summary>
+    internal StoredAppendSender StoredAppends => _parts.StoredAppends;
+
+    /// <inheritdoc cref="Log.RaftLog.StoredPrev"/>
+    internal EntryId? StoredPrev { get => _parts.Log.StoredPrev; set => _parts.Log.StoredPrev = value; }
+
+    /// <inheritdoc cref="Log.RaftLog.CatchUpIndex"/>
+    internal LogIndex CatchUpIndex => _parts.Log.CatchUpIndex;
+
     /// <summary>Processes a message.</summary>
     /// <param name="now">The current time; read after the message arrived.</param>
     /// <param name="message">A message that was checked for damage and comes from a replica of this group, or from this replica itself.</param>
@@ -500,6 +509,19 @@ public sealed class RaftCore
 
     /// <summary>Whether <see cref="AwaitsCommits"/> is set on this replica or, as far as a leader knows, on a follower.</summary>
     internal bool DoesAnyMemberAwaitCommits() => AwaitsCommits || _parts.Status.DoesFollowerAwaitCommits();
+
+    /// <summary>Passes in the result of a read of the stored log. The term is that of the previous entry, or null if the read has failed.</summary>
+    internal void CompleteStoredRead(MonotonicTime now, in StoredRead read, Term? previousTerm, ReadOnlyMemory<Entry> entries)
+    {
+        _parts.Clock.AdvanceTo(now);
+        if (_parts.StoredAppends.Complete(read, previousTerm, entries) is { } member)
+        {
+            _parts.Appends.FillWindow(member);
+        }
+    }
+
+    /// <summary>Whether the entries after an index that could be applied, but are not, exceed a size.</summary>
+    internal bool HasApplyBacklog(LogIndex after, long bytes) => _parts.Log.HasApplyBacklog(after, bytes);
 
     /// <summary>Proposes entries that have no term and index yet. Empty entries are allowed.</summary>
     internal ProposeResult ProposeEntries(MonotonicTime now, ReadOnlyMemory<Entry> entries)

@@ -30,7 +30,8 @@ internal sealed class RaftParts
         Leases = new LeaseRules(options, Clock, Self, Tracker, ElectionTimer, lease, Promise);
 
         var readQueue = new ReadIndexQueue();
-        var appends = new AppendSender(options, Clock, Log, Tracker, snapshots, Outbox);
+        StoredAppends = new StoredAppendSender(Clock, Self, Log, Tracker, Outbox);
+        var appends = Appends = new AppendSender(options, Clock, Log, Tracker, StoredAppends, snapshots, Outbox);
         Heartbeats = new HeartbeatSender(options, Clock, Self, Log, Tracker, readQueue, Outbox);
         Status = new ReplicationStatus(Self, Log, Tracker, Preferences);
 
@@ -80,6 +81,10 @@ internal sealed class RaftParts
     public VoterPromise Promise { get; }
 
     public LeaseRules Leases { get; }
+
+    public StoredAppendSender StoredAppends { get; }
+
+    public AppendSender Appends { get; }
 
     public HeartbeatSender Heartbeats { get; }
 

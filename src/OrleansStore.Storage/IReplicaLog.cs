@@ -31,7 +31,6 @@ public interface IReplicaLog
     /// <returns>Consecutive entries starting at <paramref name="first"/>, or an empty list if that index was compacted or is not durable yet.</returns>
     /// <exception cref="CorruptionException">Stored bytes are damaged.</exception>
     /// <exception cref="StoreException">Storage failed or was closed.</exception>
-    [Obsolete("The store does not use this method. Opening a replica returns its entries.", DiagnosticId = "OSTORE900")]
     ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken);
 
     /// <summary>Closes this writer. Queued appends still become durable, and further appends are refused.</summary>

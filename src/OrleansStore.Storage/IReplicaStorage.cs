@@ -58,4 +58,7 @@ public interface IReplicaStorage : IAsyncDisposable
     /// <exception cref="StoreException">The storage failed or was closed, or (as a transient error) is currently unreachable.</exception>
     /// <exception cref="CorruptionException">Stored bytes are damaged, or the snapshot that the log depends on is missing.</exception>
     ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken);
+
+    /// <summary>As <see cref="OpenAsync"/>, but may skip the entries before a snapshot with tables; see <see cref="LogState.IsPartial"/>.</summary>
+    internal ValueTask<OpenedReplica> OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, cancellationToken);
 }

@@ -12,4 +12,13 @@ public sealed record LogState(HardState HardState, EntryId CompactedTo, IReadOnl
 {
     /// <summary>The last index of the log, even if that entry has been compacted.</summary>
     public LogIndex LastIndex => Entries.Count > 0 ? Entries[^1].Index : CompactedTo.Index;
+
+    /// <summary>Whether older entries were left in storage. The snapshot then covers the first of <see cref="Entries"/>.</summary>
+    internal bool IsPartial => Entries.Count > 0 && Entries[0].Index > CompactedTo.Index.Next;
+
+    /// <summary>The approximate size of the entries that were left in storage.</summary>
+    internal long SkippedBytes { get; init; }
+
+    /// <summary>Returns the first entry that an activation needs. The snapshot's own last entry shows whether the log agrees with it.</summary>
+    internal static LogIndex FirstNeededWith(SnapshotDescriptor? snapshot) => snapshot is { TableMark: not 0 } ? snapshot.Metadata.Index : LogIndex.None;
 }

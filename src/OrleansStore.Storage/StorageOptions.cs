@@ -36,6 +36,9 @@ public sealed class StorageOptions
     /// </summary>
     public int CopyBudgetBytes { get; init; } = 512 << 10;
 
+    /// <summary>The number of live records in the log above which small ones are merged.</summary>
+    internal int MaxIndexedRecords { get; init; } = 384 << 10;
+
     /// <summary>How long after the last batch an idle log writes an empty one, which proves that the last one was durable. Default 50 ms.</summary>
     public TimeSpan IdleSealDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
@@ -72,6 +75,7 @@ public sealed class StorageOptions
             ZeroAheadBytes = ZeroAheadBytes,
             MaxRetainedFactor = MaxRetainedFactor,
             CopyBudgetBytes = CopyBudgetBytes,
+            MaxIndexedRecords = MaxIndexedRecords,
             IdleSealDelay = IdleSealDelay,
             SpaceCheckInterval = SpaceCheckInterval,
             ReservePercent = ReservePercent,

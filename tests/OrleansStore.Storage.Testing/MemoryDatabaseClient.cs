@@ -64,7 +64,8 @@ internal sealed class MemoryDatabaseClient(MemoryDatabase database, Func<ValueTa
 
     public ValueTask<IReadOnlyList<StoredReplica>> ListAsync(CancellationToken cancellationToken) => CallAsync(database.List);
 
-    public ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) =>
+    public ValueTask<ReplicaOpening?> OpenReplicaAsync(
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken) =>
         CallAsync(() => database.Open(bucket, claim));
 
     public ValueTask<IReadOnlyCollection<BucketId>> FlushAsync(long number, IReadOnlyCollection<BucketChange> changes, CancellationToken cancellationToken) =>

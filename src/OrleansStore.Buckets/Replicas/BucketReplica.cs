@@ -116,7 +116,8 @@ public sealed class BucketReplica : ISnapshotSource
             : _core.TicksUntilDue;
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
-    public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue;
+    public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
+        || _core.StoredAppends.HasRequests;
 
     /// <summary>The replica that shall lead whenever it can; <see cref="ReplicaId.None"/> for no preference.</summary>
     public ReplicaId PreferredLeader { get => _core.PreferredLeader; set => _core.PreferredLeader = value; }
@@ -225,6 +226,8 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>The index of a snapshot that storage cannot read. A member that needs a snapshot gets a new one.</summary>
     internal LogIndex DamagedSnapshot { get => _parts.Snapshots.Damaged; set => _parts.Snapshots.Damaged = value; }
 
+    internal Log.RetainedLog RetainedLog => _parts.RetainedLog;
+
     /// <summary>The time from which <see cref="BucketReplicaOptions.HibernateAfter"/> counts.</summary>
     internal MonotonicTime LastUsed => _parts.Sleep.LastUsed;
 
@@ -305,6 +308,7 @@ public sealed class BucketReplica : ISnapshotSource
             _parts.Duties.Outbox.SendDue();
             _parts.Blocked.ReleaseAnswered(Effects.Replies);
             _parts.Replay.EndIfDue();
+            _parts.Throttle.EndReplayIfBehind();
         }
         while (HasUnflushedInput);
 
@@ -314,6 +318,8 @@ public sealed class BucketReplica : ISnapshotSource
         }
 
         _parts.Snapshots.AfterFlush();
+        _parts.RetainedLog.AfterFlush();
+        _parts.Throttle.AfterFlush();
         _parts.DueTime.StoreIfChanged();
         _parts.Readys.StoreCommitIfNeeded();
     }

@@ -39,8 +39,10 @@ internal sealed class ReplicaParts
         Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, options.MaxPendingRequests);
 
         // The log and the members.
-        Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted.Index);
-        var compactor = new LogCompactor(core, Applied, Conditions, Writes, options);
+        Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted);
+        RetainedLog = new RetainedLog(core, Applied, Clock, Conditions, Writes, options, snapshot?.Metadata.Index ?? LogIndex.None);
+        Throttle = new AppendThrottle(core, RetainedLog, Replay, effects);
+        var compactor = new LogCompactor(core, Applied, Conditions, Writes, RetainedLog, options);
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
         Snapshots.CountReplayed(start.Entries.Span);
         Tables = new ReplicaTables(Applied, Uncommitted, Snapshots, effects);
@@ -94,6 +96,10 @@ internal sealed class ReplicaParts
     public Backlog Backlog { get; }
 
     public WriteQueue Writes { get; }
+
+    public RetainedLog RetainedLog { get; }
+
+    public AppendThrottle Throttle { get; }
 
     public SnapshotKeeper Snapshots { get; }
 

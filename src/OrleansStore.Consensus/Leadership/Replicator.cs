@@ -57,6 +57,13 @@ internal sealed class Replicator(
             (hint, _) = log.FindConflictByTerm(hint, response.LogTerm);
         }
 
+        if (hint < log.Prev.Index && hint > log.CatchUpIndex && response.RejectHint >= response.Index)
+        {
+            // The logs diverge among stored entries, whose terms are unknown here, so each probe would back up by only one. Probe at the start instead: the
+            // member answers an append below its commit index with that index.
+            hint = log.CatchUpIndex;
+        }
+
         if (member.TryBackUp(response.Index, hint))
         {
             if (member.State == ProgressState.Replicate)
@@ -88,7 +95,7 @@ internal sealed class Replicator(
             case ProgressState.Probe:
                 member.BecomeReplicate();
                 break;
-            case ProgressState.Snapshot when member.Match >= log.Prev.Index:
+            case ProgressState.Snapshot when member.Match >= log.CatchUpIndex:
                 // The outcome of the snapshot no longer matters, because the leader's log reaches back to the member's match index.
                 member.BecomeProbe();
                 member.BecomeReplicate();

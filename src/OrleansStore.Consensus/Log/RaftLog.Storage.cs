@@ -54,6 +54,13 @@ internal sealed partial class RaftLog
     public bool HasEntriesToApply(bool allowUndurable) =>
         !_isApplyingPaused && ApplyAllowanceBytes > 0 && InstallingSnapshot is null && Applying < MaxAppliable(allowUndurable);
 
+    /// <inheritdoc cref="RaftCore.HasApplyBacklog"/>
+    public bool HasApplyBacklog(LogIndex after, long bytes)
+    {
+        var backlog = InstallingSnapshot is null ? Slice((after > Applied ? after : Applied).Next, Min(Commit, Durable)) : default;
+        return Limit(backlog, bytes).Length < backlog.Length;
+    }
+
     /// <summary>Whether a committed configuration change has not been applied yet.</summary>
     public bool HasConfigChangeToApply()
     {

@@ -22,6 +22,9 @@ internal sealed partial class RaftLog
     private bool _isApplyingPaused;
     private bool _isSnapshotHandedOut;
 
+    // The stored entries up to this index are not read again, because a read of them has failed.
+    private LogIndex _unreadable;
+
     /// <param name="prev">The entry before the first one, which is the compaction point of the log.</param>
     /// <param name="entries">The durable entries after it.</param>
     /// <param name="maxApplyingBytes">The limit on bytes that are handed out and not yet applied. At least one entry is always handed out.</param>
@@ -38,6 +41,12 @@ internal sealed partial class RaftLog
 
     /// <summary>The entry before the first one.</summary>
     public EntryId Prev { get; private set; }
+
+    /// <summary>The entry before the first one that the driver can read from storage; null if it reads none.</summary>
+    public EntryId? StoredPrev { get; set; }
+
+    /// <summary>The lowest index after which a member can continue without a snapshot.</summary>
+    public LogIndex CatchUpIndex => StoredPrev is { Index: var stored } ? Min(Prev.Index, stored > _unreadable ? stored : _unreadable) : Prev.Index;
 
     public LogIndex FirstIndex => Prev.Index.Next;
 
@@ -247,6 +256,9 @@ internal sealed partial class RaftLog
         Prev = prev;
     }
 
+    /// <summary>Gives up the entries that have left memory so far. A member that needs them gets a snapshot.</summary>
+    public void MarkStoredUnreadable() => _unreadable = Prev.Index.Next;
+
     /// <summary>Replaces the whole log with a snapshot, which storage must then make durable.</summary>
     public void Restore(RaftSnapshot snapshot)
     {
@@ -254,6 +266,7 @@ internal sealed partial class RaftLog
         Invariant.Check(id.Index > Commit, $"snapshot {id} is not ahead of commit {Commit}");
         _entries.Truncate(0);
         Prev = id;
+        StoredPrev = null;
         Commit = Durable = HandedOut = id.Index;
         InstallingSnapshot = snapshot;
         _isSnapshotHandedOut = false;

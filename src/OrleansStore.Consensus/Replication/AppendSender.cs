@@ -6,7 +6,8 @@ using OrleansStore.Diagnostics;
 namespace OrleansStore.Consensus.Replication;
 
 /// <summary>Sends a leader's entries to the other members (Raft section 5.3), or a snapshot if the entries have been compacted (section 7).</summary>
-internal sealed class AppendSender(RaftOptions options, InputClock clock, RaftLog log, ProgressTracker tracker, ISnapshotSource snapshots, Outbox outbox)
+internal sealed class AppendSender(
+    RaftOptions options, InputClock clock, RaftLog log, ProgressTracker tracker, StoredAppendSender stored, ISnapshotSource snapshots, Outbox outbox)
 {
     /// <summary>Sends one append to each other member that is not paused.</summary>
     /// <param name="evenIfEmpty">Whether to send an append without entries, which carries the commit index and probes the member's log.</param>
@@ -41,6 +42,12 @@ internal sealed class AppendSender(RaftOptions options, InputClock clock, RaftLo
         }
 
         var previous = member.Next.Previous;
+        if (previous < log.Prev.Index && previous >= log.CatchUpIndex)
+        {
+            stored.Request(member, evenIfEmpty);
+            return false;
+        }
+
         if (log.TermAt(previous) is not { } previousTerm || member.Next < log.FirstIndex)
         {
             return TrySendSnapshot(member);
@@ -77,8 +84,8 @@ internal sealed class AppendSender(RaftOptions options, InputClock clock, RaftLo
         }
 
         Invariant.Check(
-            snapshot.Metadata.Index >= log.Prev.Index,
-            $"the log was compacted to {log.Prev} but the newest snapshot is at {snapshot.Metadata.LastEntry} (invariant: snapshot before truncation)");
+            snapshot.Metadata.Index >= log.CatchUpIndex,
+            $"the log was compacted to {log.CatchUpIndex} but the newest snapshot is at {snapshot.Metadata.LastEntry} (invariant: snapshot before truncation)");
         member.BecomeSnapshot(snapshot.Metadata.Index);
         outbox.Send(new RaftMessage { Type = RaftMessageType.InstallSnapshot, To = member.Id, Snapshot = snapshot, SentAt = clock.Now });
         return true;

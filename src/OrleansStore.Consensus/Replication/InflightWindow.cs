@@ -15,6 +15,8 @@ internal sealed class InflightWindow(int maxMessages, long maxBytes)
 
     public int Count { get; private set; }
 
+    public long Bytes => _bytes;
+
     public bool IsFull => Count == maxMessages || (maxBytes != 0 && _bytes >= maxBytes);
 
     /// <summary>Records a message whose last entry is at <paramref name="last"/>.</summary>

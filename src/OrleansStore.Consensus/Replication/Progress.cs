@@ -61,6 +61,8 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
 
     public int InflightCount => _inflight.Count;
 
+    public long InflightBytes => _inflight.Bytes;
+
     public bool IsInflightFull => _inflight.IsFull;
 
     public bool IsPaused => State == ProgressState.Snapshot || FlowPaused;

@@ -202,6 +202,8 @@ internal sealed class SiloParts
         Activations = new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations),
         Replicas = new ReplicaFactory(options, Topology, Random, Clock),
         DueTimes = DueTimes,
+        LogReader = new StoredLogReader(Work, failures, options.Raft.MaxAppendBytes),
+        Retention = new RetentionBudget(() => Storage.Opened.Statistics.Space),
         RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Clock),
         SnapshotSaver = new SnapshotSaver(Storage, Work, options.MaxConcurrentSnapshots, environment.Logger),
         SnapshotLoader = SnapshotLoader,

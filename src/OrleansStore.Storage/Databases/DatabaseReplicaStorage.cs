@@ -133,14 +133,20 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     }
 
     /// <inheritdoc/>
-    public async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken)
+    public ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, loadsAll: true, cancellationToken);
+
+    ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) =>
+        OpenAsync(bucket, loadsAll: false, cancellationToken);
+
+    private async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, bool loadsAll, CancellationToken cancellationToken)
     {
         CloseEarlier(bucket);
         await _log.FlushAsync(cancellationToken);
         while (true)
         {
             var term = _home.Claim.Term;
-            var opening = await _environment.RetryAsync(token => _environment.Database.OpenReplicaAsync(bucket, term.Id, token), cancellationToken);
+            var opening = await _environment.RetryAsync(
+                token => _environment.Database.OpenReplicaAsync(bucket, term.Id, FirstNeeded, token), cancellationToken);
             if (opening is not null)
             {
                 var rules = new AppendRules(bucket, _snapshots, _environment.Options.MaxBatchBytes);
@@ -160,6 +166,8 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
             // The claim was lost, so either nothing was opened or the opened writer is invalid.
             await _home.Claim.WaitForNewTermAsync(term, cancellationToken);
         }
+
+        LogIndex FirstNeeded(StoredReplica replica) => loadsAll ? LogIndex.None : LogState.FirstNeededWith(_snapshots.Describe(replica));
     }
 
     /// <summary>Flushes the queued appends and ends all writers. The claim remains with the <c>DatabaseHome</c>.</summary>
@@ -255,7 +263,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         var replica = opening.Replica;
         var snapshot = _snapshots.Newest(writer.Bucket);
         RequireCovered(replica, snapshot);
-        var state = new LogState(replica.HardState, replica.CompactedTo, opening.Entries, replica.DueTime, snapshot);
+        var state = new LogState(replica.HardState, replica.CompactedTo, opening.Entries, replica.DueTime, snapshot) { SkippedBytes = opening.SkippedBytes };
         rules.Start(state);
         if (snapshot is null || SnapshotInstallation.Agrees(state, snapshot.Metadata))
         {

@@ -46,6 +46,9 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         }
     }
 
+    /// <summary>Returns the snapshot that the row of a bucket names, if any.</summary>
+    public SnapshotDescriptor? Describe(in StoredReplica replica) => Decode(replica)?.Descriptor;
+
     /// <summary>Records that a bucket has no snapshot.</summary>
     public void Forget(BucketId bucket)
     {

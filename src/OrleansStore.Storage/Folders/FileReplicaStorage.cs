@@ -131,7 +131,12 @@ public sealed class FileReplicaStorage : IReplicaStorage
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
-    public async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken)
+    public ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, loadsAll: true, cancellationToken);
+
+    ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) =>
+        OpenAsync(bucket, loadsAll: false, cancellationToken);
+
+    private async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, bool loadsAll, CancellationToken cancellationToken)
     {
         FileReplicaLog writer;
         lock (_gate)
@@ -149,7 +154,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
         // does not take long.
         cancellationToken.ThrowIfCancellationRequested();
         await _log.FlushAsync(bucket, append: null);
-        var state = await _log.LoadAsync(bucket, cancellationToken);
+        var state = await _log.LoadAsync(bucket, loadsAll ? LogIndex.None : LogState.FirstNeededWith(_snapshots.Newest(bucket)), cancellationToken);
         if (_snapshots.Newest(bucket) is { } snapshot)
         {
             state = state with { Snapshot = snapshot };

@@ -24,6 +24,12 @@ internal sealed class BucketLog(BucketId bucket)
 
     public RunList Runs { get; } = new();
 
+    /// <summary>The last entry that the <see cref="RunMerger"/> has passed. Only the loop uses it.</summary>
+    public LogIndex MergedTo { get; set; }
+
+    /// <summary>The position of the first run after <see cref="MergedTo"/>.</summary>
+    public int FirstUnmerged => Runs.FirstEndingAtOrAfter(MergedTo.Next);
+
     public LogIndex LastIndex => Runs.Count > 0 ? Runs[Runs.Count - 1].Last : CompactedTo.Index;
 
     public bool IsEmpty => _hardStateSegment is null && _compactedSegment is null && _dueSegment is null && Runs.Count == 0;

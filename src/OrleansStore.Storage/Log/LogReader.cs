@@ -6,17 +6,17 @@ namespace OrleansStore.Storage.Log;
 /// <summary>Reads the durable state of buckets on any thread. A segment that is being read stays open, even if the loop deletes it meanwhile.</summary>
 internal sealed class LogReader(SegmentIndex index, LogEncryption? encryption)
 {
-    /// <summary>Loads the durable state of a bucket, except for its snapshot.</summary>
-    public async ValueTask<LogState> LoadAsync(BucketId bucket, CancellationToken cancellationToken)
+    /// <summary>Loads the durable state of a bucket, except for its snapshot and the entries before an index. The last entry is always loaded.</summary>
+    public async ValueTask<LogState> LoadAsync(BucketId bucket, LogIndex first, CancellationToken cancellationToken)
     {
         using var decryptor = encryption?.CreateDecryptor();
-        if (index.AcquireAll(bucket) is not var (summary, runs))
+        if (index.AcquireFrom(bucket, first) is not var (summary, runs, skippedBytes))
         {
             return new LogState(HardState.Empty, default, [], DueTime.None, Snapshot: null);
         }
 
         var entries = await ReadAndReleaseAsync(runs, decryptor, cancellationToken);
-        return new LogState(summary.HardState, summary.CompactedTo, entries, summary.DueTime, Snapshot: null);
+        return new LogState(summary.HardState, summary.CompactedTo, entries, summary.DueTime, Snapshot: null) { SkippedBytes = skippedBytes };
     }
 
     /// <summary>Reads durable entries of a bucket; see <see cref="IReplicaLog.ReadEntriesAsync"/>.</summary>

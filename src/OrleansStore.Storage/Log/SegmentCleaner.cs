@@ -11,6 +11,7 @@ namespace OrleansStore.Storage.Log;
 internal sealed class SegmentCleaner(
     LogEnvironment environment, SegmentFactory factory, SegmentIndex index, LogSpace space, SegmentWriter writer, BatchBuffer copies)
 {
+    private readonly RunMerger _merger = new(environment, index, space, writer, copies);
     private readonly Queue<SegmentFile> _dropped = [];
 
     // Unneeded segments whose files could not be deleted, and the time of the last failed attempt.
@@ -27,7 +28,7 @@ internal sealed class SegmentCleaner(
     /// <summary>Whether disk space is low, but sufficient to copy the live records of a segment before deleting it.</summary>
     private bool CanRelieveLowSpace => space.State != DiskSpaceState.Ample && space.Report.AvailableBytes > environment.Options.SegmentBytes;
 
-    /// <summary>Performs one step of reclaiming disk space.</summary>
+    /// <summary>Performs one step of reclaiming disk space, or else memory of the index.</summary>
     /// <returns>False if there was nothing to do.</returns>
     public async ValueTask<bool> StepAsync()
     {
@@ -69,7 +70,7 @@ internal sealed class SegmentCleaner(
         {
             if (!mustRetire && !IsWorthCleaning())
             {
-                return false;
+                return await _merger.StepAsync();
             }
 
             (_cleaning, _toCopy) = (oldest, new Queue<BucketLog>(index.BucketsThatNeed(oldest)));

@@ -80,6 +80,9 @@ internal sealed class SegmentIndex(List<SegmentFile> segments, Dictionary<Bucket
     public IEnumerable<BucketLog> BucketsThatNeed(SegmentFile segment) =>
         buckets.Values.Where(bucket => bucket.Needs(segment)).OrderBy(bucket => bucket.Bucket);
 
+    /// <summary>Returns the bucket with the most runs that were never merged, or null if there is no bucket. Only the loop may call this method.</summary>
+    public BucketLog? FindMostFragmented() => buckets.Values.MaxBy(static bucket => (bucket.Runs.Count - bucket.FirstUnmerged, bucket.Bucket));
+
     /// <summary>Returns the durable metadata of all buckets, sorted by bucket.</summary>
     public IReadOnlyList<BucketSummary> ListBuckets()
     {
@@ -106,13 +109,20 @@ internal sealed class SegmentIndex(List<SegmentFile> segments, Dictionary<Bucket
         }
     }
 
-    /// <summary>Returns a bucket's metadata and all its runs; null if the log has no such bucket.</summary>
+    /// <summary>Returns a bucket's metadata, its runs from an index on (at least the last), and the size of the others; null for an unknown bucket.</summary>
     /// <remarks>The caller must pass the segment of each run to <see cref="ReleaseAsync"/>.</remarks>
-    public (BucketSummary Summary, Run[] Runs)? AcquireAll(BucketId bucket)
+    public (BucketSummary Summary, Run[] Runs, long SkippedBytes)? AcquireFrom(BucketId bucket, LogIndex first)
     {
         lock (_gate)
         {
-            return buckets.TryGetValue(bucket, out var log) ? (log.Summary, Acquire(log, LogIndex.None, new LogIndex(ulong.MaxValue), long.MaxValue)) : null;
+            if (!buckets.TryGetValue(bucket, out var log))
+            {
+                return null;
+            }
+
+            first = first < log.LastIndex ? first : log.LastIndex;
+            var skippedBytes = Enumerable.Range(0, log.Runs.FirstEndingAtOrAfter(first)).Sum(position => (long)log.Runs[position].RecordBytes);
+            return (log.Summary, Acquire(log, first, new LogIndex(ulong.MaxValue), long.MaxValue), skippedBytes);
         }
     }
 

@@ -23,14 +23,16 @@ internal sealed partial class PostgresDatabase
         return await QueryAsync(list, [], ReadReplica, cancellationToken);
     }
 
-    public async ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken)
+    public async ValueTask<ReplicaOpening?> OpenReplicaAsync(
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken)
     {
         using var decryptor = _encryption is { } encryption ? new Decryptor(encryption.Keyring) : null;
-        var opening = await OpenStoredAsync(bucket, claim, cancellationToken);
+        var opening = await OpenStoredAsync(bucket, claim, firstNeeded, cancellationToken);
         return opening is null ? null : opening with { Entries = await DecryptAsync(decryptor, bucket, opening.Entries) };
     }
 
-    private ValueTask<ReplicaOpening?> OpenStoredAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) => PoolAsync(
+    private ValueTask<ReplicaOpening?> OpenStoredAsync(
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
             // First lock the row. That waits for a running flush of an earlier writer, and later flushes see the new epoch. The state that is read next can
@@ -42,7 +44,7 @@ internal sealed partial class PostgresDatabase
                 return null;
             }
 
-            var opening = await LoadAsync(connection, bucket, claim, cancellationToken);
+            var opening = await LoadAsync(connection, bucket, claim, firstNeeded, cancellationToken);
             await transaction.CommitAsync(cancellationToken);
             return opening;
         },
@@ -103,21 +105,28 @@ internal sealed partial class PostgresDatabase
             connection, hold, [Number(bucket.Packed), Uuid(claim), Number(epoch)], static reader => reader.GetInt32(0), cancellationToken)).Count > 0;
     }
 
-    private static async Task<ReplicaOpening> LoadAsync(NpgsqlConnection connection, BucketId bucket, ClaimId claim, CancellationToken cancellationToken)
+    private static async Task<ReplicaOpening> LoadAsync(
+        NpgsqlConnection connection, BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken)
     {
         const string load = $"""
             SELECT {ReplicaColumns}, EXISTS (SELECT FROM orleansstore.holder h WHERE h.bucket = r.bucket AND h.claim_id <> $2)
             FROM orleansstore.replica r LEFT JOIN orleansstore.snapshot s ON s.bucket = r.bucket AND s.state = 3
             WHERE r.bucket = $1
             """;
-        const string log = "SELECT index, term, type, checksum, data FROM orleansstore.log_entry WHERE bucket = $1 ORDER BY index";
+        const string log = "SELECT index, term, type, checksum, data FROM orleansstore.log_entry WHERE bucket = $1 AND index >= $2 ORDER BY index";
+        const string skipped = "SELECT coalesce(sum(octet_length(data)), 0) FROM orleansstore.log_entry WHERE bucket = $1 AND index < $2";
         var (replica, hasOthers) = (await QueryAsync(
             connection, load, [Number(bucket.Packed), Uuid(claim)], static reader => (ReadReplica(reader), reader.GetBoolean(12)), cancellationToken))[0];
-        var entries = await QueryAsync(connection, log, [Number(bucket.Packed)], row => ReadEntry(bucket, row), cancellationToken);
-        RequireConsecutive(bucket, entries, replica.CompactedTo.Index.Next);
+        var first = Math.Min(firstNeeded(replica).Value, replica.LastIndex.Value);
+        var isPartial = first > replica.CompactedTo.Index.Next.Value;
+        var skippedBytes = isPartial
+            ? (await QueryAsync(connection, skipped, [Number(bucket.Packed), Number(first)], static row => row.GetInt64(0), cancellationToken))[0]
+            : 0;
+        var entries = await QueryAsync(connection, log, [Number(bucket.Packed), Number(first)], row => ReadEntry(bucket, row), cancellationToken);
+        RequireConsecutive(bucket, entries, isPartial ? new LogIndex(first) : replica.CompactedTo.Index.Next);
         var last = entries.Count > 0 ? entries[^1].Index : replica.CompactedTo.Index;
         return last == replica.LastIndex
-            ? new ReplicaOpening(replica, entries, hasOthers)
+            ? new ReplicaOpening(replica, entries, hasOthers, skippedBytes)
             : throw new CorruptionException(
                 "table orleansstore.log_entry", (long)last.Value, $"entries of bucket {bucket} up to {replica.LastIndex}", $"up to {last}");
     }

@@ -16,8 +16,7 @@ internal static class SnapshotInstallation
             return true;
         }
 
-        var position = snapshot.Index.Value - state.CompactedTo.Index.Value - 1;
-        return position < (ulong)state.Entries.Count && state.Entries[(int)position].Term == snapshot.Term;
+        return snapshot.Index <= state.LastIndex && state.Entries[(int)(snapshot.Index - state.Entries[0].Index)].Term == snapshot.Term;
     }
 
     /// <summary>Returns the hard state to use after the snapshot is installed.</summary>

@@ -195,6 +195,15 @@ internal sealed class ReplicaGroup
 
         public bool IsCut { get; set; }
 
+        /// <summary>The entries that storage holds, if the replica reads them.</summary>
+        public List<Entry> Stored { get; } = [];
+
+        public int LogReads { get; private set; }
+
+        public bool FailsLogReads { get; set; }
+
+        public bool HoldsLogReads { get; set; }
+
         /// <summary>Writes are not completed while this is set.</summary>
         public bool HoldsWrites { get; set; }
 
@@ -231,6 +240,7 @@ internal sealed class ReplicaGroup
         public List<RaftMessage> Flush(ReplicaTime time)
         {
             var messages = new List<RaftMessage>();
+            ReadLog(time);
             Replica.Flush();
             while (!Replica.Effects.IsEmpty)
             {
@@ -247,6 +257,7 @@ internal sealed class ReplicaGroup
                 Settlements.AddRange(effects.Settlements);
                 effects.Clear();
                 Writes.AddRange(writes);
+                Array.ForEach(Replica.RetainedLog.IsEnabled ? writes : [], Store);
                 if (writes.Length > 0 && !HoldsWrites)
                 {
                     Replica.CompleteWrite(time, writes[^1].Token);
@@ -261,6 +272,28 @@ internal sealed class ReplicaGroup
             }
 
             return messages;
+        }
+
+        private void Store(ReplicaWrite write)
+        {
+            var replaced = write.InstalledSnapshot is not null ? LogIndex.None : write.Entries.IsEmpty ? (LogIndex?)null : write.Entries.Span[0].Index;
+            if (write.CompactedTo is not null || (Stored.Count > 0 && Stored[^1].Index >= replaced))
+            {
+                Stored.RemoveAll(entry => entry.Index >= replaced || entry.Index <= write.CompactedTo?.Index);
+            }
+
+            Stored.AddRange(write.Entries.Span);
+        }
+
+        private void ReadLog(ReplicaTime time)
+        {
+            while (!HoldsLogReads && Replica.RetainedLog.Reads.TryTake(out var read))
+            {
+                LogReads++;
+                var first = Stored.FindIndex(entry => entry.Index == read.Previous.Next);
+                var term = FailsLogReads || first < 0 ? null : first == 0 ? read.PreviousTerm : Stored[first - 1].Term;
+                Replica.RetainedLog.CompleteRead(time, read, term, Stored.Skip(first).TakeWhile(entry => entry.Index <= read.Last).Take(20).ToArray());
+            }
         }
 
         private void Take(SnapshotOrder order, ReplicaTime time)

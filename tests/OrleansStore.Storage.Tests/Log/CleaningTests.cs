@@ -49,6 +49,36 @@ public sealed class CleaningTests
         AssertIdleBucketIsWhole(StorageHost.Open(disk, options));
     }
 
+    [Theory, Trait("Category", "Durability")]
+    [InlineData(int.MaxValue, 0, 0.01)]
+    [InlineData(600, 0.3, 1.0)]
+    public void RetainedLog_IsCopiedAtMostOnce_AndOnlyToShrinkTheIndex(int maxIndexedRecords, double minCopied, double maxCopied)
+    {
+        var options = new StorageOptions
+        {
+            SegmentBytes = 64 << 10,
+            MinRetainedBytes = 128 << 10,
+            ZeroAheadBytes = 4096,
+            MaxBatchBytes = 32 << 10,
+            CopyBudgetBytes = 16 << 10,
+            MinReserveBytes = 0,
+            MaxIndexedRecords = maxIndexedRecords,
+        };
+        var disk = new MemoryDisk(seed: 1);
+        var host = StorageHost.Open(disk, options);
+        var log = host.OpenReplica(new BucketId(1)).Log;
+        for (var i = 0UL; i < 3000; i++)
+        {
+            host.Append(log, Append((2 * i) + 1, 2));
+        }
+
+        var statistics = host.Storage.Statistics;
+        Assert.InRange((double)statistics.BytesCopiedForward / statistics.LiveBytes, minCopied, maxCopied);
+        disk.Crash(CrashLoss.Random);
+        var recovered = StorageHost.Open(disk, options).OpenReplica(log.Bucket).State.Entries;
+        Assert.Equal(Enumerable.Range(1, 6000), recovered.Select(entry => (int)entry.Index.Value));
+    }
+
     [Fact, Trait("Category", "Durability")]
     public void Log_IsSmall_WhenItWasOpenedAndClosedManyTimes()
     {

@@ -21,6 +21,9 @@ internal sealed class DeferredReplay(RaftCore core, AppliedState applied, Replic
 
     public bool IsActive => _target != LogIndex.None;
 
+    /// <summary>The last deferred entry; <see cref="LogIndex.None"/> if nothing is deferred.</summary>
+    public LogIndex Target => _target;
+
     /// <summary>Defers the recovered log, unless it is short or changes the membership.</summary>
     public void Begin(RaftStartState start)
     {

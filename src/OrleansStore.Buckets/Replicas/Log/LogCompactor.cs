@@ -5,7 +5,8 @@ namespace OrleansStore.Buckets.Replicas.Log;
 
 /// <summary>Drops the entries that are no longer needed: from memory soon after they are applied, and from storage once a snapshot covers them.</summary>
 /// <remarks>Keeping applied entries in memory until the next snapshot would double the memory cost of records.</remarks>
-internal sealed class LogCompactor(RaftCore core, AppliedState applied, ReplicaConditions conditions, WriteQueue writes, BucketReplicaOptions options)
+internal sealed class LogCompactor(
+    RaftCore core, AppliedState applied, ReplicaConditions conditions, WriteQueue writes, RetainedLog retained, BucketReplicaOptions options)
 {
     // Recent entries stay in memory for members that lag slightly when this replica becomes leader. The amount is a fraction of the state size, because a
     // snapshot is cheaper for a larger lag.
@@ -24,19 +25,24 @@ internal sealed class LogCompactor(RaftCore core, AppliedState applied, ReplicaC
 
     private long _bytesSinceTrim;
 
+    // A witness keeps in memory all that the other voters may need.
+    private bool UsesStoredLog => retained.IsEnabled && !applied.IsWitness;
+
     public void CountApplied(long bytes) => _bytesSinceTrim += bytes;
 
-    /// <summary>Drops applied entries from memory that no member is known to need.</summary>
+    /// <summary>Drops applied entries from memory that no member is known to need, or that can be read from storage.</summary>
     public void TrimMemory()
     {
-        var recent = Math.Clamp(applied.State.RecordBytes / RecentLogDivisor, MinRecentLogBytes, MaxRecentLogBytes);
-        if (_bytesSinceTrim < recent || applied.IsWitness || applied.State.IsHollow)
+        var recent = UsesStoredLog
+            ? Math.Min(MinRecentLogBytes, options.MinSnapshotLogBytes / RecentLogDivisor)
+            : Math.Clamp(applied.State.RecordBytes / RecentLogDivisor, MinRecentLogBytes, MaxRecentLogBytes);
+        if (_bytesSinceTrim < recent || applied.IsWitness || (applied.State.IsHollow && !UsesStoredLog))
         {
             return;
         }
 
         _bytesSinceTrim = 0;
-        var last = FindUnneeded();
+        var last = UsesStoredLog ? core.DurableIndex : FindUnneeded();
         last = last < core.AppliedIndex ? last : core.AppliedIndex;
         if (last < core.FirstIndex)
         {
@@ -52,7 +58,7 @@ internal sealed class LogCompactor(RaftCore core, AppliedState applied, ReplicaC
 
         if (dropped > 0)
         {
-            core.Compact(entries[dropped - 1].Index);
+            retained.Evict(entries[..dropped]);
         }
     }
 
@@ -60,6 +66,12 @@ internal sealed class LogCompactor(RaftCore core, AppliedState applied, ReplicaC
     public void CompactUnder(RaftSnapshot snapshot)
     {
         var covered = snapshot.Metadata.LastEntry;
+        retained.OnSnapshot(covered.Index);
+        if (UsesStoredLog && !applied.State.IsHollow && !conditions.IsSpaceShort)
+        {
+            return;
+        }
+
         var last = applied.VacatedAt >= covered.Index ? covered.Index
             : applied.IsWitness || applied.State.IsHollow ? FindWitnessCompactionPoint(covered.Index)
             : FindCompactionPoint(covered.Index);

@@ -93,7 +93,7 @@ internal sealed class SnapshotKeeper(
             return null;
         }
 
-        if (Latest is { } latest && LatestIndex != Damaged && LatestIndex.Next >= core.FirstIndex && LatestIndex >= minIndex)
+        if (Latest is { } latest && LatestIndex != Damaged && LatestIndex >= core.CatchUpIndex && LatestIndex >= minIndex)
         {
             return latest;
         }
@@ -108,7 +108,7 @@ internal sealed class SnapshotKeeper(
         OrderIfDue();
 
         // Keep the entries after the snapshot that a member is waiting for. Otherwise it would need another snapshot, and might never catch up.
-        if (!_isWanted)
+        if (!_isWanted || core.CatchUpIndex == core.StoredPrev?.Index)
         {
             compactor.TrimMemory();
         }

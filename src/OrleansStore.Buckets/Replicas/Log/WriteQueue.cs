@@ -5,7 +5,7 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas.Log;
 
 /// <summary>Turns what the Raft core must persist into writes for the driver, and tracks them until they are durable.</summary>
-internal sealed class WriteQueue(ReplicaEffects effects, ReplicaClock clock, long maxWriteBytes, LogIndex storedCommit, LogIndex compactedTo)
+internal sealed class WriteQueue(ReplicaEffects effects, ReplicaClock clock, long maxWriteBytes, LogIndex storedCommit, EntryId compactedTo)
 {
     // The writes, and the Readys whose messages wait for an earlier write, in order.
     private readonly Queue<InFlight> _inFlight = new();
@@ -14,11 +14,11 @@ internal sealed class WriteQueue(ReplicaEffects effects, ReplicaClock clock, lon
     // The commit index of the last write that carried one.
     private LogIndex _storedCommit = storedCommit;
 
-    // The last entry that storage was asked to drop.
-    private LogIndex _compactedTo = compactedTo;
-
     // A hard state in which only the commit index changed. It is written with the next write.
     private HardState? _unwrittenHardState;
+
+    /// <summary>The last entry that storage was asked to drop.</summary>
+    public EntryId CompactedTo { get; set; } = compactedTo;
 
     public bool IsEmpty => _inFlight.Count == 0;
 
@@ -77,9 +77,9 @@ internal sealed class WriteQueue(ReplicaEffects effects, ReplicaClock clock, lon
     /// <summary>Has storage drop the log up to an entry that a durable snapshot covers, unless it already has.</summary>
     public void Compact(EntryId last)
     {
-        if (last.Index > _compactedTo)
+        if (last.Index > CompactedTo.Index)
         {
-            _compactedTo = last.Index;
+            CompactedTo = last;
             Emit(null, new ReplicaWrite(0, null, null, default, last, null));
         }
     }
@@ -120,7 +120,7 @@ internal sealed class WriteQueue(ReplicaEffects effects, ReplicaClock clock, lon
     {
         write = write with { Token = ++_lastToken };
         _storedCommit = write.HardState?.Commit ?? _storedCommit;
-        _compactedTo = write.InstalledSnapshot?.Index ?? _compactedTo;
+        CompactedTo = write.InstalledSnapshot ?? CompactedTo;
         _inFlight.Enqueue(new InFlight(write.Token, ready, clock.Now));
         effects.Writes.Add(write);
     }

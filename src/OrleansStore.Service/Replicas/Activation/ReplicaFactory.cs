@@ -25,15 +25,22 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
         {
             // A snapshot covers only committed entries, so the commit index is at least its index.
             HardState = stored.HardState.Commit >= applied ? stored.HardState : stored.HardState with { Commit = applied },
-            Compacted = stored.CompactedTo,
-            Entries = stored.Entries.ToArray(),
+            Compacted = stored.IsPartial ? stored.Entries[0].Id : stored.CompactedTo,
+            Entries = stored.Entries.Skip(stored.IsPartial ? 1 : 0).ToArray(),
             Applied = applied,
             Config = stored.Snapshot?.Metadata.Config ?? FoundingConfigOf(bucket),
             PromisedUntil = promisedUntil > promisedByOthers ? promisedUntil : promisedByOthers,
         };
         var snapshot = stored.Snapshot is { } descriptor ? new RaftSnapshot(descriptor.Metadata, descriptor.Metadata.Index.Value) : null;
-        return new BucketReplica(
+        var replica = new BucketReplica(
             options.ForReplica(id, PriorityOf(bucket)), start, loaded.State, snapshot, StoredTimes.ToWallTime(stored.DueTime), random.Next(), clock.Read());
+        replica.RetainedLog.IsEnabled = stored.Snapshot is { TableMark: not 0 };
+        if (stored.IsPartial)
+        {
+            replica.RetainedLog.Recover(stored.CompactedTo, stored.SkippedBytes);
+        }
+
+        return replica;
     }
 
     // Every replica of a bucket starts from the same configuration, regardless of later changes to datacenters or the ring. Otherwise two replicas could each

@@ -58,7 +58,7 @@ internal sealed class ReplicaLoader(
             return null;
         }
 
-        var opened = await storage.Opened.OpenAsync(bucket, work.Stopping);
+        var opened = await storage.Opened.OpenRecentAsync(bucket, work.Stopping);
         var (state, applied) = (BucketState.Create(limits), LogIndex.None);
         try
         {

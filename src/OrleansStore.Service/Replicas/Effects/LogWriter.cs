@@ -7,7 +7,8 @@ using OrleansStore.Storage;
 namespace OrleansStore.Service.Replicas.Effects;
 
 /// <summary>The stored log of one bucket and the claim on it. It queues the writes that storage cannot accept yet. Used only in the bucket's turns.</summary>
-internal sealed class LogWriter(BucketId bucket, Mailbox mailbox, SiloStorage storage, IActivationGate gate, SiloClock clock)
+internal sealed class LogWriter(
+    BucketId bucket, Mailbox mailbox, SiloStorage storage, IActivationGate gate, SiloClock clock, StoredLogReader reader, RetentionBudget budget)
 {
     // Writes that storage could not accept yet, in order. Invariant: while this is not empty, later writes queue behind them.
     private readonly Queue<ReplicaWrite> _blocked = new();
@@ -15,6 +16,9 @@ internal sealed class LogWriter(BucketId bucket, Mailbox mailbox, SiloStorage st
 
     // The ownership lease that allows this activation to send and serve. Invariant: not null while a replica is in memory.
     private IReplicaClaim? _claim;
+
+    // The share of this bucket in the budget. It also counts while the bucket is unloaded, because the entries stay on disk.
+    private long _retainedBytes;
 
     /// <summary>Identifies the activation that opened the log last.</summary>
     public WriterEpoch Writer { get; private set; }
@@ -36,6 +40,39 @@ internal sealed class LogWriter(BucketId bucket, Mailbox mailbox, SiloStorage st
         (_log, _claim) = (null, null);
         _blocked.Clear();
         log?.Close();
+        if (gate.IsShared)
+        {
+            // Another silo may load the bucket next.
+            ReleaseBudget();
+        }
+    }
+
+    /// <summary>Stops counting the retained log of a bucket that leaves this process.</summary>
+    public void ReleaseBudget()
+    {
+        if (_retainedBytes > 0)
+        {
+            budget.Update(_retainedBytes, 0);
+            _retainedBytes = 0;
+        }
+    }
+
+    /// <summary>Starts the reads that a replica has requested for lagging members, and accounts for the log that it retains for them.</summary>
+    public void ServeLaggingMembers(BucketReplica replica)
+    {
+        var retained = replica.RetainedLog;
+        retained.IsEnabled |= replica.State.HasTables;
+        if (retained.Bytes != _retainedBytes)
+        {
+            retained.AllowedBytes = budget.Update(_retainedBytes, retained.Bytes);
+            _retainedBytes = retained.Bytes;
+        }
+
+        while (retained.Reads.TryTake(out var read))
+        {
+            retained.Reads.WindowBytes = budget.WindowBytes;
+            reader.Read(_log!, read, mailbox);
+        }
     }
 
     /// <summary>Passes writes to storage, or queues them.</summary>

@@ -48,7 +48,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         Id = services.Topology.LocalReplica;
         Mailbox = new Mailbox(this, services.Scheduler);
         _settings = new ReplicaSettings(bucket, services.Topology, services.Cluster);
-        _log = new LogWriter(bucket, Mailbox, services.Storage, services.Gate, _clock);
+        _log = new LogWriter(bucket, Mailbox, services.Storage, services.Gate, _clock, services.LogReader, services.Retention);
         Ticks = new TickCounter(services.Loaded.Schedule);
         _parking = new ReplicaParking(bucket, Ticks, _log, _clock, services.Cluster, services.Options.Raft);
         _replies = new PendingReplies(services.Topology.Local, services.Memory, _clock);
@@ -266,6 +266,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 return;
             case HostInput.Leave leave:
                 _lifecycle.ForceUnload();
+                _log.ReleaseBudget();
                 leave.Done.TrySetResult();
                 return;
             case HostInput.Tick:
@@ -304,6 +305,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 break;
             case HostInput.Tick:
                 ProcessTick(replica);
+                break;
+            case HostInput.LogRead result when result.Writer == _log.Writer:
+                replica.RetainedLog.CompleteRead(time, result.Read, result.PreviousTerm, result.Entries);
                 break;
             case HostInput.Fenced fenced when fenced.Writer == _log.Writer:
                 _lifecycle.UnloadOrFail(new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {Bucket} was opened elsewhere."));
@@ -484,6 +488,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             }
         }
 
+        _log.ServeLaggingMembers(replica);
         _services.Failures.ReportLostEntries(Bucket, replica);
         _history.AnswerApplied(replica);
         _status.Publish(replica);

@@ -55,6 +55,10 @@ internal sealed class HostServices
 
     public required DueTimes DueTimes { get; init; }
 
+    public required StoredLogReader LogReader { get; init; }
+
+    public required RetentionBudget Retention { get; init; }
+
     public required RaftSender RaftSender { get; init; }
 
     public required SnapshotSaver SnapshotSaver { get; init; }

@@ -4,6 +4,7 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
+using OrleansStore.Consensus.Replication;
 using OrleansStore.Service.Tracing;
 using OrleansStore.Storage;
 using OrleansStore.Tables;
@@ -83,6 +84,9 @@ internal abstract record HostInput
     public sealed record HistoryDue : HostInput;
 
     public sealed record Completed(AppendCompletion Completion) : HostInput;
+
+    /// <summary>A read of the stored log has ended. The term is null if it has failed.</summary>
+    public sealed record LogRead(WriterEpoch Writer, StoredRead Read, Term? PreviousTerm, Entry[] Entries) : HostInput;
 
     public sealed record Fenced(WriterEpoch Writer) : HostInput;
 

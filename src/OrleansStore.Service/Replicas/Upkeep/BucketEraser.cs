@@ -107,7 +107,7 @@ internal sealed class BucketEraser(
         OpenedReplica opened;
         try
         {
-            opened = await storage.Opened.OpenAsync(bucket, work.Stopping);
+            opened = await storage.Opened.OpenRecentAsync(bucket, work.Stopping);
         }
         catch (StoreException reason) when (reason.IsTransient)
         {

@@ -1,0 +1,109 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Consensus;
+using OrleansStore.Consensus.Log;
+using OrleansStore.Consensus.Replication;
+
+namespace OrleansStore.Buckets.Replicas.Log;
+
+/// <summary>The entries that have left memory, and that storage keeps so that a lagging member needs no snapshot.</summary>
+/// <remarks>
+/// <code>
+///  dropped | retained       | needed for a restart | also in memory |
+///  --------+----------------+----------------------+----------------+
+///     StoredPrev         snapshot              FirstIndex       LastIndex
+/// </code>
+/// </remarks>
+internal sealed class RetainedLog(
+    RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, BucketReplicaOptions options, LogIndex snapshot)
+{
+    // A small bucket retains this many snapshot intervals. A large one retains its own size, because a snapshot is cheaper for a larger lag.
+    private const int MinIntervals = 4;
+
+    private readonly LaggingMembers _members = new(core, conditions);
+
+    // The stretches in which entries left memory, oldest first: those that the snapshot covers, and the later ones. Storage drops whole stretches.
+    private readonly Queue<Stretch> _covered = new();
+    private readonly Queue<Stretch> _uncovered = new();
+    private LogIndex _snapshot = snapshot;
+    private long _coveredBytes;
+    private bool _wasAsleep;
+
+    /// <summary>Set by a driver that performs the reads. Until then, lagging members are served from memory.</summary>
+    public bool IsEnabled { get; set; }
+
+    /// <summary>The most bytes that the process can retain for this bucket.</summary>
+    public long AllowedBytes { get; set; } = long.MaxValue;
+
+    /// <summary>The bytes that are retained for lagging members; 0 if there is only the usual tail.</summary>
+    public long Bytes => _coveredBytes > options.TrailingLogBytes ? _coveredBytes : 0;
+
+    /// <inheritdoc cref="RaftCore.StoredAppends"/>
+    public StoredAppendSender Reads => core.StoredAppends;
+
+    /// <summary>Takes over the stored entries that were not loaded. Call this before the first input.</summary>
+    /// <param name="start">The entry before the first stored one.</param>
+    /// <param name="bytes">Their size.</param>
+    public void Recover(EntryId start, long bytes)
+    {
+        (IsEnabled, writes.CompactedTo, core.StoredPrev) = (true, start, start);
+        var last = core.FirstIndex.Previous;
+        _uncovered.Enqueue(new Stretch(new EntryId(core.TermAt(last)!.Value, last), bytes));
+    }
+
+    /// <inheritdoc cref="RaftCore.CompleteStoredRead"/>
+    public void CompleteRead(ReplicaTime time, in StoredRead read, Term? previousTerm, ReadOnlyMemory<Entry> entries)
+    {
+        clock.Set(time);
+        core.CompleteStoredRead(time.Now, read, previousTerm, entries);
+    }
+
+    /// <summary>Drops the oldest entries from memory.</summary>
+    public void Evict(ReadOnlySpan<Entry> oldest)
+    {
+        _uncovered.Enqueue(new Stretch(oldest[^1].Id, EntryBytes.WithOverhead(oldest)));
+        core.Compact(oldest[^1].Index);
+    }
+
+    public void OnSnapshot(LogIndex index)
+    {
+        _snapshot = index;
+        Update(mayRelease: core.Leader != ReplicaId.None);
+    }
+
+    public void AfterFlush()
+    {
+        // A follower may be the next leader of a member that has just returned. It waits for its next snapshot, or until the group falls asleep, which proves
+        // that the reachable members have the whole log.
+        var isAsleep = core.Hibernation == HibernationPhase.Asleep;
+        Update(mayRelease: (core.Role == RaftRole.Leader && Bytes > 0) || (isAsleep && !_wasAsleep));
+        _wasAsleep = isAsleep;
+    }
+
+    private void Update(bool mayRelease)
+    {
+        var start = writes.CompactedTo;
+        while (_uncovered.TryPeek(out var next) && (next.Last.Index <= _snapshot || next.Last.Index <= start.Index))
+        {
+            _covered.Enqueue(_uncovered.Dequeue());
+            _coveredBytes += next.Bytes;
+        }
+
+        var needed = mayRelease && IsEnabled ? _members.FindNeeded(start.Index) : LogIndex.None;
+        while (_covered.TryPeek(out var oldest) && (oldest.Last.Index <= start.Index || (IsEnabled && _coveredBytes > LimitFor(oldest.Last.Index > needed))))
+        {
+            _coveredBytes -= _covered.Dequeue().Bytes;
+            start = oldest.Last.Index > start.Index ? oldest.Last : start;
+        }
+
+        writes.Compact(start);
+        core.StoredPrev = IsEnabled ? start : null;
+    }
+
+    private long LimitFor(bool isNeeded)
+    {
+        var worthwhile = isNeeded ? Math.Max(MinIntervals * options.MinSnapshotLogBytes, applied.State.RecordBytes) : 0;
+        return conditions.IsSpaceShort ? 0 : Math.Max(options.TrailingLogBytes, Math.Min(worthwhile, AllowedBytes));
+    }
+
+    private readonly record struct Stretch(EntryId Last, long Bytes);
+}
