@@ -11,4 +11,11 @@ public sealed record SnapshotDescriptor(BucketId Bucket, Revision Revision, Snap
 {
     /// <summary>The mark of the tables that hold the rest of the state, or 0 if the snapshot holds all of it. Only the latter kind is sent as it is.</summary>
     internal ulong TableMark { get; init; }
+
+    /// <summary>
+    /// Whether this snapshot takes the place of another one. At the same index, one with tables replaces the full snapshot from which it was converted, and a
+    /// full one replaces tables, which may be damaged.
+    /// </summary>
+    internal bool Replaces(SnapshotDescriptor other) =>
+        Metadata.Index > other.Metadata.Index || (Metadata.Index == other.Metadata.Index && (TableMark == 0) != (other.TableMark == 0));
 }

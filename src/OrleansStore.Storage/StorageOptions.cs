@@ -60,6 +60,8 @@ public sealed class StorageOptions
     /// <summary>The maximum reserve as a percentage of the volume, which matters on small volumes. Default 25; in [1, 100].</summary>
     public int MaxReservePercent { get; init; } = 25;
 
+    internal Tables.TableOptions Tables { get; init; } = new();
+
     /// <summary>
     /// Returns these options adjusted to a volume. A small volume gets fewer and smaller segments, because the log alone would otherwise fill it.
     /// </summary>
@@ -82,6 +84,7 @@ public sealed class StorageOptions
             MinReserveBytes = MinReserveBytes,
             MaxReserveBytes = MaxReserveBytes,
             MaxReservePercent = MaxReservePercent,
+            Tables = Tables,
         };
     }
 

@@ -9,7 +9,7 @@ namespace OrleansStore.Storage.Testing;
 /// everything clean, so that a repeated one succeeds and does nothing, while reads go on showing what is not on disk. Killing the process loses nothing.</para>
 /// <para>Deterministic: the same seed and operations give the same bytes. Safe for concurrent use.</para>
 /// </remarks>
-public sealed class MemoryDisk : IFileSystem
+public sealed class MemoryDisk : IBlockingFileSystem
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _locks = [];
@@ -221,6 +221,12 @@ public sealed class MemoryDisk : IFileSystem
         return new MemoryLock(this, path, Generation);
     });
 
+    IBlockingFile IBlockingFileSystem.OpenBlocking(string path)
+    {
+        ThrowIfOutOfHandles(path);
+        return Read(path, 0, () => new MemoryFile(this, path, Inode(path), Generation));
+    }
+
     // As .NET passes EMFILE on.
     private void ThrowIfOutOfHandles(string path)
     {
@@ -244,8 +250,14 @@ public sealed class MemoryDisk : IFileSystem
 
     internal async ValueTask<T> ReadAsync<T>(string path, int bytes, Func<T> read)
     {
+        await DelayAsync(new DiskOperation(0, DiskOperationKind.Read, path, bytes));
+        return Read(path, bytes, read);
+    }
+
+    /// <summary>Reads without <see cref="Latency"/>, because a blocked thread cannot wait for virtual time.</summary>
+    internal T Read<T>(string path, int bytes, Func<T> read)
+    {
         var operation = new DiskOperation(0, DiskOperationKind.Read, path, bytes);
-        await DelayAsync(operation);
         lock (_gate)
         {
             ThrowIfDown();

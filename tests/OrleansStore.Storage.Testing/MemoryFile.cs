@@ -3,25 +3,25 @@ using OrleansStore.Storage.Files;
 namespace OrleansStore.Storage.Testing;
 
 /// <summary>An open file of a <see cref="MemoryDisk"/>.</summary>
-internal sealed class MemoryFile(MemoryDisk disk, string path, MemoryInode inode, long generation) : IFile
+internal sealed class MemoryFile(MemoryDisk disk, string path, MemoryInode inode, long generation) : IFile, IBlockingFile
 {
     private bool _isClosed;
 
     public string Path => path;
 
-    public ValueTask<long> GetLengthAsync() => disk.ReadAsync(path, 0, () =>
-    {
-        Check();
-        return (long)inode.Current.Length;
-    });
+    public ValueTask<long> GetLengthAsync() => disk.ReadAsync(path, 0, Measure);
 
-    public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer) => disk.ReadAsync(path, buffer.Length, () =>
+    public long GetLength() => disk.Read(path, 0, Measure);
+
+    public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer) => disk.ReadAsync(path, buffer.Length, () => Copy(offset, buffer.Span));
+
+    public int Read(long offset, Span<byte> buffer)
     {
-        Check();
-        var count = (int)Math.Clamp(inode.Current.Length - offset, 0, buffer.Length);
-        inode.Current.Span.Slice((int)Math.Min(offset, inode.Current.Length), count).CopyTo(buffer.Span);
+        var bytes = new byte[buffer.Length];
+        var count = disk.Read(path, bytes.Length, () => Copy(offset, bytes));
+        bytes.CopyTo(buffer);
         return count;
-    });
+    }
 
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> data) => disk.ChangeAsync(
         DiskOperationKind.Write,
@@ -56,6 +56,21 @@ internal sealed class MemoryFile(MemoryDisk disk, string path, MemoryInode inode
     {
         _isClosed = true;
         return ValueTask.CompletedTask;
+    }
+
+    public void Dispose() => _isClosed = true;
+
+    private long Measure()
+    {
+        Check();
+        return inode.Current.Length;
+    }
+
+    private int Copy(long offset, Span<byte> buffer)
+    {
+        var count = (int)Math.Clamp(Measure() - offset, 0, buffer.Length);
+        inode.Current.Span.Slice((int)Math.Min(offset, inode.Current.Length), count).CopyTo(buffer);
+        return count;
     }
 
     private void Check()

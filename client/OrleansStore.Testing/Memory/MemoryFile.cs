@@ -3,24 +3,28 @@ using OrleansStore.Storage.Files;
 namespace OrleansStore.Testing.Memory;
 
 /// <summary>An open file. All handles of a file share its stream and lock it for each call.</summary>
-internal sealed class MemoryFile(string path, MemoryStream content) : IFile
+internal sealed class MemoryFile(string path, MemoryStream content) : IFile, IBlockingFile
 {
     public string Path => path;
 
-    public ValueTask<long> GetLengthAsync()
+    public ValueTask<long> GetLengthAsync() => new(GetLength());
+
+    public long GetLength()
     {
         lock (content)
         {
-            return new(content.Length);
+            return content.Length;
         }
     }
 
-    public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer)
+    public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer) => new(Read(offset, buffer.Span));
+
+    public int Read(long offset, Span<byte> buffer)
     {
         lock (content)
         {
             content.Position = offset;
-            return new(content.Read(buffer.Span));
+            return content.Read(buffer);
         }
     }
 
@@ -46,4 +50,8 @@ internal sealed class MemoryFile(string path, MemoryStream content) : IFile
     public ValueTask SyncAsync() => default;
 
     public ValueTask DisposeAsync() => default;
+
+    public void Dispose()
+    {
+    }
 }

@@ -3,7 +3,7 @@ using OrleansStore.Storage.Files;
 namespace OrleansStore.Testing.Memory;
 
 /// <summary>The files of one datacenter, in memory. There is nothing to sync, and no other process to lock out.</summary>
-internal sealed class MemoryFileSystem : IFileSystem
+internal sealed class MemoryFileSystem : IBlockingFileSystem
 {
     private const long VolumeBytes = 64L << 30;
 
@@ -40,6 +40,14 @@ internal sealed class MemoryFileSystem : IFileSystem
         {
             var content = mode == FileOpenMode.Create ? _entries[path] = new MemoryStream() : _entries.GetValueOrDefault(path);
             return new(new MemoryFile(path, content ?? throw Missing(path)));
+        }
+    }
+
+    public IBlockingFile OpenBlocking(string path)
+    {
+        lock (_lock)
+        {
+            return new MemoryFile(path, _entries.GetValueOrDefault(path) ?? throw Missing(path));
         }
     }
 

@@ -2,18 +2,22 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansStore.Storage.Files;
 
-internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile
+internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile, IBlockingFile
 {
     public string Path => path;
 
-    public ValueTask<long> GetLengthAsync() => ValueTask.FromResult(RandomAccess.GetLength(handle));
+    public ValueTask<long> GetLengthAsync() => ValueTask.FromResult(GetLength());
 
-    public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer)
+    public long GetLength() => RandomAccess.GetLength(handle);
+
+    public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer) => ValueTask.FromResult(Read(offset, buffer.Span));
+
+    public int Read(long offset, Span<byte> buffer)
     {
         var total = 0;
         while (total < buffer.Length)
         {
-            var read = RandomAccess.Read(handle, buffer.Span[total..], offset + total);
+            var read = RandomAccess.Read(handle, buffer[total..], offset + total);
             if (read == 0)
             {
                 break;
@@ -22,7 +26,7 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile
             total += read;
         }
 
-        return ValueTask.FromResult(total);
+        return total;
     }
 
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> data)
@@ -59,7 +63,9 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile
         return ValueTask.CompletedTask;
     }
 
-    void IFile.DropCache() => NativeCache.Drop(handle);
+    public void DropCache() => NativeCache.Drop(handle);
+
+    public void Dispose() => handle.Dispose();
 
     public ValueTask DisposeAsync()
     {

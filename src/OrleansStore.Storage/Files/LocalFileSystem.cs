@@ -3,7 +3,7 @@ namespace OrleansStore.Storage.Files;
 /// <summary>
 /// The file system implementation for local files. Calls block the calling thread and complete synchronously, unless they must wait for a file handle.
 /// </summary>
-public sealed class LocalFileSystem : IFileSystem
+public sealed class LocalFileSystem : IFileSystem, IBlockingFileSystem
 {
     private static readonly TimeSpan HandleCheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan HandleTimeout = TimeSpan.FromSeconds(30);
@@ -73,6 +73,8 @@ public sealed class LocalFileSystem : IFileSystem
 
     /// <inheritdoc/>
     public ValueTask<IAsyncDisposable> LockAsync(string path) => ValueTask.FromResult<IAsyncDisposable>(LocalFolderLock.Take(path));
+
+    IBlockingFile IBlockingFileSystem.OpenBlocking(string path) => Open(path, FileOpenMode.Read);
 
     private static LocalFile Open(string path, FileOpenMode mode)
     {

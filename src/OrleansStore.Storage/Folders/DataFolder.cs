@@ -14,6 +14,7 @@ namespace OrleansStore.Storage.Folders;
 ///   KEYRING                         the data keys, if the folder is encrypted; it is never set aside
 ///   wal/00000001.wal …              the log
 ///   snapshots/&lt;bucket&gt;/&lt;revision&gt;.snap
+///   snapshots/&lt;bucket&gt;/&lt;from&gt;-&lt;to&gt;.&lt;number&gt;.table
 ///   ASIDE.&lt;incarnation&gt;             exists while the other files are being set aside; holds the new formation record
 ///   *.&lt;incarnation&gt;                 set-aside data; never read again, and deleted when disk space is low
 /// </code>

@@ -1,14 +1,15 @@
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Storage.Folders;
 
-/// <summary>Counts and rewrites the log segments, snapshots and set-aside data of an encrypted folder.</summary>
+/// <summary>Counts and rewrites the log segments, snapshots, tables and set-aside data of an encrypted folder.</summary>
 /// <remarks>Set-aside data is never read again, so its keys are unknown. It counts as the oldest key, and is deleted when that key is replaced.</remarks>
 internal sealed class EncryptedFolderData(
-    DataFolder folder, Keyring keyring, WriteAheadLog log, LogEncryption segments, FileSnapshotStore snapshots, EncryptedFileSystem snapshotFiles)
-    : IEncryptedData
+    DataFolder folder, Keyring keyring, WriteAheadLog log, LogEncryption segments, FileSnapshotStore snapshots, EncryptedFileSystem snapshotFiles,
+    TableStore? tables) : IEncryptedData
 {
     private readonly SnapshotRewriter _rewriter = new(snapshots, snapshotFiles);
     private bool _isAsideGone;
@@ -24,6 +25,7 @@ internal sealed class EncryptedFolderData(
 
             segments.CountBytes(bytes);
             snapshotFiles.CountBytes(bytes);
+            tables?.Catalog.CountBytes(bytes, keyring.State);
             return bytes;
         });
 
@@ -35,9 +37,9 @@ internal sealed class EncryptedFolderData(
         }
 
         await log.CheckSpaceAsync();
-        return await segments.RetireOldestAsync(RequireSpace, log.Wake, cancellationToken) is > 0 and var retired
-            ? retired
-            : await _rewriter.RewriteNextAsync(RequireSpace, cancellationToken);
+        return await segments.RetireOldestAsync(RequireSpace, log.Wake, cancellationToken) is > 0 and var retired ? retired
+            : await _rewriter.RewriteNextAsync(RequireSpace, cancellationToken) is > 0 and var rewritten ? rewritten
+            : tables is null ? 0 : await tables.RewriteAsync(cancellationToken);
     });
 
     // The log's folder needs no sync: recovery deletes a segment that has come back, and does not read it.

@@ -1,8 +1,10 @@
 using OrleansStore.Consensus;
 using OrleansStore.Storage.Encryption;
+using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
 using OrleansStore.Storage.Space;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Storage.Folders;
 
@@ -66,6 +68,11 @@ public sealed class FileReplicaStorage : IReplicaStorage
     /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
     internal StorageEncryption? Encryption { get; private set; }
 
+    ITableStore? IReplicaStorage.Tables => Tables;
+
+    /// <summary>Null if the file system cannot read synchronously.</summary>
+    internal TableStore? Tables { get; private init; }
+
     internal FolderScrub Scrub { get; private init; } = null!;
 
     /// <summary>Recovers the data in a folder. On completion, all recovered data is durable.</summary>
@@ -97,25 +104,31 @@ public sealed class FileReplicaStorage : IReplicaStorage
         var (segments, snapshotFiles) = keyring is null ? default : (new LogEncryption(keyring), new EncryptedFileSystem(folder.Files, keyring));
         var log = await WriteAheadLog.OpenAsync(
             new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments));
+        TableStore? tables = null;
         try
         {
             var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
+            var tableFiles = folder.Files is IBlockingFileSystem blocking ? new TableFiles(blocking, snapshots, log) : null;
+            tables = tableFiles is null ? null : new TableStore(tableFiles, identity, keyring, options.Tables, time);
             var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks))
             {
-                Scrub = new FolderScrub(folder.Files, snapshotFiles ?? folder.Files, identity, log, snapshots),
+                Scrub = new FolderScrub(folder.Files, snapshotFiles ?? folder.Files, identity, log, snapshots, tables),
+                Tables = tables,
             };
             storage.RequireSnapshots();
             await storage.RemoveOrphanedSnapshotsAsync();
+            await (tableFiles?.StartAsync(tables!) ?? default);
             if (keyring is not null)
             {
                 snapshotFiles!.EndInventory();
-                storage.Encryption = new StorageEncryption(keyring, new EncryptedFolderData(folder, keyring, log, segments!, snapshots, snapshotFiles));
+                storage.Encryption = new StorageEncryption(keyring, new EncryptedFolderData(folder, keyring, log, segments!, snapshots, snapshotFiles, tables));
             }
 
             return storage;
         }
         catch
         {
+            tables?.Close();
             await log.DisposeAsync();
             throw;
         }
@@ -174,6 +187,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        Tables?.Close();
         await _log.DisposeAsync();
         _snapshots.Dispose();
     }

@@ -1,6 +1,7 @@
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Storage.Folders;
 
@@ -10,30 +11,37 @@ namespace OrleansStore.Storage.Folders;
 /// <param name="identity">The owner of the files.</param>
 /// <param name="log">The log.</param>
 /// <param name="snapshots">The snapshots.</param>
-internal sealed class FolderScrub(IFileSystem files, IFileSystem snapshotFiles, StoreIdentity identity, WriteAheadLog log, FileSnapshotStore snapshots)
+/// <param name="tables">The tables, if the file system supports them.</param>
+internal sealed class FolderScrub(
+    IFileSystem files, IFileSystem snapshotFiles, StoreIdentity identity, WriteAheadLog log, FileSnapshotStore snapshots, TableStore? tables)
 {
-    /// <summary>Reads every segment and the newest snapshot of every bucket once.</summary>
-    /// <exception cref="CorruptionException">A file is damaged or missing.</exception>
+    /// <summary>Reads every segment, and the newest snapshot of every bucket with its tables, once.</summary>
+    /// <exception cref="CorruptionException">A segment or a snapshot is damaged or missing.</exception>
     /// <exception cref="IOException">The operating system failed.</exception>
     public async Task RunAsync(ScrubPace pace)
     {
         foreach (var (header, path, end) in log.ListSegments())
         {
-            await CheckAsync(path, () => log.ListSegments()[0].Header.Number <= header.Number, file => VerifySegmentAsync(file, header.Number, end, pace));
+            await CheckAsync(path, () => new(log.ListSegments()[0].Header.Number <= header.Number), file => VerifySegmentAsync(file, header.Number, end, pace));
         }
 
         foreach (var bucket in snapshots.ListBuckets())
         {
             if (snapshots.Newest(bucket) is { } snapshot)
             {
-                var path = FilePath.Join(snapshots.DirectoryOf(bucket), SnapshotNames.OfSnapshot(snapshot.Revision));
-                await CheckAsync(path, () => snapshots.Newest(bucket) == snapshot, _ => VerifySnapshotAsync(path, snapshot, pace));
+                var path = snapshots.PathOf(snapshot);
+                await CheckAsync(path, () => IsNewestAsync(snapshot), _ => VerifySnapshotAsync(path, snapshot, pace));
             }
         }
+
+        await (tables?.ScrubAsync(pace) ?? Task.CompletedTask);
     }
 
+    private async ValueTask<bool> IsNewestAsync(SnapshotDescriptor snapshot) =>
+        !await snapshots.IsReplacedAsync(snapshot) && snapshots.Newest(snapshot.Bucket) == snapshot;
+
     /// <summary>Verifies a file from the device. A failure does not count if the storage has dropped or replaced the file meanwhile.</summary>
-    private async Task CheckAsync(string path, Func<bool> isNeeded, Func<IFile, Task> verify)
+    private async Task CheckAsync(string path, Func<ValueTask<bool>> isNeeded, Func<IFile, Task> verify)
     {
         try
         {
@@ -43,7 +51,7 @@ internal sealed class FolderScrub(IFileSystem files, IFileSystem snapshotFiles, 
         }
         catch (Exception failure) when (failure is CorruptionException or FileNotFoundException or DirectoryNotFoundException)
         {
-            if (isNeeded())
+            if (await isNeeded())
             {
                 throw failure as CorruptionException ?? new CorruptionException(path, 0, "a file", "none");
             }

@@ -1,5 +1,6 @@
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
+using OrleansStore.Storage.Tables.Format;
 
 namespace OrleansStore.Storage.Snapshots;
 
@@ -30,10 +31,14 @@ internal sealed partial class FileSnapshotStore
         return store;
     }
 
+    /// <summary>Returns, once, the tables that each bucket had at the start. A bucket whose snapshot has lost all its tables has an empty list.</summary>
+    public List<(BucketId Bucket, List<TableName> Names)> TakeFoundTables() => Interlocked.Exchange(ref _foundTables, []);
+
     private async ValueTask OpenBucketAsync(BucketId bucket)
     {
         var directory = DirectoryOf(bucket);
         List<SnapshotDescriptor> found = [];
+        List<TableName> tables = [];
         foreach (var name in await _files.ListAsync(directory))
         {
             if (name.EndsWith(SnapshotNames.TemporarySuffix, StringComparison.Ordinal))
@@ -43,6 +48,10 @@ internal sealed partial class FileSnapshotStore
             else if (name.EndsWith(SnapshotNames.Extension, StringComparison.Ordinal))
             {
                 found.Add(await DescribeAsync(bucket, directory, name));
+            }
+            else if (TableName.Parse(bucket, name) is { } table)
+            {
+                tables.Add(table);
             }
         }
 
@@ -54,6 +63,11 @@ internal sealed partial class FileSnapshotStore
         {
             _snapshots[bucket] = [found[^1]];
             await DeleteAsync(directory, found[..^1]);
+        }
+
+        if (tables.Count > 0 || found is [.., { TableMark: > 0 }])
+        {
+            _foundTables.Add((bucket, tables));
         }
 
         await RemoveStaleReceptionAsync(bucket, directory);
@@ -71,7 +85,7 @@ internal sealed partial class FileSnapshotStore
                 path, 0, $"a snapshot of bucket {bucket} named after its revision", $"one of bucket {header.Bucket} at revision {header.Revision}");
         }
 
-        return new SnapshotDescriptor(bucket, header.Revision, header.Metadata, length);
+        return header.Describe(length);
     }
 
     /// <summary>Removes a partially received snapshot if a stored snapshot supersedes it or its header is incomplete.</summary>

@@ -24,6 +24,22 @@ internal sealed partial class FileSnapshotStore
         return file.DisposeAsync();
     }
 
+    /// <summary>Makes the reserve large enough to rewrite the tables of any bucket, and returns the space for a new table.</summary>
+    internal async ValueTask<long> ReserveForTablesAsync(long largestBucketBytes)
+    {
+        lock (_gate)
+        {
+            _largestTablesBytes = largestBucketBytes;
+            _log.LargestSnapshotBytes = Math.Max(_largestSnapshotBytes, _largestTablesBytes);
+        }
+
+        await GuardWriteAsync(_log.CheckSpaceAsync);
+        lock (_gate)
+        {
+            return _log.SpaceForSnapshot(SumOfPromised());
+        }
+    }
+
     /// <summary>Reserves space for a staged file.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.DiskFull"/>: there is not enough space.</exception>
     private async ValueTask PromiseAsync(string path, long bytes)
@@ -88,8 +104,9 @@ internal sealed partial class FileSnapshotStore
             {
                 largest = Math.Max(largest, list[^1].SizeBytes);
             }
-        }
 
-        _log.LargestSnapshotBytes = largest;
+            _largestSnapshotBytes = largest;
+            _log.LargestSnapshotBytes = Math.Max(_largestSnapshotBytes, _largestTablesBytes);
+        }
     }
 }

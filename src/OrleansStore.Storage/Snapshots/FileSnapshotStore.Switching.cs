@@ -48,15 +48,15 @@ internal sealed partial class FileSnapshotStore
         try
         {
             ThrowIfFailed();
-            if (Newest(snapshot.Bucket) is { } newest && newest.Metadata.Index >= snapshot.Metadata.Index)
+            if (Newest(snapshot.Bucket) is { } newest && !snapshot.Replaces(newest))
             {
                 await DiscardAsync(file);
                 return newest;
             }
 
-            await MakeDurableAsync(file, snapshot);
-            Settle(file.Path);
+            await MakeDurableAsync(file, PathOf(snapshot));
             await DeleteAsync(DirectoryOf(snapshot.Bucket), Register(snapshot));
+            MarkCommitted?.Invoke(snapshot.Bucket, snapshot.TableMark);
             PublishLargestSize();
             return snapshot;
         }
@@ -80,7 +80,7 @@ internal sealed partial class FileSnapshotStore
             ThrowIfFailed();
             if (Newest(snapshot.Bucket) == snapshot)
             {
-                await MakeDurableAsync(copy, snapshot);
+                await MakeDurableAsync(copy, PathOf(snapshot));
             }
         }
         finally
@@ -116,6 +116,14 @@ internal sealed partial class FileSnapshotStore
         }
     }
 
+    /// <summary>Deletes the file of a table. That is refused after a failed sync, because it is then unknown which snapshot is durable.</summary>
+    internal async ValueTask DeleteTableAsync(string path) => await GuardWriteAsync(async () =>
+    {
+        ThrowIfFailed();
+        await _files.DeleteAsync(path);
+        return true;
+    });
+
     internal static async ValueTask<T> GuardReadAsync<T>(Func<ValueTask<T>> read)
     {
         try
@@ -150,7 +158,7 @@ internal sealed partial class FileSnapshotStore
         new(ErrorCode.Unavailable, "No file could be opened for a snapshot: there are no file handles left.", isTransient: true, reason);
 
     /// <summary>Syncs the file, renames it, and syncs its directory, in that order (invariant "snapshot before truncation").</summary>
-    private async ValueTask MakeDurableAsync(IFile file, SnapshotDescriptor snapshot)
+    internal async ValueTask MakeDurableAsync(IFile file, string path)
     {
         if (file is EncryptedFile encrypted)
         {
@@ -164,10 +172,10 @@ internal sealed partial class FileSnapshotStore
 
         await SyncAsync(file);
         await file.DisposeAsync();
-        var directory = DirectoryOf(snapshot.Bucket);
+        Settle(file.Path);
         await GuardWriteAsync(async () =>
         {
-            await _files.RenameAsync(file.Path, FilePath.Join(directory, SnapshotNames.OfSnapshot(snapshot.Revision)));
+            await _files.RenameAsync(file.Path, path);
             return true;
         });
 
@@ -176,7 +184,7 @@ internal sealed partial class FileSnapshotStore
         {
             try
             {
-                await SyncDirectoryAsync(directory);
+                await SyncDirectoryAsync(FilePath.Parent(path));
                 return;
             }
             catch (StoreException reason) when (reason.InnerException is { } inner && HandleShortage.IsReasonOf(inner))
@@ -186,7 +194,7 @@ internal sealed partial class FileSnapshotStore
         }
     }
 
-    private async ValueTask SyncAsync(IFile file) => await GuardSyncAsync(file.Path, file.SyncAsync);
+    internal async ValueTask SyncAsync(IFile file) => await GuardSyncAsync(file.Path, file.SyncAsync);
 
     internal async ValueTask SyncDirectoryAsync(string directory) => await GuardSyncAsync(directory, () => _files.SyncDirectoryAsync(directory));
 

@@ -2,6 +2,7 @@ using OrleansStore.Consensus;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
+using OrleansStore.Storage.Tables.Format;
 
 namespace OrleansStore.Storage.Snapshots;
 
@@ -30,6 +31,9 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     // The remaining space reserved for each staged file, by path.
     private readonly Dictionary<string, long> _promised = [];
     private StoreException? _failure;
+    private List<(BucketId Bucket, List<TableName> Names)> _foundTables = [];
+    private long _largestSnapshotBytes;
+    private long _largestTablesBytes;
     private long _lastTemporary;
     private long _bytesSinceSpaceCheck;
 
@@ -41,6 +45,9 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         _storeId = storeId;
         _log = log;
     }
+
+    /// <summary>Raised with the mark of a bucket's newest snapshot, or 0, once a switch or a removal is durable. Calls do not overlap.</summary>
+    public event Action<BucketId, ulong>? MarkCommitted;
 
     /// <inheritdoc/>
     public SnapshotDescriptor? Newest(BucketId bucket)
@@ -79,7 +86,12 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     {
         ArgumentNullException.ThrowIfNull(metadata);
         cancellationToken.ThrowIfCancellationRequested();
-        var header = new SnapshotHeader(_storeId, bucket, revision, metadata);
+        return CreateAsync(bucket, revision, metadata, tableMark: 0, expectedBytes);
+    }
+
+    internal ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong tableMark, long expectedBytes)
+    {
+        var header = new SnapshotHeader(_storeId, bucket, revision, metadata, tableMark);
         return CreateTemporaryAsync<ISnapshotWriter>(bucket, revision, expectedBytes, file => new SnapshotWriter(this, file, header));
     }
 
@@ -88,14 +100,20 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     {
         var number = Interlocked.Increment(ref _lastTemporary);
         var path = FilePath.Join(DirectoryOf(bucket), $"{SnapshotNames.OfSnapshot(revision)}.{number}{SnapshotNames.TemporarySuffix}");
+        return wrap(await CreateStagedAsync(_files, bucket, path, expectedBytes));
+    }
+
+    /// <summary>Reserves space for a snapshot or a table, and creates its staged file. Tables encrypt their own blocks, so they pass the raw files.</summary>
+    internal async ValueTask<IFile> CreateStagedAsync(IFileSystem files, BucketId bucket, string path, long expectedBytes)
+    {
         await PromiseAsync(path, expectedBytes);
         try
         {
-            return wrap(await GuardWriteAsync(async () =>
+            return await GuardWriteAsync(async () =>
             {
                 await EnsureDirectoryAsync(bucket);
-                return await _files.OpenAsync(path, FileOpenMode.Create);
-            }));
+                return await files.OpenAsync(path, FileOpenMode.Create);
+            });
         }
         catch
         {
@@ -108,7 +126,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     public async ValueTask<ISnapshotReader> OpenAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        var path = FilePath.Join(DirectoryOf(snapshot.Bucket), SnapshotNames.OfSnapshot(snapshot.Revision));
+        var path = PathOf(snapshot);
         IFile file;
         try
         {
@@ -145,12 +163,12 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     }
 
     /// <summary>Whether a newer snapshot of the bucket has replaced this one. Snapshots with the same revision have the same file name.</summary>
-    private async ValueTask<bool> IsReplacedAsync(SnapshotDescriptor snapshot)
+    internal async ValueTask<bool> IsReplacedAsync(SnapshotDescriptor snapshot)
     {
         // Wait for any switch in progress, because a newer snapshot may be renamed but not yet registered.
         await _switching.WaitAsync();
         _switching.Release();
-        return Newest(snapshot.Bucket) is { } newest && newest.Metadata.Index > snapshot.Metadata.Index;
+        return Newest(snapshot.Bucket) is { } newest && (newest.Replaces(snapshot) || newest.TableMark > snapshot.TableMark);
     }
 
     /// <inheritdoc/>
@@ -204,7 +222,9 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         {
             var directory = DirectoryOf(bucket);
             var names = await _files.ListAsync(directory);
-            foreach (var name in names)
+
+            // Readers may have pinned the tables, so the table store deletes those.
+            foreach (var name in names.Where(static name => !name.Contains(TableName.Extension, StringComparison.Ordinal)))
             {
                 await _files.DeleteAsync(FilePath.Join(directory, name));
             }
@@ -216,12 +236,24 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
 
             return true;
         });
+
+        await _switching.WaitAsync();
+        try
+        {
+            MarkCommitted?.Invoke(bucket, Newest(bucket)?.TableMark ?? 0);
+        }
+        finally
+        {
+            _switching.Release();
+        }
     }
 
     public void Dispose() => _switching.Dispose();
 
     private static StoreException Deleted(SnapshotDescriptor snapshot, Exception? inner) => new(
         ErrorCode.NotFound, $"The snapshot of bucket {snapshot.Bucket} at revision {snapshot.Revision} was deleted.", isTransient: true, inner);
+
+    internal string PathOf(SnapshotDescriptor snapshot) => FilePath.Join(DirectoryOf(snapshot.Bucket), SnapshotNames.OfSnapshot(snapshot.Revision));
 
     internal string DirectoryOf(BucketId bucket) => FilePath.Join(_directory, SnapshotNames.OfBucket(bucket));
 }

@@ -12,7 +12,7 @@ namespace OrleansStore.Storage.Snapshots;
 /// stored form. The positions of the magic number, version, length and checksum are the same in every format version.
 /// <code>
 /// offset   0   8 bytes  magic "OSTOSNAP"
-///          8   2        format version, 1
+///          8   2        format version: 2 if the snapshot has tables, else 1
 ///         10   2        transform (compression, encryption); reserved, 0
 ///         12   4        key id; reserved, 0
 ///         16   4        header length H, checksum included
@@ -26,15 +26,17 @@ namespace OrleansStore.Storage.Snapshots;
 ///         80   1        1 if the joint configuration is left automatically, else 0
 ///         81   3        reserved, 0
 ///         84  8n        the members' ids, list after list
+///       H-12   8        only in version 2: the mark of the tables, which is not 0
 ///        H-4   4        CRC32C of bytes [0, H-4)
 /// </code>
 /// </remarks>
-internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision Revision, SnapshotMetadata Metadata)
+internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision Revision, SnapshotMetadata Metadata, ulong TableMark = 0)
 {
     public const ushort FormatVersion = 1;
     public const int PrefixBytes = 24;
     public const int MaxBytes = 64 << 10;
 
+    private const ushort VersionWithTables = 2;
     private const int FixedBytes = 84;
     private const int ChecksumBytes = 4;
 
@@ -52,14 +54,16 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
         return length is >= FixedBytes + ChecksumBytes and <= MaxBytes ? length : null;
     }
 
+    public SnapshotDescriptor Describe(long sizeBytes) => new(Bucket, Revision, Metadata, sizeBytes) { TableMark = TableMark };
+
     public byte[] Encode()
     {
         var config = Metadata.Config;
         ImmutableArray<ReplicaId>[] lists = [config.Voters, config.VotersOutgoing, config.Learners, config.LearnersNext];
-        var bytes = new byte[FixedBytes + (lists.Sum(list => list.Length) * sizeof(ulong)) + ChecksumBytes];
+        var bytes = new byte[FixedBytes + (lists.Sum(list => list.Length) * sizeof(ulong)) + (TableMark == 0 ? 0 : sizeof(ulong)) + ChecksumBytes];
         var target = bytes.AsSpan();
         Magic.CopyTo(target);
-        BinaryPrimitives.WriteUInt16LittleEndian(target[8..], FormatVersion);
+        BinaryPrimitives.WriteUInt16LittleEndian(target[8..], TableMark == 0 ? FormatVersion : VersionWithTables);
         BinaryPrimitives.WriteInt32LittleEndian(target[16..], bytes.Length);
         BinaryPrimitives.WriteUInt128LittleEndian(target[24..], StoreId.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(target[40..], Bucket.Packed);
@@ -76,6 +80,12 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
                 BinaryPrimitives.WriteUInt64LittleEndian(target[offset..], id.Value);
                 offset += sizeof(ulong);
             }
+        }
+
+        if (TableMark != 0)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(target[offset..], TableMark);
+            offset += sizeof(ulong);
         }
 
         BinaryPrimitives.WriteUInt32LittleEndian(target[offset..], Crc32C.Compute(target[..offset]));
@@ -96,18 +106,22 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
         }
 
         var version = BinaryPrimitives.ReadUInt16LittleEndian(source[8..]);
-        if (version != FormatVersion
+        if (version is not (FormatVersion or VersionWithTables)
             || BinaryPrimitives.ReadUInt16LittleEndian(source[10..]) != 0
             || BinaryPrimitives.ReadUInt32LittleEndian(source[12..]) != 0)
         {
             throw new StoreException(
                 ErrorCode.UnsupportedFormat,
-                $"{file} has format version {version}, or a transform; this release reads version {FormatVersion} without transform.");
+                $"{file} has format version {version}, or a transform; this release reads versions {FormatVersion} and {VersionWithTables} without transform.");
         }
 
         var actualStore = new StoreId(BinaryPrimitives.ReadUInt128LittleEndian(source[24..]));
         StoreIdentity.RequireEqual(file, "store id", storeId.ToString(), actualStore.ToString());
-        if (!BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(source[40..]), out var bucket) || !TryReadConfig(source, out var config))
+        var configEnd = version == VersionWithTables ? checkedBytes - sizeof(ulong) : checkedBytes;
+        var mark = version == VersionWithTables ? BinaryPrimitives.ReadUInt64LittleEndian(source[configEnd..]) : 0;
+        if (!BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(source[40..]), out var bucket)
+            || !TryReadConfig(source[..configEnd], out var config)
+            || (version == VersionWithTables && mark == 0))
         {
             throw new CorruptionException(file, 40, "a bucket and a configuration", "invalid values");
         }
@@ -117,7 +131,8 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
             bucket,
             new Revision(BinaryPrimitives.ReadUInt64LittleEndian(source[48..])),
             new SnapshotMetadata(
-                new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(source[64..])), new Term(BinaryPrimitives.ReadUInt64LittleEndian(source[56..])), config));
+                new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(source[64..])), new Term(BinaryPrimitives.ReadUInt64LittleEndian(source[56..])), config),
+            mark);
     }
 
     private static bool TryReadConfig(ReadOnlySpan<byte> source, out GroupConfig config)
@@ -128,7 +143,7 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
         for (var i = 0; i < lists.Length; i++)
         {
             var count = BinaryPrimitives.ReadUInt16LittleEndian(source[(72 + (2 * i))..]);
-            if (source.Length - ChecksumBytes - offset < count * sizeof(ulong))
+            if (source.Length - offset < count * sizeof(ulong))
             {
                 return false;
             }
@@ -145,6 +160,6 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
         }
 
         config = GroupConfig.Create(lists[0], lists[2], lists[1], lists[3], source[80] == 1);
-        return offset == source.Length - ChecksumBytes && source[80] <= 1;
+        return offset == source.Length && source[80] <= 1;
     }
 }

@@ -54,6 +54,11 @@ internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, Snaps
         _isFinished = true;
         try
         {
+            if (announced.TableMark != 0)
+            {
+                throw new CorruptionException(file.Path, 0, "a full snapshot", "one that refers to the tables of its sender");
+            }
+
             await store.VerifyAsync(file, announced);
         }
         catch

@@ -43,7 +43,7 @@ internal static class SnapshotVerification
 
     private static void Require(IFile file, SnapshotHeader header, long length, SnapshotDescriptor expected)
     {
-        var actual = new SnapshotDescriptor(header.Bucket, header.Revision, header.Metadata, length);
+        var actual = header.Describe(length);
         if (actual != expected)
         {
             throw new CorruptionException(file.Path, 0, $"{expected}", $"{actual}");

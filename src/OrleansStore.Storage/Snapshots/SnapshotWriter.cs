@@ -59,7 +59,7 @@ internal sealed class SnapshotWriter : ISnapshotWriter
         SnapshotBlocks.WriteFooter(footer, _seed, _blocks, _totalContentBytes, _fileChecksum);
         await PutAsync(footer);
         _isFinished = true;
-        return await _store.SwitchAsync(_file, new SnapshotDescriptor(_header.Bucket, _header.Revision, _header.Metadata, _position));
+        return await _store.SwitchAsync(_file, _header.Describe(_position));
     }
 
     public async ValueTask DisposeAsync()

@@ -22,6 +22,8 @@ internal sealed class ScriptedStorage(IReplicaStorage inner) : IReplicaStorage
 
     public ISnapshotStore Snapshots { get; init; } = inner.Snapshots;
 
+    OrleansStore.Storage.Tables.ITableStore? IReplicaStorage.Tables => inner.Tables;
+
     public StoreException? Failure => Answer == AppendStatus.Failed ? new StoreException(ErrorCode.StorageFailed, "The sync failed.") : inner.Failure;
 
     public string? Impediment => inner.Impediment;

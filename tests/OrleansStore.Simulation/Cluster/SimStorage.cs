@@ -22,6 +22,8 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
 
     public ISnapshotStore Snapshots => Inner.Snapshots;
 
+    OrleansStore.Storage.Tables.ITableStore? IReplicaStorage.Tables => Inner.Tables;
+
     public StoreException? Failure => Inner.Failure;
 
     public string? Impediment => Inner.Impediment;

@@ -76,7 +76,7 @@ public sealed class DataFolderTests
         host.TakeSnapshot(new BucketId(1), new Revision(1), metadata, new byte[5]);
         host.Close();
         var content = disk.Content(path);
-        content[8] = 2;
+        content[8] = 3;
         BitConverter.TryWriteBytes(content.AsSpan(checksumOffset), Crc32C.Compute(content.AsSpan(0, checksumOffset)));
         disk.Put(path, content);
 

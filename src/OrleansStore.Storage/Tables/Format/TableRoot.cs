@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+
+namespace OrleansStore.Storage.Tables.Format;
+
+/// <summary>The part of a table that stays in memory.</summary>
+/// <remarks>
+/// Numbers are varints, and each list and byte string starts with its length.
+/// <code>
+/// live bytes, floors, sections (first key, last key, weight, top index)
+/// </code>
+/// </remarks>
+/// <param name="LiveBytes">The estimate of the newest flush that the table contains.</param>
+/// <param name="Floors">The floors of that flush.</param>
+/// <param name="Sections">The sections that have entries, in ascending order.</param>
+internal sealed record TableRoot(long LiveBytes, ImmutableArray<byte[]> Floors, ImmutableArray<TableSection> Sections)
+{
+    public static TableRoot Decode(ArraySegment<byte> bytes)
+    {
+        using var reader = new BinaryReader(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count));
+        return new TableRoot(Number(), List(Bytes), List(() => new TableSection(Bytes(), Bytes(), Number(), Bytes())));
+
+        long Number() => reader.Read7BitEncodedInt64();
+        byte[] Bytes() => reader.ReadBytes((int)Number());
+        ImmutableArray<T> List<T>(Func<T> item) => [.. Enumerable.Range(0, (int)Number()).Select(_ => item())];
+    }
+
+    public byte[] Encode()
+    {
+        using var stream = new MemoryStream();
+        using var writer = new BinaryWriter(stream);
+        writer.Write7BitEncodedInt64(LiveBytes);
+        writer.Write7BitEncodedInt(Floors.Length);
+        foreach (var floor in Floors)
+        {
+            Write(floor);
+        }
+
+        writer.Write7BitEncodedInt(Sections.Length);
+        foreach (var section in Sections)
+        {
+            Write(section.FirstKey);
+            Write(section.LastKey);
+            writer.Write7BitEncodedInt64(section.Weight);
+            Write(section.TopIndex);
+        }
+
+        return stream.ToArray();
+
+        void Write(byte[] bytes)
+        {
+            writer.Write7BitEncodedInt(bytes.Length);
+            writer.Write(bytes);
+        }
+    }
+
+    public TableSection? SectionOf(ReadOnlySpan<byte> key)
+    {
+        foreach (var section in Sections)
+        {
+            if (section.Id == key[0])
+            {
+                return section;
+            }
+        }
+
+        return null;
+    }
+}

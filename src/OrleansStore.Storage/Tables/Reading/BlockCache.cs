@@ -1,0 +1,187 @@
+using OrleansStore.Storage.Tables.Format;
+
+namespace OrleansStore.Storage.Tables.Reading;
+
+/// <summary>The verified and decrypted blocks of a silo's tables, evicted by the CLOCK algorithm. Safe for concurrent use.</summary>
+/// <remarks>
+/// An index block serves a hundred times as many keys as a data block, so data blocks are evicted first until they have only an eighth of the capacity.
+/// The next miss reuses the page and the buffer of an evicted block, so a full cache leaves no work for the garbage collector.
+/// </remarks>
+internal sealed class BlockCache
+{
+    private const int MinDataShareDivisor = 8;
+    private const int MaxFreePages = 64;
+
+    // The objects of a page, and its entry in the dictionary.
+    private const int PageOverheadBytes = 288;
+
+    // Guards the fields below, and the lists of the owners.
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Address, Page> _pages = [];
+    private readonly LinkedList<Page> _indexClock = [];
+    private readonly LinkedList<Page> _dataClock = [];
+    private readonly Stack<Page> _free = [];
+    private long _capacityBytes = 32 << 20;
+    private long _dataBytes;
+    private long _lastOwner;
+
+    public long CapacityBytes
+    {
+        get => Volatile.Read(ref _capacityBytes);
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfNegative(value);
+            lock (_gate)
+            {
+                _capacityBytes = value;
+                Shrink();
+            }
+        }
+    }
+
+    public long Bytes { get; private set; }
+
+    public long Hits { get; private set; }
+
+    /// <summary>Returns the identity of a table in the cache. Unlike a name, it is never used again.</summary>
+    public Owner CreateOwner() => new(Interlocked.Increment(ref _lastOwner), []);
+
+    /// <summary>Returns a cached block, which the caller must dispose of, or null. A probe does not count as a hit.</summary>
+    public Page? Find(Owner owner, long offset, bool isProbe = false)
+    {
+        lock (_gate)
+        {
+            if (_pages.TryGetValue(new Address(owner.Id, offset), out var page))
+            {
+                Hits += isProbe ? 0 : 1;
+                page.WasUsed = true;
+                page.Retain();
+            }
+
+            return page;
+        }
+    }
+
+    /// <summary>Returns an empty page, which the caller must dispose of.</summary>
+    public Page Rent()
+    {
+        lock (_gate)
+        {
+            var page = _free.TryPop(out var free) ? free : new Page(this);
+            page.Retain();
+            return page;
+        }
+    }
+
+    /// <summary>Shares a page that the caller has filled, unless it is too large or another reader was faster.</summary>
+    public void Add(Owner owner, long offset, Page page, bool isIndex)
+    {
+        lock (_gate)
+        {
+            (page.Address, page.WasUsed) = (new Address(owner.Id, offset), false);
+            if (page.Buffer.Capacity <= _capacityBytes / MinDataShareDivisor && _pages.TryAdd(page.Address, page))
+            {
+                page.Retain();
+                owner.Pages.AddLast(page.InOwner);
+                (isIndex ? _indexClock : _dataClock).AddLast(page.InClock);
+                Account(page, sign: 1);
+                Shrink();
+            }
+        }
+    }
+
+    public void RemoveAll(Owner owner)
+    {
+        lock (_gate)
+        {
+            while (owner.Pages.First is { } first)
+            {
+                Evict(first.Value);
+            }
+        }
+    }
+
+    private void Shrink()
+    {
+        while (Bytes > _capacityBytes)
+        {
+            var clock = _dataBytes > _capacityBytes / MinDataShareDivisor ? _dataClock : _indexClock;
+            var page = clock.First!.Value;
+            if (page.WasUsed)
+            {
+                page.WasUsed = false;
+                clock.RemoveFirst();
+                clock.AddLast(page.InClock);
+            }
+            else
+            {
+                Evict(page);
+            }
+        }
+    }
+
+    private void Evict(Page page)
+    {
+        Account(page, sign: -1);
+        _pages.Remove(page.Address);
+        page.InClock.List!.Remove(page.InClock);
+        page.InOwner.List!.Remove(page.InOwner);
+        page.Dispose();
+    }
+
+    private void Account(Page page, int sign)
+    {
+        var bytes = sign * (page.Buffer.Capacity + PageOverheadBytes);
+        Bytes += bytes;
+        _dataBytes += page.InClock.List == _dataClock ? bytes : 0;
+    }
+
+    private void Recycle(Page page)
+    {
+        page.Buffer.Dispose();
+        page.Content = default;
+        lock (_gate)
+        {
+            if (_free.Count < MaxFreePages)
+            {
+                _free.Push(page);
+            }
+        }
+    }
+
+    internal readonly record struct Owner(long Id, LinkedList<Page> Pages);
+
+    internal readonly record struct Address(long Owner, long Offset);
+
+    /// <summary>One block in memory. The cache and each reader hold a reference. A reference that is abandoned only prevents the reuse of the page.</summary>
+    internal sealed class Page : IDisposable
+    {
+        private readonly BlockCache _cache;
+        private int _references;
+
+        public Page(BlockCache cache) => (_cache, InClock, InOwner) = (cache, new(this), new(this));
+
+        public PooledBuffer Buffer { get; } = new();
+
+        public ArraySegment<byte> Content { get; set; }
+
+        public Address Address { get; set; }
+
+        public bool WasUsed { get; set; }
+
+        public LinkedListNode<Page> InClock { get; }
+
+        public LinkedListNode<Page> InOwner { get; }
+
+        public void Retain() => Interlocked.Increment(ref _references);
+
+        /// <summary>Releases one reference.</summary>
+        public void Dispose()
+        {
+            if (Interlocked.Decrement(ref _references) == 0)
+            {
+                _cache.Recycle(this);
+            }
+        }
+    }
+}

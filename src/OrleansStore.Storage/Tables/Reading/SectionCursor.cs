@@ -1,0 +1,164 @@
+using OrleansStore.Storage.Tables.Format;
+
+namespace OrleansStore.Storage.Tables.Reading;
+
+/// <summary>Enumerates one section of one table, including its tombstones. It reads nothing before its first move.</summary>
+/// <remarks>Only the first blocks enter the cache. Later ones are read in growing batches, so a long scan needs few reads and evicts nothing.</remarks>
+internal sealed class SectionCursor : IDisposable
+{
+    private const int CachedBlocks = 2;
+    private const int MinReadAheadBytes = 16 << 10;
+    private const int MaxReadAheadBytes = 64 << 10;
+
+    private readonly Table _table;
+    private readonly TableSection _section;
+    private readonly bool _isBackground;
+    private readonly PooledBuffer _key = new();
+    private readonly PooledBuffer _window = new();
+    private long _windowOffset;
+    private int _readAheadBytes;
+    private int _blocks;
+    private BlockReader _top;
+    private BlockReader _index;
+    private BlockReader _data;
+    private BlockCache.Page? _indexPage;
+    private BlockCache.Page? _dataPage;
+    private bool _isValueDeferred;
+
+    /// <param name="table">The table.</param>
+    /// <param name="section">Its section, which must not end below the start.</param>
+    /// <param name="start">The lowest key to return.</param>
+    /// <param name="isBackground">Whether this is a merge or a scrub, which bypasses the cache and the meter.</param>
+    public SectionCursor(Table table, TableSection section, ReadOnlySpan<byte> start, bool isBackground)
+    {
+        (_table, _section, _isBackground) = (table, section, isBackground);
+        _readAheadBytes = isBackground ? MaxReadAheadBytes : MinReadAheadBytes;
+        _key.Append(section.StartsAbove(start) ? section.FirstKey : start);
+    }
+
+    /// <summary>Higher for a newer table of the chain.</summary>
+    public ulong Mark => _table.Name.To;
+
+    public bool IsStarted { get; private set; }
+
+    /// <summary>The current key. Before the first move, it is a lower bound of the first key.</summary>
+    public ReadOnlySpan<byte> Key => _key.Bytes;
+
+    public int Weight { get; private set; }
+
+    /// <summary>The current value, once <see cref="LoadValue"/> has been called.</summary>
+    public ReadOnlySpan<byte> Value => _data.Value;
+
+    public bool MoveNext()
+    {
+        if (_data.MoveNext())
+        {
+            Take(_data);
+            return true;
+        }
+
+        if (!MoveToNextBlock())
+        {
+            return false;
+        }
+
+        _dataPage?.Dispose();
+        (_dataPage, _data) = (null, default);
+
+        // The index describes the only entry of a large block. So a merge holds one large value at a time, and never reads a replaced one.
+        _isValueDeferred = _index.Handle.Length > MaxReadAheadBytes;
+        if (!_isValueDeferred)
+        {
+            _data = Enter(ReadData(_index.Handle));
+        }
+
+        Take(_isValueDeferred ? _index : _data);
+        IsStarted = true;
+        return true;
+    }
+
+    public void LoadValue()
+    {
+        if (_isValueDeferred)
+        {
+            _dataPage = GetPage(_index.Handle, isIndex: false);
+            (_data, _isValueDeferred) = (Enter(_dataPage.Content), false);
+        }
+    }
+
+    public void Dispose()
+    {
+        _indexPage?.Dispose();
+        _dataPage?.Dispose();
+        (_indexPage, _dataPage) = (null, null);
+        _window.Dispose();
+        _key.Dispose();
+    }
+
+    private void Take(in BlockReader entry)
+    {
+        _key.Truncate(entry.Shared);
+        _key.Append(entry.Suffix);
+        Weight = entry.Weight;
+    }
+
+    /// <summary>Returns a reader at the first entry of a block that is not below the start.</summary>
+    private BlockReader Enter(ArraySegment<byte> block)
+    {
+        if (!IsStarted)
+        {
+            return BlockReader.Seek(block, Key);
+        }
+
+        var reader = new BlockReader(block);
+        reader.MoveNext();
+        return reader;
+    }
+
+    private bool MoveToNextBlock()
+    {
+        _blocks++;
+        if (_index.MoveNext())
+        {
+            return true;
+        }
+
+        if (!IsStarted)
+        {
+            _top = Enter(_section.TopIndex);
+        }
+        else if (!_top.MoveNext())
+        {
+            return false;
+        }
+
+        var page = GetPage(_top.Handle, isIndex: true);
+        _indexPage?.Dispose();
+        (_indexPage, _index) = (page, Enter(IndexBlock.EntriesOf(page.Content)));
+        return true;
+    }
+
+    private BlockCache.Page GetPage(BlockHandle block, bool isIndex) => FromCache(block, isIndex) ?? _table.ReadPage(block, isMetered: !_isBackground);
+
+    private BlockCache.Page? FromCache(BlockHandle block, bool isIndex) =>
+        _isBackground ? null : _blocks <= CachedBlocks ? _table.Fetch(block, isIndex) : _table.FindCached(block);
+
+    private ArraySegment<byte> ReadData(BlockHandle block)
+    {
+        if (block.End > _windowOffset + _window.Length)
+        {
+            if ((_dataPage = FromCache(block, isIndex: false)) is not null)
+            {
+                return _dataPage.Content;
+            }
+
+            // The data blocks of a partition end where its index block starts.
+            var length = (int)Math.Clamp(_readAheadBytes, block.Length, _top.Handle.Offset - block.Offset);
+            _window.Truncate(0);
+            _table.Read(block.Offset, _window.Extend(length), isMetered: !_isBackground);
+            (_windowOffset, _readAheadBytes) = (block.Offset, Math.Min(2 * _readAheadBytes, MaxReadAheadBytes));
+        }
+
+        return _table.Unseal(_window.Bytes.Slice((int)(block.Offset - _windowOffset), block.Length), block.Offset);
+    }
+}

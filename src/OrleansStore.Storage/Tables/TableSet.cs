@@ -1,0 +1,56 @@
+using OrleansStore.Diagnostics;
+using OrleansStore.Storage.Tables.Reading;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Storage.Tables;
+
+/// <summary>A chain of tables and the number of its pins. It starts with one pin.</summary>
+internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] chain) : ITableSet
+{
+    private int _pins = 1;
+    private volatile bool _isReplaced;
+
+    /// <summary>The tables, oldest first.</summary>
+    public Table[] Chain => chain;
+
+    public BucketId Bucket => chain[^1].Name.Bucket;
+
+    public ulong Mark => chain[^1].Name.To;
+
+    public bool IsSlow => meter.IsSlow;
+
+    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode) => TableLookup.TryFind(chain, key, decode, out var entry) ? entry : null;
+
+    public bool IsCached(ReadOnlySpan<byte> key) => TableLookup.TryFind(chain, key, decode: null, out _);
+
+    public ITableCursor Seek(ReadOnlySpan<byte> start) => new MergingCursor(chain, start, isBackground: false);
+
+    public long CountBelow(ReadOnlySpan<byte> key) => TableLookup.CountBelow(chain, key);
+
+    public bool TryPin()
+    {
+        while (Volatile.Read(ref _pins) is > 0 and var pins)
+        {
+            if (Interlocked.CompareExchange(ref _pins, pins + 1, pins) == pins)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public void Release()
+    {
+        var pins = Interlocked.Decrement(ref _pins);
+        Invariant.Check(pins >= 0, "a set of tables cannot be released more often than it was pinned");
+        if (pins == 0)
+        {
+            catalog.Release(this);
+        }
+    }
+
+    public ITableSet? PinMerged() => _isReplaced ? catalog.TryPin(Bucket, Mark) : null;
+
+    public void NoteReplaced() => _isReplaced = true;
+}

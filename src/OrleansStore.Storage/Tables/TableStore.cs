@@ -1,0 +1,313 @@
+using OrleansStore.Consensus;
+using OrleansStore.Diagnostics;
+using OrleansStore.Storage.Encryption;
+using OrleansStore.Storage.Tables.Format;
+using OrleansStore.Storage.Tables.Reading;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Storage.Tables;
+
+/// <summary>Carries out the decisions of a <see cref="TableCatalog"/> on a medium.</summary>
+internal sealed class TableStore : ITableStore
+{
+    private const int ScrubStepBytes = 64 << 10;
+
+    private readonly ITableMedium _medium;
+    private readonly TableOptions _options;
+    private readonly ReadContext _context;
+    private long _writtenBytes;
+    private int _collectors;
+    private volatile bool _isClosed;
+
+    public TableStore(ITableMedium medium, StoreIdentity owner, Keyring? keyring, TableOptions options, TimeProvider time)
+    {
+        (_medium, _options) = (medium, options);
+        _context = new ReadContext(owner, keyring, new BlockCache(), new OpenFiles(options.MaxOpenFiles), new ReadMeter(time), OnDamage);
+        Catalog = new TableCatalog(_context, () => WorkDue?.Invoke());
+    }
+
+    public event Action? WorkDue;
+
+    public event Action<BucketId>? Replaced;
+
+    public event Action<BucketId, CorruptionException>? Damaged;
+
+    public TableCatalog Catalog { get; }
+
+    public long CacheBytes
+    {
+        get => _context.Cache.CapacityBytes;
+        set => _context.Cache.CapacityBytes = value;
+    }
+
+    public bool? IsSlowOverride
+    {
+        get => _context.Meter.IsSlowOverride;
+        set => _context.Meter.IsSlowOverride = value;
+    }
+
+    public bool IsBehind => Catalog.IsBehind;
+
+    public TableStatistics Statistics
+    {
+        get
+        {
+            var (tables, cache) = (Catalog.ListTables(), _context.Cache);
+            var bytes = tables.Sum(static table => table.Bytes);
+            return new(tables.Count, bytes, Catalog.CountPendingMerges(), cache.Bytes, cache.Hits, _context.Meter.Reads, Volatile.Read(ref _writtenBytes));
+        }
+    }
+
+    /// <inheritdoc cref="TableCatalog.Attach"/>
+    public void Attach(BucketId id, IEnumerable<TableName> listed, ulong mark, ulong lastNumber) =>
+        Catalog.Attach(id, [.. listed.Select(CreateTable)], mark, lastNumber).ForEach(static gone => gone.Close());
+
+    /// <summary>Loads the attached tables, so that they are merged even if their buckets sleep, and deletes the leftovers of earlier runs.</summary>
+    public async ValueTask StartAsync()
+    {
+        LoadAll();
+        await CollectAsync();
+        await ReserveAsync();
+    }
+
+    public ValueTask<ITableSet> OpenAsync(SnapshotDescriptor snapshot)
+    {
+        var (bucket, mark) = (snapshot.Bucket, snapshot.TableMark);
+        var set = Catalog.TryPin(bucket, mark) ?? throw (Catalog.CommittedOf(bucket).Mark == mark ? (Exception)ReportGap(bucket, mark) : Gone(bucket));
+        try
+        {
+            Array.ForEach(set.Chain, static table => table.Load());
+            Catalog.Review(set.Chain[^1]);
+            return new(set);
+        }
+        catch (Exception failure)
+        {
+            set.Release();
+            if (failure is CorruptionException && Catalog.CommittedOf(bucket).Mark != mark)
+            {
+                throw Gone(bucket);
+            }
+
+            throw;
+        }
+    }
+
+    public async ValueTask<ITableSet> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken)
+    {
+        var job = Catalog.StartFlush(bucket, flush.Basis is null ? 0 : MarkOf(flush.Basis, bucket), flush.ExpectedBytes);
+        return await RunAsync(job, writer => writer.FlushAsync(flush), cancellationToken) ?? throw Gone(bucket);
+    }
+
+    public ValueTask<ISnapshotWriter> CreateSnapshotAsync(
+        BucketId bucket, Revision revision, SnapshotMetadata metadata, ITableSet tables, long expectedBytes) =>
+        _medium.CreateSnapshotAsync(bucket, revision, metadata, MarkOf(tables, bucket), expectedBytes);
+
+    public async ValueTask MergeAsync(ITableSet tables, CancellationToken cancellationToken)
+    {
+        if (Catalog.StartMergeIfLong((TableSet)tables) is { } job)
+        {
+            await MergeAsync(job, cancellationToken);
+        }
+    }
+
+    public async ValueTask<bool> MaintainAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var deletedBytes = await CollectAsync();
+        if (Catalog.StartUrgentMerge(await ReserveAsync()) is not { } job)
+        {
+            return deletedBytes > 0;
+        }
+
+        await MergeUnlessDamagedAsync(job, cancellationToken);
+        return true;
+    }
+
+    /// <summary>Deletes the garbage, or else rewrites one table with the current key.</summary>
+    /// <returns>The number of bytes, or 0 if nothing can be rewritten now.</returns>
+    public async ValueTask<long> RewriteAsync(CancellationToken cancellationToken)
+    {
+        LoadAll();
+        var deletedBytes = await CollectAsync();
+        if (deletedBytes > 0 || Catalog.StartRewrite(_context.Keyring!.State.Current.Id) is not { } job)
+        {
+            return deletedBytes;
+        }
+
+        await MergeUnlessDamagedAsync(job, cancellationToken);
+        return job.ExpectedBytes;
+    }
+
+    /// <summary>Reads the tables of the newest snapshots. Damage raises <see cref="Damaged"/> and is not thrown, because it affects only one bucket.</summary>
+    public async Task ScrubAsync(ScrubPace pace)
+    {
+        foreach (var bucket in Catalog.ListBuckets())
+        {
+            var (mark, chain) = Catalog.CommittedOf(bucket);
+            if (mark > 0 && chain.Length == 0)
+            {
+                ReportGap(bucket, mark.Value);
+            }
+
+            foreach (var table in chain)
+            {
+                try
+                {
+                    await VerifyAsync(table, pace);
+                }
+                catch (Exception failure) when (
+                    failure == table.Damage || (failure is StoreException && !Catalog.CommittedOf(bucket).Chain.Contains(table)))
+                {
+                    // The table has reported its damage, or it was merged away. A scrub takes no pin, because it is slow and would hold on to dead space.
+                }
+            }
+        }
+    }
+
+    /// <summary>Closes all files. No table is started or deleted afterwards.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        Catalog.ListTables().ForEach(static table => table.Close());
+    }
+
+    private static ulong MarkOf(ITableSet tables, BucketId bucket)
+    {
+        Invariant.Check(((TableSet)tables).Bucket == bucket, $"bucket {bucket} cannot use the tables of another bucket");
+        return tables.Mark;
+    }
+
+    private static StoreException Gone(BucketId bucket) => new(ErrorCode.NotFound, $"The tables of bucket {bucket} were replaced.", isTransient: true);
+
+    private static async Task VerifyAsync(Table table, ScrubPace pace)
+    {
+        table.VerifyHead();
+        var bytes = 0L;
+        foreach (var section in table.Root.Sections)
+        {
+            using var cursor = new MergingCursor([table], section.FirstKey, isBackground: true);
+            while (cursor.MoveNext())
+            {
+                if ((bytes += cursor.Key.Length + cursor.Value.Length) >= ScrubStepBytes)
+                {
+                    await pace(bytes);
+                    bytes = 0;
+                }
+            }
+        }
+
+        await pace(bytes);
+    }
+
+    private Table CreateTable(TableName name) => new(_context, name, $"{_medium.LocationOf(name.Bucket)}/{name.FileName}", () => _medium.Open(name));
+
+    private void LoadAll()
+    {
+        foreach (var table in Catalog.ListTables().Where(static table => table is { IsSound: false, Damage: null }))
+        {
+            try
+            {
+                table.Load();
+                Catalog.Review(table);
+            }
+            catch (Exception failure) when (failure is CorruptionException or StoreException { IsTransient: true })
+            {
+                // The other buckets must go on. This one gets the failure when it opens its tables.
+            }
+        }
+    }
+
+    private async ValueTask<TableSpace> ReserveAsync() =>
+        Catalog.LargestBucketBytes() is { } largest ? await _medium.ReserveAsync(largest) : TableSpace.Unlimited;
+
+    /// <summary>Deletes the garbage, unless another call is doing that. Returns its size.</summary>
+    private async ValueTask<long> CollectAsync()
+    {
+        if (Interlocked.Exchange(ref _collectors, 1) == 1)
+        {
+            return 0;
+        }
+
+        try
+        {
+            var bytes = 0L;
+            foreach (var table in Catalog.ListGarbage())
+            {
+                ThrowIfClosed();
+                table.Close();
+                await _medium.DeleteAsync(table.Name);
+                Catalog.NoteDeleted(table);
+                bytes += Math.Max(table.Bytes, 1);
+            }
+
+            return bytes;
+        }
+        finally
+        {
+            Volatile.Write(ref _collectors, 0);
+        }
+    }
+
+    private async ValueTask MergeUnlessDamagedAsync(TableJob job, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await MergeAsync(job, cancellationToken);
+        }
+        catch (CorruptionException) when (!BucketTables.IsSound(job.Inputs))
+        {
+            // The table has reported its damage, and no later merge takes it.
+        }
+    }
+
+    private async ValueTask MergeAsync(TableJob job, CancellationToken cancellationToken)
+    {
+        await RunAsync(job, writer => writer.MergeAsync(job.Inputs), cancellationToken);
+        Replaced?.Invoke(job.Name.Bucket);
+    }
+
+    private async ValueTask<TableSet?> RunAsync(TableJob job, Func<TableWriter, ValueTask<TableRoot>> write, CancellationToken cancellationToken)
+    {
+        var table = CreateTable(job.Name);
+        try
+        {
+            ThrowIfClosed();
+            await using var output = await _medium.CreateAsync(job.Name, job.ExpectedBytes);
+            var seal = BlockSeal.Create(_context.Owner, job.Name, job.Key);
+            using var builder = new TableBuilder(seal, _options.BlockBytes);
+            var root = await write(new TableWriter(builder, output, cancellationToken));
+            table.Load(root, seal, builder.Length);
+        }
+        catch
+        {
+            Catalog.Finish(job, table: null);
+            throw;
+        }
+
+        Interlocked.Add(ref _writtenBytes, table.Bytes);
+        return Catalog.Finish(job, table);
+    }
+
+    private void OnDamage(Table table, CorruptionException damage)
+    {
+        if (Catalog.Review(table))
+        {
+            Damaged?.Invoke(table.Name.Bucket, damage);
+        }
+    }
+
+    private CorruptionException ReportGap(BucketId bucket, ulong mark)
+    {
+        var damage = new CorruptionException(_medium.LocationOf(bucket), 0, $"tables that lead from mark 0 to mark {mark}", "that one is missing");
+        Damaged?.Invoke(bucket, damage);
+        return damage;
+    }
+
+    private void ThrowIfClosed()
+    {
+        if (_isClosed)
+        {
+            throw new StoreException(ErrorCode.Closed, "The storage was closed.");
+        }
+    }
+}

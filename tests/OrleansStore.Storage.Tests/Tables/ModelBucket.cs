@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+using System.Text;
+using OrleansStore.Consensus;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Storage.Tables;
+using OrleansStore.Storage.Testing;
+using OrleansStore.Tables;
+using Content = System.Collections.Immutable.ImmutableSortedDictionary<string, byte[]>;
+
+namespace OrleansStore.Storage.Tests.Tables;
+
+/// <summary>Uses tables as a replica does, and keeps the expected content of every snapshot. Each character of a key stands for one byte.</summary>
+internal sealed class ModelBucket(ulong seed)
+{
+    public static readonly BucketId Id = new(7, 0);
+
+    private const string Sections = "\0r\u00ff";
+
+    private readonly Prng _random = new(seed);
+    private readonly List<Content> _contentByIndex = [ImmutableSortedDictionary.Create<string, byte[]>(StringComparer.Ordinal)];
+    private ITableSet? _set;
+
+    public ITableStore Store { get; private set; } = null!;
+
+    public ITableSet Set => _set!;
+
+    public Content Content { get; private set; } = null!;
+
+    /// <summary>The last snapshot whose commit was acknowledged or loaded.</summary>
+    public SnapshotDescriptor? Snapshot { get; private set; }
+
+    public List<CorruptionException> Damage { get; } = [];
+
+    public static byte[] Bytes(string key) => Encoding.Latin1.GetBytes(key);
+
+    public static SnapshotMetadata At(int index) => new(new LogIndex((ulong)index), new Term(1), GroupConfig.Empty);
+
+    public static byte[]? Find(ITableSet set, string key) => set.Find(Bytes(key), static (_, value) => value.ToArray());
+
+    public static IEnumerable<KeyValuePair<string, byte[]>> Scan(ITableSet set, string start)
+    {
+        using var cursor = set.Seek(Bytes(start));
+        while (cursor.MoveNext())
+        {
+            yield return new(Encoding.Latin1.GetString(cursor.Key), cursor.Value.ToArray());
+        }
+    }
+
+    public async ValueTask LoadAsync(IReplicaStorage storage)
+    {
+        (Store, _set) = (storage.Tables!, null);
+        Store.Damaged += (_, damage) => Damage.Add(damage);
+        var newest = storage.Snapshots.Newest(Id);
+        Assert.True(Snapshot is null || newest?.Metadata.Index >= Snapshot.Metadata.Index, "an acknowledged snapshot is lost");
+        (Snapshot, Content) = (newest, _contentByIndex[(int)(newest?.Metadata.Index.Value ?? 0)]);
+        _set = newest is null ? null : await Store.OpenAsync(newest);
+    }
+
+    /// <summary>Returns puts and removals. A removal has no value.</summary>
+    public List<(string Key, byte[]? Value)> RandomChanges(int count) =>
+        [.. Enumerable.Range(0, count).Select(_ => (RandomKey(), _random.Chance(30) ? null : _random.NextBytes(_random.Next(_random.Chance(3) ? 600 : 40))))];
+
+    /// <summary>Writes a table, and moves on to its set.</summary>
+    public async ValueTask FlushAsync(IEnumerable<(string Key, byte[]? Value)> changes)
+    {
+        var content = Content.ToBuilder();
+        List<TableChange> entries = [];
+        foreach (var (key, value) in changes.DistinctBy(change => change.Key).OrderBy(change => change.Key, StringComparer.Ordinal))
+        {
+            if (value is not null)
+            {
+                entries.Add(new TableChange(Bytes(key), value, content.ContainsKey(key) ? 0 : 1));
+                content[key] = value;
+            }
+            else if (content.Remove(key))
+            {
+                entries.Add(new TableChange(Bytes(key), default, -1));
+            }
+        }
+
+        var (bytes, live) = (entries.Sum(entry => entry.Key.Length + entry.Value.Length), content.Sum(pair => pair.Key.Length + pair.Value.Length));
+        MoveTo(await Store.FlushAsync(Id, new TableFlush(_set, entries, bytes, live, []), CancellationToken.None));
+        Content = content.ToImmutable();
+    }
+
+    public async ValueTask CommitAsync()
+    {
+        var index = _contentByIndex.Count;
+        _contentByIndex.Add(Content);
+        await using var writer = await Store.CreateSnapshotAsync(Id, new Revision((ulong)index / 2), At(index), Set, expectedBytes: 0);
+        Snapshot = await writer.CommitAsync();
+    }
+
+    public async ValueTask SaveAsync(IEnumerable<(string Key, byte[]? Value)> changes)
+    {
+        await FlushAsync(changes);
+        await CommitAsync();
+    }
+
+    public async ValueTask MaintainAsync()
+    {
+        var steps = 0;
+        do
+        {
+            Assert.True(steps++ < 100, "the maintenance does not end");
+            if (_set?.PinMerged() is { } merged)
+            {
+                MoveTo(merged);
+            }
+        }
+        while (await Store.MaintainAsync(CancellationToken.None));
+    }
+
+    public void MoveTo(ITableSet? set)
+    {
+        _set?.Release();
+        _set = set;
+    }
+
+    public void Verify()
+    {
+        if (_set is not null || !Content.IsEmpty)
+        {
+            Verify(Set, Content);
+        }
+    }
+
+    public void Verify(ITableSet set, Content content)
+    {
+        var all = content.ToList();
+        AssertSame(all, Sections.SelectMany(section => Scan(set, $"{section}")));
+        for (var i = 0; i < 10; i++)
+        {
+            var key = all.Count > 0 && _random.Chance(50) ? all[_random.Next(all.Count)].Key : RandomKey();
+            var section = all.FindAll(pair => pair.Key[0] == key[0]);
+            var below = section.Count(pair => string.CompareOrdinal(pair.Key, key) < 0);
+            var found = Find(set, key);
+            Assert.True(content.TryGetValue(key, out var value) ? found?.SequenceEqual(value) : found is null, $"key {key} differs");
+            Assert.Equal(below, set.CountBelow(Bytes(key)));
+            AssertSame(section.Skip(below).Take(3), Scan(set, key).Take(3));
+        }
+    }
+
+    private static void AssertSame(IEnumerable<KeyValuePair<string, byte[]>> expected, IEnumerable<KeyValuePair<string, byte[]>> actual)
+    {
+        var found = actual.ToList();
+        Assert.Equal(string.Join(' ', expected.Select(pair => pair.Key)), string.Join(' ', found.Select(pair => pair.Key)));
+        Assert.True(expected.Zip(found).All(pair => pair.First.Value.SequenceEqual(pair.Second.Value)), "a value differs");
+    }
+
+    // A small alphabet makes many keys prefixes of others.
+    private string RandomKey() => string.Concat(Enumerable.Range(0, 1 + _random.Next(7)).Select(_ => Sections[_random.Next(Sections.Length)]));
+}

@@ -1,0 +1,55 @@
+using OrleansStore.Storage.Testing;
+
+namespace OrleansStore.Storage.Tests.Tables;
+
+[Trait("Category", "Property")]
+public sealed class TableModelTests
+{
+    [Theory]
+    [InlineData(1, 1, 0, false)]
+    [InlineData(2, 256, 8 << 10, false)]
+    [InlineData(3, 256, 8 << 10, true)]
+    [InlineData(4, 4096, 1 << 20, true)]
+    public void Sets_AgreeWithASortedDictionary_ThroughMergesBranchesAndCrashes(ulong seed, int blockBytes, long cacheBytes, bool isEncrypted)
+    {
+        var rig = new TableRig(isEncrypted, seed, new StorageOptions { ZeroAheadBytes = 0, Tables = new(blockBytes, MaxOpenFiles: 2) });
+        var (bucket, random) = (rig.Bucket, new Prng(seed));
+        rig.Save(1500);
+        for (var round = 0; round < 8; round++)
+        {
+            bucket.Store.CacheBytes = cacheBytes;
+            var (old, oldContent) = (bucket.Set, bucket.Content);
+            Assert.True(old.TryPin());
+            for (var step = 0; step < 8; step++)
+            {
+                rig.Run(() => bucket.FlushAsync(bucket.RandomChanges(random.Next(60))));
+                if (random.Chance(70))
+                {
+                    rig.Run(bucket.CommitAsync);
+                }
+                else if (random.Chance(50))
+                {
+                    // The flush is abandoned, so the next one starts a branch.
+                    bucket.MoveTo(null);
+                    rig.Load();
+                }
+
+                rig.Maintain();
+                bucket.Verify();
+            }
+
+            bucket.Verify(old, oldContent);
+            old.Release();
+            Assert.InRange(bucket.Store.Statistics.CachedBytes, 0, cacheBytes);
+            if (random.Chance(50))
+            {
+                rig.Restart();
+                rig.Load();
+            }
+        }
+
+        rig.Maintain();
+        Assert.InRange(rig.Files.Count, 1, 10);
+        Assert.Empty(bucket.Damage);
+    }
+}
