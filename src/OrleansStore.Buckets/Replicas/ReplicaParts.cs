@@ -45,14 +45,14 @@ internal sealed class ReplicaParts
         var compactor = new LogCompactor(core, Applied, Conditions, Writes, RetainedLog, options);
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
         Snapshots.CountReplayed(start.Entries.Span);
-        Tables = new ReplicaTables(Applied, Uncommitted, Snapshots, effects);
+        Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
         Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
 
         // The handling of requests, sleep, and the output of the core.
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership);
-        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, options);
+        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, Conditions, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, Responder);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);

@@ -181,18 +181,29 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
 
     private OrderedStepResult Delete(PlanStep.DeletePage step)
     {
-        var found = Visit(step.Range).Take(step.Limit + 1).ToList();
-        var (taken, deleted, bytes) = (0, 0, 0L);
-        for (; taken < Math.Min(found.Count, step.Limit) && bytes < StoreLimits.MaxRangeDeletionBytes; taken++)
+        var (found, bytes, hasMore) = (new List<PackedRecord>(), 0L, false);
+        foreach (var record in Visit(step.Range))
         {
-            // Records can be overdue if more expired than one command removes.
-            var isDue = step.ExpiresOverdue && found[taken].ExpiresAt <= time;
-            _records.Delete(new PendingChange(default, found[taken]) { IsExpiration = isDue });
-            deleted += isDue ? 0 : 1;
-            bytes += found[taken].Bytes.Length;
+            hasMore = found.Count == step.Limit || bytes >= StoreLimits.MaxRangeDeletionBytes;
+            if (hasMore)
+            {
+                break;
+            }
+
+            found.Add(record);
+            bytes += record.Bytes.Length;
         }
 
-        return new OrderedStepResult(StepOutcome.Deleted) { Count = deleted, HasMore = taken < found.Count };
+        var deleted = 0;
+        foreach (var record in found)
+        {
+            // Records can be overdue if more expired than one command removes.
+            var isDue = step.ExpiresOverdue && record.ExpiresAt <= time;
+            _records.Delete(new PendingChange(default, record) { IsExpiration = isDue });
+            deleted += isDue ? 0 : 1;
+        }
+
+        return new OrderedStepResult(StepOutcome.Deleted) { Count = deleted, HasMore = hasMore };
     }
 
     private OrderedStepResult ReadPage(KeyRange range, int limit)

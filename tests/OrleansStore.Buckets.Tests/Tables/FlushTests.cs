@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tables;
@@ -58,6 +59,18 @@ public sealed class FlushTests
         List<ChangeEvent> evicted = [];
         state.Evicted.Current.Read(Revision.None, int.MaxValue, evicted);
         Assert.Equal([Make.Key("0"), Make.Key("1")], evicted.Select(static change => change.StoreKey));
+    }
+
+    [Fact, Trait("Category", "Unit")]
+    public void RangeDeletion_IsTooLarge_OnlyIfItWouldLoadTooMuchFromTables()
+    {
+        var state = Fill(100);
+        Assert.False(Exceeds("1", 1_000));
+        Complete(state.BeginFlush());
+        Assert.Equal((true, false, false), (Exceeds("1", 1_000), Exceeds("1", 10_000), Exceeds("11", 1_000)));
+
+        bool Exceeds(string prefix, long maxBytes) =>
+            RangeMemory.Exceeds(state, Transaction.Of(Operation.DeleteRange(KeyRange.Of(NamespaceId.Default, Make.Value(prefix)))), maxBytes);
     }
 
     private static void Compare(ulong seed)

@@ -18,4 +18,6 @@ internal sealed class ReplicaConditions
     public bool IsSpaceShort { get; set; }
 
     public bool IsMemoryShort { get; set; }
+
+    public long MaxRangeBytes { get; set; } = long.MaxValue;
 }

@@ -13,7 +13,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <remarks>A read that would wait for the disk finishes in the background, on a copy of the state. Its result is fixed by then.</remarks>
 internal sealed class StateReader(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, BackgroundReads background, Backlog backlog, Responder responder,
-    BucketReplicaOptions options)
+    ReplicaConditions conditions, BucketReplicaOptions options)
 {
     public void Answer(ulong token, BucketRequest request)
     {
@@ -46,9 +46,11 @@ internal sealed class StateReader(
         _ => ((PageRequest)request).Scan is { Moment.IsNow: true } scan && scan.Namespace == NamespaceId.System,
     };
 
-    private static BucketReply Read(ulong token, BucketRequest request, BucketState state, LogIndex index, int copies) => request switch
+    private BucketReply Read(ulong token, BucketRequest request, BucketState state, LogIndex index, int copies) => request switch
     {
         ReadRequest read => new BucketReply(token, Read: ReadRecord(read, state, index)),
+        QueryRequest query when RangeMemory.Exceeds(state, query.Transaction, conditions.MaxRangeBytes) =>
+            new BucketReply(token) { Query = new WriteResult(WriteStatus.RangeTooLarge, Revision.None) },
         QueryRequest query => new BucketReply(token) { Query = state.Query(query.Transaction, query.Since) with { DurableCopies = copies } },
         _ => new BucketReply(token, Page: ReadPage(((PageRequest)request).Scan, state, index)),
     };

@@ -5,6 +5,7 @@ using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.Leader;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Members;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.Restores;
 using OrleansStore.Buckets.StateMachine;
 
@@ -64,6 +65,6 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     // This checks the store-wide floor, not just this bucket's level, because the other participants of a transaction must also support the protocol.
     private WriteStatus? FindUnsupported(Transaction transaction, ushort level) =>
         settings.LevelOfProposals < level ? WriteStatus.NotUpgraded
-        : State.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
+        : State.HasTooLargeRange(transaction) || RangeMemory.Exceeds(State, transaction, conditions.MaxRangeBytes) ? WriteStatus.RangeTooLarge
         : null;
 }

@@ -7,13 +7,17 @@ using OrleansStore.Tables;
 namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>The inputs with which a driver moves the state of a replica to tables. Without them, the state stays in memory.</summary>
-internal sealed class ReplicaTables(AppliedState applied, UncommittedState uncommitted, SnapshotKeeper snapshots, ReplicaEffects effects)
+internal sealed class ReplicaTables(
+    AppliedState applied, UncommittedState uncommitted, ReplicaConditions conditions, SnapshotKeeper snapshots, ReplicaEffects effects)
 {
     /// <summary>An estimate of the memory that a flush would free; 0 if the bucket cannot have tables yet.</summary>
     public long FlushableBytes => applied.State.FeatureLevel >= FeatureLevels.Tables ? applied.State.Tables.FlushableBytes : 0;
 
     /// <summary>Whether a snapshot is being saved, so that a request for a flush would have to wait.</summary>
     public bool IsSaving => snapshots.IsTaking;
+
+    /// <summary>The most memory that the ranges of one transaction may load. See <see cref="RangeMemory"/>.</summary>
+    public long MaxRangeBytes { get => conditions.MaxRangeBytes; set => conditions.MaxRangeBytes = value; }
 
     /// <summary>Orders a snapshot with tables, unless one is being saved. All later snapshots then have tables too.</summary>
     public void RequestFlush()

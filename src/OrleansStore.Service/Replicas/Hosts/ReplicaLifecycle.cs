@@ -60,6 +60,7 @@ internal sealed class ReplicaLifecycle(
                 log.Open(loaded.Opened);
                 snapshots.Reset(loaded.State.IsHollow ? null : loaded.Opened.State.Snapshot);
                 Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
+                Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
                 Replica.LeftUpTo = _leftUpTo;
                 State = HostState.Active;
                 break;

@@ -29,6 +29,9 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     /// <summary>The largest snapshot that is loaded into memory if the disk has no room to convert it.</summary>
     public long MaxLoadedBytes => Share / 2;
 
+    /// <summary>The most memory that the ranges of one transaction may load.</summary>
+    public long MaxRangeBytes => Share / 4;
+
     /// <summary>Whether writes must wait, because they are faster than flushes or merges.</summary>
     public bool IsOverrun => storage.Current?.Tables is { } tables && (tables.IsBehind || UsedBytes > Math.Max(Share / 4, MinThrottleBytes));
 

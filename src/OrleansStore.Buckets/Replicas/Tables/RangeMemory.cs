@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Steps;
+
+namespace OrleansStore.Buckets.Replicas.Tables;
+
+/// <summary>Finds the transactions that would load more records from tables than fit into memory, because they delete, sort or return whole ranges.</summary>
+/// <remarks>In the log, such a transaction would end every replica at every start. The limit is local, so it is checked only before a proposal.</remarks>
+internal static class RangeMemory
+{
+    // The pending change, the event, its tombstone and the hidden key.
+    private const int BytesPerRecord = 256;
+
+    public static bool Exceeds(BucketState state, Transaction transaction, long maxBytes)
+    {
+        if (!state.HasTables || transaction is { Ordered: null, UsesRanges: false }
+            || state.RecordBytes + ((long)BytesPerRecord * state.Records.Count) <= maxBytes)
+        {
+            return false;
+        }
+
+        var plan = transaction.Ordered is { } ordered ? Plan.Of(ordered) : Plan.Of(transaction, [.. transaction.AllOperations]);
+        var bytes = 0L;
+        return HeldBy(plan.Steps, state.Records).Any(record => (bytes += BytesPerRecord + record.Bytes.Length) > maxBytes);
+    }
+
+    private static IEnumerable<PackedRecord> HeldBy(ImmutableArray<PlanStep> steps, RecordReader records) => steps.SelectMany(step => step switch
+    {
+        PlanStep.Branch branch => HeldBy(branch.Then, records).Concat(HeldBy(branch.Otherwise, records)),
+        PlanStep.DeleteRange { Range.IsOneKey: false } deletion => records.Range(deletion.Range),
+        PlanStep.Read { Range.IsOneKey: true } or PlanStep.Read { Query.CountOnly: true } => [],
+        PlanStep.Read { Query: { Limit: > 0 and < int.MaxValue, OrderBy: RangeOrder.Key, Descending: false } } page =>
+            records.Range(page.Range).Take((int)page.Query.Limit),
+        PlanStep.Read read => records.Range(read.Range),
+        _ => [],
+    });
+}
