@@ -14,41 +14,28 @@ public sealed class MemoryTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [LinuxFact]
-    public async Task Writes_AreRefusedWhenMemoryIsFull_AndTakenAgainAfterDeletes_AlsoAfterARestart()
+    public async Task Records_OutgrowTheHeap_AndSurviveARestart()
     {
+        // The three copies take twice the heap.
+        const int Count = 2_000;
         var value = new string('v', 100_000);
-        var count = 0;
         await using (var first = Run(limit: 300 * Megabyte))
         {
             using var client = new StoreClient((await first.ReadyAsync(Cluster.Size))[0]);
-            Answer answer;
-            while ((answer = await WriteAsync(client, "PUT", $"/v1/kv/{count}", value)).Status == HttpStatusCode.Created)
+            for (var i = 0; i < Count; i++)
             {
-                count++;
-                Assert.True(count < 1_000, "Three copies of as much do not fit.");
+                Assert.Equal(HttpStatusCode.Created, (await WriteAsync(client, "PUT", $"/v1/kv/{i}", value)).Status);
             }
 
-            Assert.Equal((HttpStatusCode.ServiceUnavailable, "memory-full"), (answer.Status, answer["code"]));
-            Assert.True(count > 100, $"It was full after {count} records.");
-            Assert.Equal(HttpStatusCode.OK, (await WriteAsync(client, "PUT", "/v1/kv/0", value)).Status);
-            await Until.TrueAsync("the log says so", () => first.Errors.Contains("Memory is used up", StringComparison.Ordinal));
             Assert.Equal(0, await first.TerminateAsync());
         }
 
         await using var second = Run(limit: 300 * Megabyte);
         using var again = new StoreClient((await second.ReadyAsync(Cluster.Size))[1]);
-        for (var i = 0; i < count; i++)
+        for (var i = 0; i < Count; i++)
         {
             Assert.Equal(HttpStatusCode.OK, (await again.SendAsync("GET", $"/v1/kv/{i}")).Status);
         }
-
-        for (var i = 0; i < count; i++)
-        {
-            Assert.Equal(HttpStatusCode.NoContent, (await WriteAsync(again, "DELETE", $"/v1/kv/{i}")).Status);
-        }
-
-        await Until.TrueAsync(
-            "writes are taken again", async () => (await again.SendAsync("PUT", "/v1/kv/new", value)).Status is HttpStatusCode.Created or HttpStatusCode.OK);
     }
 
     // Each write of a megabyte leaves several behind as garbage, in each of the three datacenters.
@@ -70,12 +57,13 @@ public sealed class MemoryTests : IDisposable
         Assert.Equal(0, await run.TerminateAsync());
     }
 
-    /// <summary>Repeats a write while it is throttled, as it is when the heap is nearly full and a garbage collection is pending.</summary>
+    /// <summary>Repeats a write while it must wait for a flush or a garbage collection.</summary>
     private static async Task<Answer> WriteAsync(StoreClient client, string method, string path, string? value = null)
     {
         Answer answer = null!;
         await Until.TrueAsync("the write is not throttled", async () =>
-            (answer = await client.SendAsync(method, path, value)).Status != HttpStatusCode.ServiceUnavailable || answer["code"] != "throttled");
+            (answer = await client.SendAsync(method, path, value)).Status != HttpStatusCode.ServiceUnavailable
+            || answer["code"] is not ("throttled" or "memory-full"));
         return answer;
     }
 

@@ -16,18 +16,30 @@ internal sealed record Cell(DataKind Kind, string? Exemption)
 }
 
 /// <summary>The cells of one mechanism, which share a store. A cell that fails leaves the run, so that one run reports all wrong cells.</summary>
-internal sealed class Column(IReadOnlyList<Cell> cells)
+/// <param name="cells">The cells.</param>
+/// <param name="usesTables">Whether the stores flush everything to tables between the steps.</param>
+internal sealed class Column(IReadOnlyList<Cell> cells, bool usesTables)
 {
     private readonly ConcurrentDictionary<string, string> _failures = new();
+    private readonly List<MatrixStore> _stores = [];
 
-    public Task EachAsync(Func<Cell, Task> step, [CallerLineNumber] int line = 0) =>
-        Task.WhenAll(cells.Where(cell => !_failures.ContainsKey(cell.Kind.Name)).Select(async cell =>
+    public MatrixStore CreateStore(int datacenters = 1)
+    {
+        _stores.Add(new MatrixStore(datacenters, usesTables));
+        return _stores[^1];
+    }
+
+    public async Task EachAsync(Func<Cell, Task> step, [CallerLineNumber] int line = 0)
+    {
+        await Task.WhenAll(cells.Where(cell => !_failures.ContainsKey(cell.Kind.Name)).Select(async cell =>
         {
             if (await Record.ExceptionAsync(() => step(cell)) is { } failure)
             {
                 _failures[cell.Kind.Name] = $"{cell.Kind.Name}, in the step of line {line}: {failure.Message} {cell.Exemption}";
             }
         }));
+        await Until.TrueAsync("everything is in tables", () => !usesTables || _stores.TrueForAll(static store => store.IsFlushed));
+    }
 
     public async Task RunAsync(Func<Column, Task> mechanism)
     {

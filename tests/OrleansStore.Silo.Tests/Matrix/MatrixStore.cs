@@ -1,8 +1,10 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Silo.Hosting;
 using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
@@ -33,11 +35,14 @@ internal sealed class MatrixStore : IAsyncDisposable
     private readonly MemoryDisk[] _disks;
     private readonly (DatacenterHost Host, CallerLimits Limits)?[] _running;
     private readonly int _firstPeerPort;
+    private readonly bool _usesTables;
+    private readonly ConcurrentDictionary<int, BucketSilo> _silos = new();
     private volatile MemoryReading _memory = MemoryReading.Unlimited;
     private Account _owner;
 
-    public MatrixStore(int datacenters = 1)
+    public MatrixStore(int datacenters = 1, bool usesTables = false)
     {
+        _usesTables = usesTables;
         _disks = [.. Enumerable.Range(0, datacenters).Select(_ => NewDisk())];
         _running = new (DatacenterHost, CallerLimits)?[datacenters];
         _firstPeerPort = FreePorts.Take(datacenters);
@@ -53,6 +58,9 @@ internal sealed class MatrixStore : IAsyncDisposable
         get => _memory;
         set => _memory = value;
     }
+
+    /// <summary>Whether every running datacenter with free disk space has moved all that it can out of memory.</summary>
+    public bool IsFlushed => Numbers.All(number => _running[number - 1] is null || _silos[number] is { UnflushedBytes: 0 } or { Shortage: not null });
 
     private Account Root => new(_rootToken, "", "", _rootToken);
 
@@ -112,7 +120,13 @@ internal sealed class MatrixStore : IAsyncDisposable
         var reading = SettingsReader.Read(arguments, new Hashtable(), PathOf("appsettings.json"));
         Assert.True(reading.Settings is not null, reading.Complaint);
         var settings = (EmbeddedSettings)reading.Settings.Datacenters[0];
-        settings.Engine.AdaptEnvironment = environment => environment with { Files = DiskOf(number), ReadMemory = () => Memory };
+        settings.Engine.AdaptEnvironment = environment => environment with
+        {
+            Files = DiskOf(number),
+            ReadMemory = () => Memory,
+            InterceptStorage = (silo, open) => open(_silos[number] = (BucketSilo)silo),
+        };
+        settings.Engine.Buckets.Tables = _usesTables ? new() { ChangeBytes = 0, CacheBytes = 0, IsSlow = number % 2 == 1 } : new();
 
         var limits = CallerLimits.Create(reading.Settings, NullLoggerFactory.Instance, Clock);
         var host = await DatacenterHost.StartAsync(settings, StopTimeout, limits, NullLoggerFactory.Instance, Clock);

@@ -44,15 +44,15 @@ public sealed class MatrixTests
     private static readonly string[][] Rows =
         [.. Table.Split('\n').Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))];
 
-    public static TheoryData<string> Columns => [.. Rows[0].Skip(1)];
+    public static IEnumerable<object[]> Columns => Rows[0].Skip(1).SelectMany(static name => new object[][] { [name, false], [name, true] });
 
     [Theory, Trait("Category", "Slow")]
     [MemberData(nameof(Columns))]
-    public Task Mechanism_TreatsEveryKindOfData_AsTheTableSays(string mechanism)
+    public Task Mechanism_TreatsEveryKindOfData_AsTheTableSays(string mechanism, bool usesTables)
     {
         var index = Array.IndexOf(Rows[0], mechanism);
         var cells = DataKinds.All.Select(kind => new Cell(kind, Exemptions.GetValueOrDefault(Rows.Single(row => row[0] == kind.Name)[index])));
-        return new Column([.. cells]).RunAsync(Mechanisms.All.Single(each => each.Name == mechanism).Run);
+        return new Column([.. cells], usesTables).RunAsync(Mechanisms.All.Single(each => each.Name == mechanism).Run);
     }
 
     [Fact, Trait("Category", "Unit")]

@@ -36,7 +36,7 @@ internal static class Mechanisms
     private static async Task EncryptLaterAsync(Column column)
     {
         // With two datacenters, every acknowledged write is on both disks.
-        await using var store = new MatrixStore(datacenters: 2);
+        await using var store = column.CreateStore(datacenters: 2);
         await store.CreateAsync();
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
         await column.EachAsync(cell => AwaitOnDiskAsync(store, 1, cell.Old));
@@ -55,7 +55,7 @@ internal static class Mechanisms
     /// <summary>After both keys have changed, everything opens without the old ones.</summary>
     private static async Task RotateKeysAsync(Column column)
     {
-        await using var store = new MatrixStore();
+        await using var store = column.CreateStore();
         var (first, second) = (NewKey(), NewKey());
         await store.CreateAsync("{}", "--encryption-key-file", WriteKeys(store, first));
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
@@ -75,7 +75,7 @@ internal static class Mechanisms
     /// <summary>An incremental backup brings back all that a client could see, even into a store whose fronts have created their keyspaces.</summary>
     private static async Task RestoreAsync(Column column)
     {
-        await using var original = new MatrixStore();
+        await using var original = column.CreateStore();
         string[] flags = ["--backup-target", $"main=file:{original.PathOf("backups")}", "--backup-key-file", WriteKeys(original, NewKey())];
         await original.CreateAsync("{}", flags);
         await column.EachAsync(cell => cell.Old.WriteAsync(original.Owner()));
@@ -84,7 +84,7 @@ internal static class Mechanisms
         var backup = (await original.Administrator().OperateAsync("backups"))["backup"];
         await original.StopAsync(1);
 
-        await using var store = new MatrixStore();
+        await using var store = column.CreateStore();
         await store.StartAsync(1, flags);
         await store.Administrator().EtcdAsync("kv/range", new { key = "AA==" });
         await store.Administrator().ConsulAsync("GET", "session/list");
@@ -98,7 +98,7 @@ internal static class Mechanisms
 
     private static async Task ExceedQuotaAsync(Column column, string quota, string route)
     {
-        await using var store = new MatrixStore();
+        await using var store = column.CreateStore();
         await store.CreateAsync();
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
 
@@ -120,7 +120,7 @@ internal static class Mechanisms
     /// <summary>A default time to live ends the data that is written under it, and nothing that has a lifetime of its own or was there before.</summary>
     private static async Task ExpireAsync(Column column)
     {
-        await using var store = new MatrixStore();
+        await using var store = column.CreateStore();
         await store.CreateAsync();
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
         await store.SetPolicyAsync("""{"defaultTtl":"5m"}""");
@@ -151,7 +151,7 @@ internal static class Mechanisms
     /// <summary>A user of another keyspace can do nothing. A user of another prefix can neither read nor delete an item.</summary>
     private static async Task RestrictAsync(Column column)
     {
-        await using var store = new MatrixStore();
+        await using var store = column.CreateStore();
         await store.CreateAsync();
         var stranger = store.Connect(await store.CreateAccountAsync("stranger", "elsewhere", MatrixStore.Prefix));
         var neighbour = store.Connect(await store.CreateAccountAsync("neighbour", "*", "bob-"));
@@ -177,7 +177,7 @@ internal static class Mechanisms
     /// <summary>When the only replica of each bucket has moved, its former datacenter is no longer needed.</summary>
     private static async Task MoveAsync(Column column)
     {
-        await using var store = new MatrixStore(datacenters: 3);
+        await using var store = column.CreateStore(datacenters: 3);
         await store.CreateAsync("""{"synchronous":["dc1"]}""");
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
         await column.EachAsync(cell => cell.Applies ? AssertNotOnDiskAsync(store, 2, cell.Old) : AwaitOnDiskAsync(store, 2, cell.Old));
@@ -194,7 +194,7 @@ internal static class Mechanisms
     /// <summary>One datacenter and the witness serve everything, also through the witness, which has no records.</summary>
     private static async Task FailOverWithWitnessAsync(Column column)
     {
-        await using var store = new MatrixStore(datacenters: 3);
+        await using var store = column.CreateStore(datacenters: 3);
         await store.CreateAsync("""{"synchronous":["dc1","dc2"],"witness":"dc3","primary":"dc1"}""");
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner(through: 3)));
         await column.EachAsync(async cell =>
@@ -211,7 +211,7 @@ internal static class Mechanisms
     /// <summary>An asynchronous datacenter gets a copy, and serves everything.</summary>
     private static async Task CopyAsynchronouslyAsync(Column column)
     {
-        await using var store = new MatrixStore(datacenters: 2);
+        await using var store = column.CreateStore(datacenters: 2);
         await store.CreateAsync("""{"synchronous":["dc1"],"asynchronous":["dc2"]}""");
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
         await column.EachAsync(cell => cell.New.WriteAsync(store.Owner(through: 2)));
@@ -223,7 +223,7 @@ internal static class Mechanisms
     /// <summary>A datacenter that comes back empty gets everything again, so that another one can go.</summary>
     private static async Task RefillAsync(Column column)
     {
-        await using var store = new MatrixStore(datacenters: 3);
+        await using var store = column.CreateStore(datacenters: 3);
         await store.CreateAsync();
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
         await StopSafelyAsync(store, 3);
@@ -250,7 +250,7 @@ internal static class Mechanisms
     /// <summary>In a shortage the store refuses to grow. Reads, backups and deletions work, and so does everything afterwards.</summary>
     private static async Task RunShortAsync(Column column, string resource, Action<MatrixStore, bool> setShortage)
     {
-        await using var store = new MatrixStore();
+        await using var store = column.CreateStore();
         await store.CreateAsync("{}", "--backup-target", $"main=file:{store.PathOf("backups")}");
         await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
 

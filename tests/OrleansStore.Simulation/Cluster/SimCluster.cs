@@ -180,6 +180,9 @@ internal sealed class SimCluster : IDisposable
             TrailingLogBytes = Faults.SnapshotLogBytes / 4,
             MaxConcurrentActivations = 2,
             ScrubInterval = SimNemesis.ScrubInterval,
+            Tables = Faults.Uses(SimFeatures.Tables)
+                ? new() { ChangeBytes = 2_048L << (int)(Faults.Seed % 5), CacheBytes = 8_192 * (long)(Faults.Seed % 7), IsSlow = Faults.Seed % 3 == 1 }
+                : new() { IsSlow = false },
         },
         Storage = new StorageOptions
         {

@@ -171,7 +171,8 @@ internal sealed class SimFaults
     {
         // The first release has none of the features. Most checks of features rely on leases, and on clocks that are less than a minute apart.
         var areClocksUsable = !DriftIsBeyondBound && !ClocksAreWrong;
-        return ReleasesDiffer ? SimFeatures.None
+        var tables = If(Seed % 3 != 0, SimFeatures.Tables);
+        return ReleasesDiffer ? tables
             : If(random.Next(4) == 0 && areClocksUsable, SimFeatures.Files)
             | If(random.Next(3) == 0 && areClocksUsable, SimFeatures.Backup)
             | If(random.Next(3) == 0, SimFeatures.Encryption)
@@ -179,7 +180,8 @@ internal sealed class SimFaults
             | If(random.Next(3) == 0 && areClocksUsable && KeyRetention == BucketLimits.Default.KeyRetention, SimFeatures.Http)
             | If(Seed % 8 is 2 or 5, SimFeatures.Policies)
             | If(TopologyChanges || Seed % 8 == 4, SimFeatures.Tenants)
-            | If(Seed % 8 == 0, SimFeatures.Abandonment);
+            | If(Seed % 8 == 0, SimFeatures.Abandonment)
+            | tables;
 
         static SimFeatures If(bool condition, SimFeatures feature) => condition ? feature : SimFeatures.None;
     }

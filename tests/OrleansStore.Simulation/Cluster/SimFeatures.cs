@@ -21,4 +21,7 @@ internal enum SimFeatures
 
     /// <summary>Owners of locks and leases die while the leaders keep changing.</summary>
     Abandonment = 128,
+
+    /// <summary>The memory budgets are so small that nearly everything is in tables.</summary>
+    Tables = 256,
 }

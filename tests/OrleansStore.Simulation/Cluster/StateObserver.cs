@@ -46,6 +46,8 @@ internal sealed class StateObserver(SimCluster cluster)
     {
         var (silo, isLeader) = (datacenter.Silo!, status.Role == RaftRole.Leader);
         cluster.Reached("joint configuration", status.Config.IsJoint);
+        cluster.Reached("table read", silo.TableStatistics?.BlockReads > 0);
+        cluster.Reached("tables in a joining datacenter", datacenter.IsJoining && silo.TableStatistics?.Tables > 0);
         cluster.Reached("learner", !status.Config.Learners.IsEmpty);
         cluster.Reached("activated again", activation > 1);
         cluster.Reached("awake again in a partition", activation > 1 && cluster.Machines.Network.IsAnyCut);

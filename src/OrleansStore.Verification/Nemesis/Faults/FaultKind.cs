@@ -39,7 +39,7 @@ public enum FaultKind
     /// <summary>Connections upload values and read scans at a few kilobytes a second, at every datacenter.</summary>
     SlowClients = 11,
 
-    /// <summary>The processes are restarted one by one with a small heap. Records are written until the store rejects more, and are then deleted.</summary>
+    /// <summary>The processes are restarted one by one with a small heap. Records of the size of that heap are written, and are then deleted.</summary>
     MemoryFull = 12,
 
     /// <summary>

@@ -4,7 +4,7 @@ using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Fills the memory of a store with records until it rejects writes, and deletes them afterwards.</summary>
+/// <summary>Writes more records to a store than fit into its memory, and deletes them afterwards.</summary>
 /// <param name="endpoints">The HTTP address of each datacenter.</param>
 /// <param name="time">The clock.</param>
 /// <param name="security">The token and certificates.</param>
@@ -24,6 +24,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time, C
 
     private readonly HttpMessageInvoker _http = new(security.CreateHandler(time));
     private int _records;
+    private int _stored;
     private int _refusals;
 
     /// <summary>The largest managed heap of the datacenters, in bytes.</summary>
@@ -43,27 +44,29 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time, C
         return sizes.Max();
     }
 
-    /// <summary>Writes records until the store rejects them because its memory is full.</summary>
+    /// <summary>Writes records until all are stored, or until a store that keeps them in memory rejects them.</summary>
     /// <param name="maxBytes">The maximum number of bytes to write.</param>
     /// <param name="bound">The maximum time to spend.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    /// <returns>Null once the store rejects writes. Otherwise, a description of what happened instead.</returns>
+    /// <returns>Null unless the store has stopped accepting writes for another reason. Otherwise, a description of what happened instead.</returns>
     public async Task<string?> FillAsync(long maxBytes, TimeSpan bound, CancellationToken cancellationToken)
     {
-        var (began, last) = (time.GetTimestamp(), "nothing else");
+        var (began, acceptedAt, last) = (time.GetTimestamp(), time.GetTimestamp(), "nothing else");
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(WriteAsync)).ConfigureAwait(false);
-        return Volatile.Read(ref _refusals) >= RefusalsInARow ? null
-            : $"after {(long)Volatile.Read(ref _records) * RecordBytes >> 20} MB the store did not refuse with {Code}; it answered {last}";
+        return Volatile.Read(ref _refusals) >= RefusalsInARow || (_stored > 0 && time.GetElapsedTime(acceptedAt) < bound / 2) ? null
+            : $"after {(long)Volatile.Read(ref _stored) * RecordBytes >> 20} MB the store neither accepted writes nor refused with {Code}; it answered {last}";
 
         async Task WriteAsync(int writer)
         {
-            while (Volatile.Read(ref _refusals) < RefusalsInARow && (long)Volatile.Read(ref _records) * RecordBytes < maxBytes
+            while (Volatile.Read(ref _refusals) < RefusalsInARow && (long)Volatile.Read(ref _stored) * RecordBytes < maxBytes
                 && time.GetElapsedTime(began) < bound)
             {
                 var answer = await SendAsync(HttpMethod.Put, Interlocked.Increment(ref _records), writer, cancellationToken).ConfigureAwait(false);
                 if (answer is null)
                 {
                     Interlocked.Exchange(ref _refusals, 0);
+                    Interlocked.Increment(ref _stored);
+                    Volatile.Write(ref acceptedAt, time.GetTimestamp());
                     continue;
                 }
 

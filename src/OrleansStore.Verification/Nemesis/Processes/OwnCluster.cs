@@ -328,7 +328,7 @@ public sealed class OwnCluster : IStartedCluster
         }
     }
 
-    /// <summary>Gives all processes a small heap, and fills that until the store refuses more.</summary>
+    /// <summary>Gives all processes a small heap, and writes more records than fit into it.</summary>
     private async Task FillMemoryAsync(CancellationToken cancellationToken)
     {
         _ballast = new Ballast(Endpoints, _time, _options.Security);

@@ -1,0 +1,146 @@
+using OrleansStore.Buckets.Snapshots;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Storage.Testing;
+
+namespace OrleansStore.Embedded.Tests.Datacenters;
+
+/// <summary>Whole datacenters whose records are many times larger than their memory budget.</summary>
+[Trait("Category", "Simulation")]
+public sealed class RecordsOnDiskTests
+{
+    private const int Records = 300;
+    private const int ValueBytes = 1000;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Records_SurviveACrashOfAllDatacenters(bool isSlow)
+    {
+        using var store = new VirtualCluster(Settings(isSlow));
+        Fill(store);
+        AwaitTables(store);
+        store.Numbers.ToList().ForEach(number => store.Kill(number));
+        store.Numbers.ToList().ForEach(number => store.Start(number));
+        store.AwaitReady();
+        AssertRecords(store, through: 2);
+    }
+
+    [Fact]
+    public void NewDatacenter_GetsEqualStates_InTables()
+    {
+        using var store = new VirtualCluster(Settings());
+        Fill(store);
+        store.Wipe(3);
+        AwaitTables(store);
+        AssertRecords(store, through: 3);
+        BucketId[] buckets = [new(0), new(1)];
+        store.RunUntil(() => buckets.All(bucket => store.Numbers.Select(number => store[number].Buckets.StatusOf(bucket)?.Applied).Distinct().Count() == 1));
+        Assert.All(buckets, bucket => Assert.Single(store.Numbers.Select(number => StateHash.Compute(store[number].Buckets.ViewOf(bucket)!)).Distinct()));
+    }
+
+    [Fact]
+    public void OverwrittenAndDeletedRecords_LeaveTheDisk()
+    {
+        using var store = new VirtualCluster(Settings() with { Datacenters = 1, ReplicationFactor = 1 });
+        for (var round = 0; round < 4; round++)
+        {
+            Fill(store);
+        }
+
+        store.RunUntil(() => TableBytes(store, 1) < 2.3 * Records * ValueBytes);
+        for (var i = Records / 10; i < Records; i++)
+        {
+            Write(store, Operation.Delete(KeyOf(i)));
+        }
+
+        store.RunUntil(() => TableBytes(store, 1) < Records * ValueBytes / 2);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void FailedRead_IsNeverAResult_AndTheReplicaRecovers(bool isSlow)
+    {
+        using var store = new VirtualCluster(Settings(isSlow) with { Datacenters = 1, ReplicationFactor = 1 });
+        Fill(store);
+        store.DiskOf(1).Fails = static operation => operation.Kind == DiskOperationKind.Read && IsTable(operation.Path);
+        Assert.Equal(ReadStatus.Unavailable, Get(store, 1, 0).Status);
+        store.DiskOf(1).Fails = null;
+        AssertRecords(store, through: 1);
+    }
+
+    [Fact]
+    public void Upgrade_WritesNoTable_UntilItIsFinalized()
+    {
+        using var store = new VirtualCluster(Settings() with { Program = new ProgramRelease(4, FeatureLevels.Restore, "0.3.0") });
+        foreach (var number in store.Numbers)
+        {
+            store.Upgrade(number, ProgramRelease.Current);
+            store.AwaitReady();
+        }
+
+        Fill(store);
+        Assert.All(store.Numbers, number => Assert.Equal(0, TableBytes(store, number)));
+        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(default));
+        AssertRecords(store, through: 1);
+        AwaitTables(store);
+        AssertRecords(store, through: 1);
+    }
+
+    private static ClusterSettings Settings(bool isSlow = false) => new()
+    {
+        BucketCount = 2,
+        Buckets = new SiloOptions
+        {
+            Limits = BucketLimits.Default with { MaxHistoryEvents = 5 },
+            MinSnapshotLogBytes = 16_384,
+            TrailingLogBytes = 0,
+            Tables = new() { ChangeBytes = 16_384, CacheBytes = 0, IsSlow = isSlow },
+        },
+    };
+
+    private static StoreKey KeyOf(int number) => StoreKey.FromText($"key-{number}");
+
+    private static byte[] ValueOf(int number)
+    {
+        var random = new SplitMix64((ulong)number);
+        return [.. Enumerable.Range(0, ValueBytes).Select(_ => (byte)random.NextUInt64())];
+    }
+
+    private static bool IsTable(string path) => path.EndsWith(".table", StringComparison.Ordinal);
+
+    private static long TableBytes(VirtualCluster store, int number) =>
+        store.DiskOf(number).Files().Where(static file => IsTable(file.Path)).Sum(static file => file.Bytes);
+
+    private static void AwaitTables(VirtualCluster store) =>
+        store.RunUntil(() => store.Numbers.All(each => TableBytes(store, each) > 0.9 * Records * ValueBytes));
+
+    private static void Fill(VirtualCluster store)
+    {
+        for (var i = 0; i < Records; i++)
+        {
+            Write(store, Operation.Put(KeyOf(i), ValueOf(i)));
+        }
+
+        // Ticks start the flushes, and a write without a network takes no time.
+        var end = store.Now + TimeSpan.FromSeconds(1);
+        store.RunUntil(() => store.Now >= end);
+    }
+
+    private static void Write(VirtualCluster store, Operation operation) => Assert.Equal(
+        WriteStatus.Applied, store.Run(1, (datacenter, context) => datacenter.WriteAsync(Transaction.Of(operation), default, context, default)).Result.Status);
+
+    private static ReadResult Get(VirtualCluster store, int through, int number) =>
+        store.Run(through, (datacenter, context) => datacenter.ReadAsync(KeyOf(number), ReadConsistency.Linearizable, context, default)).Result;
+
+    private static void AssertRecords(VirtualCluster store, int through)
+    {
+        for (var i = 0; i < Records; i++)
+        {
+            Assert.Equal(ValueOf(i), Get(store, through, i).Record?.Value.ToArray());
+        }
+    }
+}
