@@ -9,5 +9,5 @@ lint() {
 }
 
 lint shellcheck fuzz.sh lint.sh repeat-tests.sh bench/compare.sh
-MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent bench/{run,loads}.py bench/scenarios/{compare,recovery,transfers}.py
+MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent bench/{run,loads}.py bench/scenarios/{compare,large,recovery,transfers}.py
 exit "$status"

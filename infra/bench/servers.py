@@ -27,11 +27,11 @@ def publish(folder: pathlib.Path, **more: str) -> pathlib.Path:
 
 
 @contextlib.contextmanager
-def workspace() -> Iterator[pathlib.Path]:
-    """Changes to a temporary folder that has the programs."""
+def workspace(published: pathlib.Path | None = None) -> Iterator[pathlib.Path]:
+    """Changes to a temporary folder, and publishes the programs into it unless they are given."""
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         os.chmod(folder, 0o755)  # PostgreSQL may run as another user.
-        yield publish(pathlib.Path(folder))
+        yield published or publish(pathlib.Path(folder))
 
 
 def processor_seconds(processes):
@@ -58,8 +58,8 @@ class Servers:
             process.kill()
             process.wait()
 
-    def wait_until_ready(self, trust=None):
-        deadline = time.monotonic() + 120
+    def wait_until_ready(self, trust=None, seconds=120):
+        deadline = time.monotonic() + seconds
         for url in self.ready:
             while True:
                 try:
