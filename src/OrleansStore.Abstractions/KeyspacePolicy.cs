@@ -51,7 +51,7 @@ public sealed record KeyspacePolicy
     /// <summary>How long each bucket keeps changes for watches and reads of the past; 10 minutes by default.</summary>
     public TimeSpan? History { get; init; }
 
-    /// <summary>How many bytes of changes each bucket keeps in memory; 4 MiB by default. This limit takes precedence over <see cref="History"/>.</summary>
+    /// <summary>How many bytes of changes each bucket keeps; 4 MiB by default. This limit takes precedence over <see cref="History"/>.</summary>
     public long? HistoryBytes { get; init; }
 
     /// <summary>The total size of records at which writes that add data are refused. Writes of the last second may exceed it.</summary>
@@ -63,7 +63,7 @@ public sealed record KeyspacePolicy
     /// <summary>How many copies each block of a file has; by default as many as there are synchronous datacenters.</summary>
     public int? FileCopies { get; init; }
 
-    /// <summary>The size up to which a file is kept in memory with its name, and not in blocks; 4 KiB by default.</summary>
+    /// <summary>The size up to which a file is kept in one record with its name, and not in blocks; 4 KiB by default.</summary>
     public int? InlineBytes { get; init; }
 
     /// <summary>Whether new blocks of files are compressed; true by default.</summary>

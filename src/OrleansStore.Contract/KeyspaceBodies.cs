@@ -33,7 +33,7 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     /// <summary>How long each bucket keeps changes for watches and reads of the past.</summary>
     public TimeSpan? History { get; set => field = Limit(value); }
 
-    /// <summary>How many bytes of changes each bucket keeps in memory.</summary>
+    /// <summary>How many bytes of changes each bucket keeps.</summary>
     public long? HistoryBytes { get; set => field = Limit(value); }
 
     /// <summary>The total size of records at which writes that add data are refused.</summary>
@@ -45,7 +45,7 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     /// <summary>How many copies each block of a file has.</summary>
     public int? FileCopies { get; set => field = Limit(value); }
 
-    /// <summary>The size up to which a file is kept in memory with its name.</summary>
+    /// <summary>The size up to which a file is kept in one record with its name.</summary>
     public int? InlineBytes { get; set => field = Limit(value); }
 
     /// <summary>Whether new blocks of files are compressed.</summary>
@@ -94,13 +94,13 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
 /// <param name="Acknowledge">The replicas that a write waits for: <c>quorum</c> or <c>all-sync</c>.</param>
 /// <param name="DefaultTtl">The time to live of records that are written without one and without a lease.</param>
 /// <param name="History">How long each bucket keeps changes for watches and reads of the past.</param>
-/// <param name="HistoryBytes">How many bytes of changes each bucket keeps in memory.</param>
+/// <param name="HistoryBytes">How many bytes of changes each bucket keeps.</param>
 /// <param name="QuotaBytes">The total size of records at which writes that add data are refused.</param>
 /// <param name="QuotaRequests">How many reads, writes and scan pages each silo accepts per second.</param>
 /// <param name="Bytes">With <c>usage=true</c>: the total size of its records.</param>
 /// <param name="Records">With <c>usage=true</c>: how many records it has.</param>
 /// <param name="FileCopies">How many copies each block of a file has.</param>
-/// <param name="InlineBytes">The size up to which a file is kept in memory with its name.</param>
+/// <param name="InlineBytes">The size up to which a file is kept in one record with its name.</param>
 /// <param name="Compression">Whether new blocks of files are compressed.</param>
 /// <param name="QuotaFileBytes">The total size of files at which writes that add to it are refused.</param>
 /// <param name="Files">With <c>usage=true</c>: how many files it has, if any.</param>

@@ -23,7 +23,7 @@ internal sealed class PolicyOptions
     private readonly Option<string?> _history = NewOption.Text(
         "--history", "TIME", "How long changes are kept for watches, undelete and reads of earlier versions. Default: 10m.");
 
-    private readonly Option<string?> _historyBytes = NewOption.Text("--history-bytes", "SIZE", "How much history each bucket keeps in memory. Default: 4MiB.");
+    private readonly Option<string?> _historyBytes = NewOption.Text("--history-bytes", "SIZE", "How much history each bucket keeps. Default: 4MiB.");
     private readonly Option<string?> _quotaBytes = NewOption.Text(
         "--quota-bytes", "SIZE", "The size limit, such as 500MB or 2GiB, or none. At the limit, writes that add data are refused.");
 
@@ -33,7 +33,7 @@ internal sealed class PolicyOptions
         "--file-copies", "N", "How many copies each block of a file has. With none, as many as there are synchronous datacenters.");
 
     private readonly Option<string?> _inlineBytes = NewOption.Text(
-        "--inline-bytes", "SIZE", "The size up to which a file is kept in memory with its name, at most 64KiB. Default: 4KiB.");
+        "--inline-bytes", "SIZE", "The size up to which a file is kept in one record with its name, at most 64KiB. Default: 4KiB.");
 
     private readonly Option<string?> _compression = NewOption.Text("--compression", "on|off", "Whether new blocks of files are compressed. Default: on.");
     private readonly Option<string?> _quotaFileBytes = NewOption.Text("--quota-file-bytes", "SIZE", "The limit for the total size of files, or none.");
