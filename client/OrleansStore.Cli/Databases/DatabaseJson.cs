@@ -7,6 +7,6 @@ namespace OrleansStore.Cli.Databases;
 [JsonSerializable(typeof(SchemaOutput)), JsonSerializable(typeof(AcceptanceOutput))]
 internal sealed partial class DatabaseJson : JsonSerializerContext;
 
-internal sealed record SchemaOutput(string Name, int Version, int Wanted, IReadOnlyList<int> Applied, bool Clustering, bool Blocks);
+internal sealed record SchemaOutput(string Name, int Version, int Wanted, IReadOnlyList<int> Applied, bool Clustering, bool Blocks, bool SortedTables);
 
 internal sealed record AcceptanceOutput(string Name, string Datacenter, string? Doubt);

@@ -39,12 +39,13 @@ internal sealed class SchemaCommands : CommandGroup
             try
             {
                 var hadBlocks = await PostgresSchema.HasBlockTablesAsync(connectionString, cancellationToken);
+                var hadSorted = await PostgresSchema.HasSortedTablesAsync(connectionString, cancellationToken);
                 var applied = mustApply ? await PostgresSchema.ApplyAsync(connectionString, cancellationToken) : [];
                 var version = await PostgresSchema.ReadVersionAsync(connectionString, cancellationToken);
                 var isClusteringNew = mustApply && !arguments.GetValue(_noClustering) && await ClusteringSchema.ApplyAsync(connectionString, cancellationToken);
                 var hasClustering = await ClusteringSchema.ExistsAsync(connectionString, cancellationToken);
-                var result = new SchemaOutput(name, version, PostgresSchema.Version, applied, hasClustering, hadBlocks || mustApply);
-                session.WriteResult(result, DatabaseJson.Default.SchemaOutput, Describe(result, isClusteringNew, mustApply && !hadBlocks));
+                var result = new SchemaOutput(name, version, PostgresSchema.Version, applied, hasClustering, hadBlocks || mustApply, hadSorted || mustApply);
+                session.WriteResult(result, DatabaseJson.Default.SchemaOutput, Describe(result, isClusteringNew, mustApply && !hadBlocks, mustApply && !hadSorted));
                 exit = version == PostgresSchema.Version ? exit : ExitCode.Failed;
             }
             catch (StoreException e)
@@ -58,9 +59,11 @@ internal sealed class SchemaCommands : CommandGroup
         return exit;
     }
 
-    private static string Describe(SchemaOutput schema, bool isClusteringNew, bool areBlocksNew) =>
+    private static string Describe(SchemaOutput schema, bool isClusteringNew, bool areBlocksNew, bool areSortedNew) =>
         $"{schema.Name}: {(schema.Version == 0 ? "no schema" : $"version {schema.Version}")}"
         + (schema.Applied.Count > 0 ? ", applied now" : schema.Version == schema.Wanted ? ", up to date" : $", this release needs {schema.Wanted}")
         + (isClusteringNew ? "; tables for Orleans clustering created" : schema.Clustering ? string.Empty : "; no tables for Orleans clustering")
-        + (areBlocksNew && schema.Applied.Count == 0 ? "; tables for files created" : schema.Blocks || schema.Version == 0 ? "" : "; no tables for files");
+        + (areBlocksNew && schema.Applied.Count == 0 ? "; tables for files created" : schema.Blocks || schema.Version == 0 ? "" : "; no tables for files")
+        + (areSortedNew && schema.Applied.Count == 0 ? "; tables for records on disk created, restart the silos to use them"
+            : schema.SortedTables || schema.Version == 0 ? "" : "; no tables for records on disk");
 }

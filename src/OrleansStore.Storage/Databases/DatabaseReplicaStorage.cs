@@ -1,6 +1,7 @@
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Storage.Databases;
 
@@ -14,6 +15,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     private readonly ILogCompletions _completions;
     private readonly DatabaseSnapshotStore _snapshots;
     private readonly DatabaseLog _log;
+    private readonly DatabaseTables? _tables;
 
     // Guards the fields below.
     private readonly Lock _gate = new();
@@ -25,7 +27,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     // The writers that are waiting for holders in other processes to end.
     private readonly Dictionary<BucketId, DatabaseReplicaLog> _waiting = [];
 
-    private DatabaseReplicaStorage(DatabaseHome home, StoreIdentity identity, ILogCompletions completions)
+    private DatabaseReplicaStorage(DatabaseHome home, StoreIdentity identity, ILogCompletions completions, ITableRows? tableRows)
     {
         _home = home;
         _environment = home.Environment;
@@ -33,6 +35,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         Identity = identity;
         _log = new DatabaseLog(_environment, home.Claim, completions, this);
         _snapshots = new DatabaseSnapshotStore(_environment, identity.StoreId, WriterOf);
+        _tables = tableRows is null ? null : new DatabaseTables(_environment, identity, tableRows, _snapshots, _log);
     }
 
     /// <inheritdoc/>
@@ -68,7 +71,9 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
     internal StorageEncryption? Encryption { get; private init; }
 
-    internal DatabaseScrub Scrub => new(_environment, Identity.StoreId);
+    internal DatabaseScrub Scrub => new(_environment, Identity.StoreId, _tables?.Store);
+
+    ITableStore? IReplicaStorage.Tables => _tables?.Store;
 
     /// <summary>Opens the storage and loads the list of buckets.</summary>
     /// <param name="home">The database; its identity is known. It must outlive the storage.</param>
@@ -83,7 +88,8 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         ArgumentNullException.ThrowIfNull(completions);
         var identity = home.Identity ?? throw new InvalidOperationException($"{home.Name} was not initialised.");
         var encryption = await home.StartEncryptingAsync();
-        var storage = new DatabaseReplicaStorage(home, identity, completions) { Encryption = encryption };
+        var tableRows = await home.Environment.RetryAsync(home.Environment.Database.FindTablesAsync, CancellationToken.None);
+        var storage = new DatabaseReplicaStorage(home, identity, completions, tableRows) { Encryption = encryption };
         try
         {
             await storage.RefreshAsync(CancellationToken.None);
@@ -159,6 +165,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
                     }
 
                     await DeleteLeftoversAsync(writer, cancellationToken);
+                    await AttachTablesAsync(writer, _snapshots.TableMarkOf(opening.Replica), cancellationToken);
                     return new OpenedReplica(writer, await LoadAsync(writer, rules, opening, cancellationToken), writer);
                 }
             }
@@ -173,6 +180,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     /// <summary>Flushes the queued appends and ends all writers. The claim remains with the <c>DatabaseHome</c>.</summary>
     public async ValueTask DisposeAsync()
     {
+        _tables?.Store.Close();
         await _log.DisposeAsync();
         lock (_gate)
         {
@@ -255,6 +263,29 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         catch (StoreException reason) when (reason.IsTransient)
         {
             // Leftovers only waste space, and the next open tries again.
+        }
+    }
+
+    private async ValueTask AttachTablesAsync(DatabaseReplicaLog writer, ulong mark, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_tables is not null)
+            {
+                await _tables.AttachAsync(writer.Key, mark, cancellationToken);
+            }
+            else if (mark != 0)
+            {
+                throw new StoreException(
+                    ErrorCode.Unavailable,
+                    $"Bucket {writer.Bucket} has sorted tables, but this silo started before they were added to the schema. Restart this silo.",
+                    isTransient: true);
+            }
+        }
+        catch
+        {
+            writer.Close();
+            throw;
         }
     }
 

@@ -1,14 +1,15 @@
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Storage.Databases;
 
 /// <summary>Verifies the entries and snapshots in a database. It opens no replica, so it fences no writer in any silo.</summary>
-internal sealed class DatabaseScrub(DatabaseEnvironment environment, StoreId storeId)
+internal sealed class DatabaseScrub(DatabaseEnvironment environment, StoreId storeId, TableStore? tables)
 {
     private const int PageEntries = 1000;
     private const long PageBytes = 1 << 20;
 
-    /// <summary>Reads the log and the snapshot of each chosen bucket once.</summary>
+    /// <summary>Reads the log and the snapshot of each chosen bucket once, and the tables that this silo owns.</summary>
     /// <exception cref="CorruptionException">A row is damaged or missing.</exception>
     /// <exception cref="StoreException">The database cannot be reached.</exception>
     public async Task RunAsync(Predicate<BucketId> isChosen, ScrubPace pace, CancellationToken cancellationToken)
@@ -21,6 +22,8 @@ internal sealed class DatabaseScrub(DatabaseEnvironment environment, StoreId sto
                 await VerifySnapshotAsync(replica, pace, cancellationToken);
             }
         }
+
+        await (tables?.ScrubAsync(pace) ?? Task.CompletedTask);
     }
 
     private async Task VerifyLogAsync(StoredReplica replica, ScrubPace pace, CancellationToken cancellationToken)
@@ -56,7 +59,7 @@ internal sealed class DatabaseScrub(DatabaseEnvironment environment, StoreId sto
         var header = SnapshotHeader.Decode(rows.Path, stored.Header, storeId);
         try
         {
-            await SnapshotVerification.VerifyAsync(rows, storeId, new(replica.Writer.Bucket, header.Revision, header.Metadata, stored.SizeBytes), pace);
+            await SnapshotVerification.VerifyAsync(rows, storeId, header.Describe(stored.SizeBytes) with { Bucket = replica.Writer.Bucket }, pace);
         }
         catch (StoreException missing) when (missing.Code == ErrorCode.NotFound)
         {

@@ -19,6 +19,12 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
     private readonly Dictionary<long, int> _open = [];
     private readonly HashSet<long> _replaced = [];
 
+    // Allows one switch of each bucket at a time, so that marks are reported in the order of their commits.
+    private readonly Dictionary<BucketId, SemaphoreSlim> _switching = [];
+
+    /// <summary>Raised with the mark of the newest snapshot, or 0, after a switch or a removal. It is null if the outcome of a switch is unknown.</summary>
+    public event Action<ReplicaWriter, ulong?>? MarkCommitted;
+
     public SnapshotDescriptor? Newest(BucketId bucket)
     {
         lock (_gate)
@@ -70,9 +76,16 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
     public async ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(metadata);
-        var header = new SnapshotHeader(storeId, bucket, revision, metadata);
-        return new SnapshotWriter(
-            this, await StageAsync(new StagedSnapshot(RequireWriter(bucket), false, revision, metadata.Index, 0), cancellationToken), header);
+        return await CreateAsync(RequireWriter(bucket), revision, metadata, tableMark: 0, cancellationToken);
+    }
+
+    public ulong TableMarkOf(in StoredReplica replica) => Decode(replica)?.Descriptor.TableMark ?? 0;
+
+    public async ValueTask<ISnapshotWriter> CreateAsync(
+        ReplicaWriter writer, Revision revision, SnapshotMetadata metadata, ulong tableMark, CancellationToken cancellationToken)
+    {
+        var header = new SnapshotHeader(storeId, writer.Bucket, revision, metadata, tableMark);
+        return new SnapshotWriter(this, await StageAsync(new StagedSnapshot(writer, false, revision, metadata.Index, 0), cancellationToken), header);
     }
 
     public async ValueTask<ISnapshotReader> OpenAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
@@ -147,6 +160,12 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         }
 
         await DeleteAsync(writer, snapshots: null);
+
+        // The deletion has no effect if the writer was fenced, and the tables must then stay.
+        if (MarkCommitted is { } report && (await ReadReplicaAsync(bucket)).Snapshot is null)
+        {
+            report(writer, 0);
+        }
     }
 
     public async ValueTask WriteAsync(IFile file, long position, ReadOnlyMemory<byte> bytes) => await file.WriteAsync(position, bytes);
@@ -172,7 +191,31 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         var rows = (SnapshotRows)file;
         var writer = RequireWriter(snapshot.Bucket);
         await rows.SyncAsync();
-        var header = new SnapshotHeader(storeId, snapshot.Bucket, snapshot.Revision, snapshot.Metadata).Encode();
+        var turn = TurnOf(snapshot.Bucket);
+        SnapshotDescriptor? newest = null;
+        await turn.WaitAsync();
+        try
+        {
+            return newest = await SwitchAsync(rows, writer, snapshot);
+        }
+        finally
+        {
+            MarkCommitted?.Invoke(writer, newest?.TableMark);
+            turn.Release();
+        }
+    }
+
+    private SemaphoreSlim TurnOf(BucketId bucket)
+    {
+        lock (_gate)
+        {
+            return _switching.TryGetValue(bucket, out var turn) ? turn : _switching[bucket] = new SemaphoreSlim(1, 1);
+        }
+    }
+
+    private async ValueTask<SnapshotDescriptor> SwitchAsync(SnapshotRows rows, ReplicaWriter writer, SnapshotDescriptor snapshot)
+    {
+        var header = new SnapshotHeader(storeId, snapshot.Bucket, snapshot.Revision, snapshot.Metadata, snapshot.TableMark).Encode();
 
         // The switch is idempotent, so it is safe to retry after an unknown outcome.
         var outcome = await environment.RetryAsync(
@@ -184,7 +227,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
                 await ReplaceAsync(writer, snapshot, rows.Id);
                 return snapshot;
             case SwitchOutcome.Overtaken:
-                await DiscardAsync(file);
+                await DiscardAsync(rows);
                 return await ReadNewestAsync(snapshot.Bucket);
             default:
                 throw new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {snapshot.Bucket} was opened, so the snapshot was not installed.");
@@ -194,12 +237,11 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
     /// <summary>Reads the newest snapshot from the database. The cache lacks a snapshot if the confirmation of its switch was lost.</summary>
     private async ValueTask<SnapshotDescriptor> ReadNewestAsync(BucketId bucket)
     {
-        var replicas = await environment.RetryAsync(environment.Database.ListAsync, CancellationToken.None);
-        var stored = Decode(replicas.First(replica => replica.Writer.Bucket == bucket))
+        var stored = Decode(await ReadReplicaAsync(bucket))
             ?? throw new StoreException(ErrorCode.NotFound, $"The snapshots of bucket {bucket} were deleted.", isTransient: true);
         lock (_gate)
         {
-            if (!_newest.TryGetValue(bucket, out var known) || known.Descriptor.Metadata.Index < stored.Descriptor.Metadata.Index)
+            if (!_newest.TryGetValue(bucket, out var known) || known.Descriptor.Metadata.Index <= stored.Descriptor.Metadata.Index)
             {
                 _newest[bucket] = stored;
             }
@@ -207,6 +249,9 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
             return _newest[bucket].Descriptor;
         }
     }
+
+    private async ValueTask<StoredReplica> ReadReplicaAsync(BucketId bucket) =>
+        (await environment.RetryAsync(environment.Database.ListAsync, CancellationToken.None)).FirstOrDefault(replica => replica.Writer.Bucket == bucket);
 
     private (SnapshotDescriptor Descriptor, long Id)? Decode(in StoredReplica replica)
     {
@@ -218,7 +263,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
 
         var header = SnapshotHeader.Decode($"snapshot {stored.Id} in {environment.Database.Name}", stored.Header, storeId);
         return header.Bucket == bucket
-            ? (new SnapshotDescriptor(bucket, header.Revision, header.Metadata, stored.SizeBytes), stored.Id)
+            ? (header.Describe(stored.SizeBytes), stored.Id)
             : throw new CorruptionException(environment.Database.Name, 0, $"a snapshot of bucket {bucket}", $"one of bucket {header.Bucket}");
     }
 

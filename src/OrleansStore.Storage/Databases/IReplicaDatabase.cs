@@ -103,6 +103,9 @@ internal interface IReplicaDatabase : IAsyncDisposable
     /// <summary>Reads durable entries; see <see cref="IReplicaLog.ReadEntriesAsync"/>.</summary>
     ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken);
 
+    /// <summary>Returns the rows of sorted tables, or null if the schema has none. Call it after encryption has started.</summary>
+    ValueTask<ITableRows?> FindTablesAsync(CancellationToken cancellationToken) => default;
+
     /// <summary>Creates an empty staged snapshot.</summary>
     /// <returns>Its id, or null if a newer writer was opened.</returns>
     ValueTask<long?> StageSnapshotAsync(StagedSnapshot snapshot, CancellationToken cancellationToken);
@@ -122,8 +125,8 @@ internal interface IReplicaDatabase : IAsyncDisposable
     ValueTask TruncateSnapshotAsync(long snapshot, int firstChunk, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Makes a staged snapshot the newest of its bucket, if it covers more of the log than the current one. The previous snapshot stays readable until it is
-    /// deleted. The call is idempotent.
+    /// Makes a staged snapshot the newest of its bucket, if it <see cref="SnapshotDescriptor.Replaces"/> the current one. The previous snapshot stays
+    /// readable until it is deleted. The call is idempotent.
     /// </summary>
     ValueTask<SwitchOutcome> SwitchSnapshotAsync(
         long snapshot, ReplicaWriter writer, LogIndex lastIndex, long sizeBytes, byte[] header, CancellationToken cancellationToken);

@@ -91,6 +91,27 @@ internal sealed class Keyring
         return _known.GetValueOrDefault(id);
     }
 
+    /// <summary>Like <see cref="FindAsync"/>, for a caller that cannot await. It supplies a blocking read of the stored keyring.</summary>
+    public DataKey? Find(uint id, Func<byte[]?> readStored)
+    {
+        try
+        {
+            if (!_known.ContainsKey(id))
+            {
+                Learn(KeyringFormat.Decode(_store.Location, readStored() ?? throw Lost(_store), _masterKeys));
+            }
+
+            return _known.GetValueOrDefault(id);
+        }
+        catch (MasterKeyException reason)
+        {
+            throw MustRestart(reason);
+        }
+    }
+
+    private static StoreException MustRestart(MasterKeyException reason) =>
+        new(ErrorCode.StorageFailed, $"Another silo has changed the master key, so this silo must restart. {reason.Message}", isTransient: false, reason);
+
     private static CorruptionException Lost(IKeyringStore store) => new(store.Location, 0, "the keyring of its encrypted data", "none");
 
     private async ValueTask<bool> ChangeAsync(Func<KeySet, KeySet> change, CancellationToken cancellationToken)
@@ -101,8 +122,7 @@ internal sealed class Keyring
         }
         catch (MasterKeyException reason)
         {
-            throw new StoreException(
-                ErrorCode.StorageFailed, $"Another silo has changed the master key, so this silo must restart. {reason.Message}", isTransient: false, reason);
+            throw MustRestart(reason);
         }
     }
 
@@ -142,11 +162,15 @@ internal sealed class Keyring
 
     private void Adopt(KeySet set)
     {
+        Learn(set);
+        _state = set;
+    }
+
+    private void Learn(KeySet set)
+    {
         foreach (var key in set.Keys)
         {
             _known[key.Id] = key;
         }
-
-        _state = set;
     }
 }

@@ -56,6 +56,11 @@ internal sealed partial class PostgresDatabase
             }
 
             await ExecuteAsync(wipe);
+            if (await PostgresSchema.HasSortedTablesAsync(connection, cancellationToken))
+            {
+                await ExecuteAsync("DELETE FROM orleansstore.sorted_table");
+            }
+
             if (record is not null)
             {
                 const string write = "INSERT INTO orleansstore.home (record) VALUES ($1) RETURNING 1";

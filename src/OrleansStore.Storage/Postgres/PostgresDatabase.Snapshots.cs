@@ -94,20 +94,22 @@ internal sealed partial class PostgresDatabase
         long snapshot, ReplicaWriter writer, LogIndex lastIndex, long sizeBytes, byte[] header, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
-            // This takes two statements, because the unique index allows only one newest snapshot per bucket at any moment.
-            const string replace = """
+            // This takes two statements, because the unique index allows only one newest snapshot per bucket at any moment. The format version in
+            // the header shows whether a snapshot has tables.
+            const string isOlder = "(s.last_index < $4 OR (s.last_index = $4 AND substring(s.header from 9 for 2) <> substring($5 from 9 for 2)))";
+            const string replace = $"""
                 WITH held AS (SELECT bucket FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2 FOR NO KEY UPDATE),
                 replaced AS (
                     UPDATE orleansstore.snapshot s SET state = 4 FROM held
-                    WHERE s.bucket = held.bucket AND s.state = 3 AND s.snapshot_id <> $3 AND s.last_index < $4)
-                SELECT EXISTS (SELECT FROM orleansstore.snapshot s WHERE s.bucket = $1 AND s.state = 3 AND s.snapshot_id <> $3 AND s.last_index >= $4) FROM held
+                    WHERE s.bucket = held.bucket AND s.state = 3 AND s.snapshot_id <> $3 AND {isOlder})
+                SELECT EXISTS (SELECT FROM orleansstore.snapshot s WHERE s.bucket = $1 AND s.state = 3 AND s.snapshot_id <> $3 AND NOT {isOlder}) FROM held
                 """;
             const string publish = "UPDATE orleansstore.snapshot SET state = 3, size_bytes = $2, header = $3 WHERE snapshot_id = $1 RETURNING 1";
             await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
             var overtaken = await QueryAsync(
                 connection,
                 replace,
-                [Number(writer.Bucket.Packed), Number(writer.Epoch.Value), Number(snapshot), Number(lastIndex.Value)],
+                [Number(writer.Bucket.Packed), Number(writer.Epoch.Value), Number(snapshot), Number(lastIndex.Value), Value(header, NpgsqlDbType.Bytea)],
                 static reader => reader.GetBoolean(0),
                 cancellationToken);
             if (overtaken is [true])

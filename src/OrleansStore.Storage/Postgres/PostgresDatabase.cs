@@ -14,6 +14,8 @@ namespace OrleansStore.Storage.Postgres;
 /// </remarks>
 internal sealed partial class PostgresDatabase : IEncryptingDatabase
 {
+    private const int ScanSeconds = 900;
+
     private readonly NpgsqlDataSource _pool;
     private readonly NpgsqlDataSource _flushes;
     private readonly NpgsqlDataSource _claims;
@@ -123,6 +125,12 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
         return new PostgresRewriter(this, keyring);
     }
 
+    public async ValueTask<ITableRows?> FindTablesAsync(CancellationToken cancellationToken) =>
+        await HasSortedTablesAsync(cancellationToken) ? new PostgresTableRows(this, _encryption?.Keyring) : null;
+
+    public ValueTask<bool> HasSortedTablesAsync(CancellationToken cancellationToken) =>
+        PoolAsync(connection => PostgresSchema.HasSortedTablesAsync(connection, cancellationToken), cancellationToken);
+
     public async ValueTask DisposeAsync()
     {
         _encryption?.Dispose();
@@ -179,7 +187,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
 
     internal static NpgsqlParameter Number(long value) => new() { Value = value, NpgsqlDbType = NpgsqlDbType.Bigint };
 
-    private static NpgsqlParameter Number(ulong value) => Number(unchecked((long)value));
+    internal static NpgsqlParameter Number(ulong value) => Number(unchecked((long)value));
 
     private static NpgsqlParameter Numbers(long[] values) => new() { Value = values, NpgsqlDbType = NpgsqlDbType.Array | NpgsqlDbType.Bigint };
 
@@ -190,7 +198,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
     private static NpgsqlParameter EpochsOf(IReadOnlyCollection<ReplicaWriter> writers) =>
         Numbers([.. writers.Select(writer => unchecked((long)writer.Epoch.Value))]);
 
-    private static ulong Unsigned(NpgsqlDataReader reader, int column) => unchecked((ulong)reader.GetInt64(column));
+    internal static ulong Unsigned(NpgsqlDataReader reader, int column) => unchecked((ulong)reader.GetInt64(column));
 
     private static byte[]? BytesOrNull(NpgsqlDataReader reader, int column) => reader.IsDBNull(column) ? null : reader.GetFieldValue<byte[]>(column);
 
@@ -261,13 +269,54 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
         }
         catch (Exception exception) when (PostgresErrors.IsKnown(exception))
         {
-            if (exception.GetBaseException() is TimeoutException)
+            throw TranslatePoolFailure(exception);
+        }
+    }
+
+    /// <summary>Runs a statement that may visit so many rows that it exceeds the usual timeout.</summary>
+    internal ValueTask<List<T>> ScanAsync<T>(string text, NpgsqlParameter[] parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
+        PoolAsync(
+            async connection =>
             {
-                // The server may be gone, in which case every idle connection would cause the same timeout for its next user.
-                _pool.Clear();
+                await using var command = new NpgsqlCommand(text, connection) { CommandTimeout = ScanSeconds };
+                command.Parameters.AddRange(parameters);
+                await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+                return await ReadAllAsync(reader, read, cancellationToken);
+            },
+            cancellationToken);
+
+    /// <summary>Runs a prepared query on a connection of the pool, and blocks the calling thread.</summary>
+    internal List<T> Query<T>(string text, NpgsqlParameter[] parameters, Func<NpgsqlDataReader, T> read)
+    {
+        try
+        {
+            using var connection = _pool.OpenConnection();
+            using var command = new NpgsqlCommand(text, connection);
+            command.Parameters.AddRange(parameters);
+            command.Prepare();
+            using var reader = command.ExecuteReader();
+            List<T> rows = [];
+            while (reader.Read())
+            {
+                rows.Add(read(reader));
             }
 
-            throw PostgresErrors.Translate(exception, Name);
+            return rows;
         }
+        catch (Exception exception) when (PostgresErrors.IsKnown(exception))
+        {
+            throw TranslatePoolFailure(exception);
+        }
+    }
+
+    private StoreException TranslatePoolFailure(Exception exception)
+    {
+        if (exception.GetBaseException() is TimeoutException)
+        {
+            // The server may be gone, in which case every idle connection would cause the same timeout for its next user.
+            _pool.Clear();
+        }
+
+        return PostgresErrors.Translate(exception, Name);
     }
 }

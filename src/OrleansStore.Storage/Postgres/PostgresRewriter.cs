@@ -18,9 +18,6 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
     private const int MaxChunksPerStep = 16;
     private const int MaxBytesPerStep = 1 << 20;
 
-    // A read may have to visit every row, which takes longer than the limit for other statements.
-    private const int ScanSeconds = 900;
-
     // The stored key id of a row; empty for plaintext.
     private const string EntryKey = "CASE WHEN type >= 128 THEN substring(data for 4) ELSE ''::bytea END";
     private const string ChunkKey = $"CASE WHEN {PostgresEncryption.IsChunkEncrypted} THEN substring(c.data for 4) ELSE ''::bytea END";
@@ -31,6 +28,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
     // The primary keys of the last rows that this pass has visited. The entries have none once the pass has reached the chunks.
     private (long Owner, long Number)? _lastEntry = Start;
     private (long Owner, long Number) _lastChunk = Start;
+    private TableChunk? _lastTableChunk;
 
     public async ValueTask<IReadOnlyDictionary<uint, long>> CountBytesAsync(CancellationToken cancellationToken)
     {
@@ -41,10 +39,20 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             GROUP BY id
             """;
         Dictionary<uint, long> bytes = [];
-        foreach (var (id, sum) in await ScanAsync(count, [], static row => (row.GetFieldValue<byte[]>(0), row.GetInt64(1)), cancellationToken))
+        foreach (var (id, sum) in await database.ScanAsync(count, [], static row => (row.GetFieldValue<byte[]>(0), row.GetInt64(1)), cancellationToken))
         {
             var keyId = id.Length == Envelope.KeyIdBytes ? Envelope.KeyIdOf(id) : DataKey.PlaintextId;
             bytes[keyId] = bytes.GetValueOrDefault(keyId) + sum;
+        }
+
+        // The schema may have gained the sorted tables since this silo started.
+        const string countTables = "SELECT key_id, sum(octet_length(data))::bigint FROM orleansstore.sorted_table_chunk GROUP BY key_id";
+        if (await database.HasSortedTablesAsync(cancellationToken))
+        {
+            foreach (var (keyId, sum) in await database.ScanAsync(countTables, [], static row => ((uint)row.GetInt64(0), row.GetInt64(1)), cancellationToken))
+            {
+                bytes[keyId] = bytes.GetValueOrDefault(keyId) + sum;
+            }
         }
 
         return bytes;
@@ -58,13 +66,18 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             return entryBytes;
         }
 
-        if (await RewriteChunksAsync(key, cancellationToken) is > 0 and var chunkBytes)
+        if (_lastTableChunk is null && await RewriteChunksAsync(key, cancellationToken) is > 0 and var chunkBytes)
         {
             return chunkBytes;
         }
 
+        if (await database.HasSortedTablesAsync(cancellationToken) && await RewriteTableChunksAsync(key, cancellationToken) is > 0 and var tableBytes)
+        {
+            return tableBytes;
+        }
+
         // The next pass visits the rows that were locked, and those of a key that was replaced during this pass.
-        (_lastEntry, _lastChunk) = (Start, Start);
+        (_lastEntry, _lastChunk, _lastTableChunk) = (Start, Start, null);
         return 0;
     }
 
@@ -79,17 +92,6 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
     }
 
     private static NpgsqlParameter Column<T>(IEnumerable<T> values, NpgsqlDbType type) => Value(values.ToArray(), NpgsqlDbType.Array | type);
-
-    private ValueTask<List<T>> ScanAsync<T>(string text, NpgsqlParameter[] parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
-        database.PoolAsync(
-            async connection =>
-            {
-                await using var command = new NpgsqlCommand(text, connection) { CommandTimeout = ScanSeconds };
-                command.Parameters.AddRange(parameters);
-                await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-                return await ReadAllAsync(reader, read, cancellationToken);
-            },
-            cancellationToken);
 
     private async ValueTask<long> RewriteEntriesAsync(DataKey key, (long, long) last, CancellationToken cancellationToken)
     {
@@ -109,7 +111,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             FROM unchanged u WHERE l.bucket = u.bucket AND l.index = u.index RETURNING 1
             """;
         using var decryptor = new Decryptor(keyring);
-        var rows = await ScanAsync(
+        var rows = await database.ScanAsync(
             read, After(last, key), static row => (Bucket: BucketAt(row, 5), Entry: ReadEntry(BucketAt(row, 5), row)), cancellationToken);
         if (rows.Count == 0)
         {
@@ -156,7 +158,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             UPDATE orleansstore.snapshot_chunk c SET data = $4 FROM unchanged u WHERE c.snapshot_id = u.snapshot_id AND c.number = u.number RETURNING 1
             """;
         using var decryptor = new Decryptor(keyring);
-        var rows = await ScanAsync(
+        var rows = await database.ScanAsync(
             read, After(_lastChunk, key), static row => (row.GetInt64(0), row.GetInt32(1), row.GetFieldValue<byte[]>(2), row.GetBoolean(3)), cancellationToken);
         var bytes = 0L;
         foreach (var (snapshot, number, stored, isEncrypted) in rows)
@@ -171,5 +173,38 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
         }
 
         return bytes;
+    }
+
+    private async ValueTask<long> RewriteTableChunksAsync(DataKey key, CancellationToken cancellationToken)
+    {
+        var read = $"""
+            SELECT bucket, number, chunk, key_id, data FROM orleansstore.sorted_table_chunk
+            WHERE (bucket, number, chunk) > ($1, $2, $3) AND key_id <> $4 ORDER BY bucket, number, chunk LIMIT {MaxChunksPerStep}
+            """;
+
+        // A table's number is never used again, so the plaintext of a row cannot have changed.
+        var replace = $"""
+            WITH free AS (
+                SELECT FROM orleansstore.sorted_table_chunk
+                WHERE (bucket, number, chunk) = ($1, $2, $3) AND {PostgresEncryption.IsCurrentKey(6)} FOR NO KEY UPDATE SKIP LOCKED)
+            UPDATE orleansstore.sorted_table_chunk SET key_id = $4, data = $5 FROM free WHERE (bucket, number, chunk) = ($1, $2, $3)
+            """;
+        var allowsPlaintext = keyring.State.AllowsPlaintext;
+        var rows = await database.ScanAsync(
+            read,
+            At(_lastTableChunk ?? new TableChunk(long.MinValue, 0, 0)),
+            static row => (new TableChunk(row.GetInt64(0), row.GetInt64(1), row.GetInt32(2)), (uint)row.GetInt64(3), Data: row.GetFieldValue<byte[]>(4)),
+            cancellationToken);
+        foreach (var (chunk, keyId, stored) in rows)
+        {
+            _lastTableChunk = chunk;
+            var oldKey = keyId == DataKey.PlaintextId ? null : await keyring.FindAsync(keyId);
+            var data = Value(chunk.Encrypt(key, chunk.Decrypt(stored, frame: 0, keyId, oldKey, allowsPlaintext)), NpgsqlDbType.Bytea);
+            await database.QueryAsync(replace, [.. At(chunk), data, Number(key.Secret.Fingerprint)], static _ => true, cancellationToken);
+        }
+
+        return rows.Sum(static row => (long)row.Data.Length);
+
+        NpgsqlParameter[] At(TableChunk chunk) => [Number(chunk.Bucket), Number(chunk.Number), Number(chunk.Chunk), Number(key.Id)];
     }
 }

@@ -12,6 +12,7 @@ public static class PostgresSchema
     private const string RolesScript = "roles.sql";
     private const string KeyringScript = "keyring.sql";
     private const string BlocksScript = "blocks.sql";
+    private const string TablesScript = "tables.sql";
 
     /// <summary>Returns the schema version of a database, or 0 if it has no schema.</summary>
     /// <param name="connectionString">The connection string of the database.</param>
@@ -25,7 +26,7 @@ public static class PostgresSchema
 
     /// <summary>
     /// Upgrades a database to <see cref="Version"/>. It creates the runtime role if the role is missing and the login may create it, then runs every script
-    /// that has not been applied yet. It also adds the tables for the keyring and for the blocks of files, which have no version.
+    /// that has not been applied yet. It also adds the tables for the keyring, the blocks of files and sorted tables, which have no version.
     /// </summary>
     /// <param name="connectionString">
     /// A connection string whose login may create a schema in the database. That login becomes the schema's owner and should not be used to run stores.
@@ -82,8 +83,20 @@ public static class PostgresSchema
             await ExecuteAsync(connection, ReadScript(BlocksScript), cancellationToken);
         }
 
+        if (!await HasSortedTablesAsync(connection, cancellationToken))
+        {
+            await ExecuteAsync(connection, ReadScript(TablesScript), cancellationToken);
+        }
+
         return applied;
     }
+
+    /// <summary>Returns whether a database can hold more records than fit into memory.</summary>
+    internal static Task<bool> HasSortedTablesAsync(string connectionString, CancellationToken cancellationToken) =>
+        RunAsync(connectionString, connection => HasSortedTablesAsync(connection, cancellationToken), cancellationToken);
+
+    internal static async Task<bool> HasSortedTablesAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        await ScalarAsync(connection, "SELECT to_regclass('orleansstore.sorted_table_chunk') IS NOT NULL", cancellationToken) is true;
 
     /// <summary>Returns whether a database has the tables that make it a disk for the blocks of files.</summary>
     internal static Task<bool> HasBlockTablesAsync(string connectionString, CancellationToken cancellationToken) =>

@@ -55,8 +55,9 @@ internal sealed partial class FileSnapshotStore
             }
 
             await MakeDurableAsync(file, PathOf(snapshot));
-            await DeleteAsync(DirectoryOf(snapshot.Bucket), Register(snapshot));
+            var older = Register(snapshot);
             MarkCommitted?.Invoke(snapshot.Bucket, snapshot.TableMark);
+            await DeleteAsync(DirectoryOf(snapshot.Bucket), older);
             PublishLargestSize();
             return snapshot;
         }

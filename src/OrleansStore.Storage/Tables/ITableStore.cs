@@ -47,6 +47,7 @@ internal interface ITableStore
     ValueTask MergeAsync(ITableSet tables, CancellationToken cancellationToken);
 
     /// <summary>Deletes the tables that are no longer needed, and performs the most urgent merge. Two calls may run at once.</summary>
+    /// <remarks>Also call it every few seconds, because a change of the free space raises no <see cref="WorkDue"/>.</remarks>
     /// <returns>Whether there may be more to do now.</returns>
     ValueTask<bool> MaintainAsync(CancellationToken cancellationToken);
 }

@@ -24,10 +24,10 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
     /// <summary>Makes the catalog agree with a listing of the medium.</summary>
     /// <param name="id">The bucket.</param>
     /// <param name="listed">Its stored tables.</param>
-    /// <param name="mark">The mark of its newest snapshot, or 0.</param>
+    /// <param name="mark">The mark of its newest snapshot, as for <see cref="Commit"/>.</param>
     /// <param name="lastNumber">New tables get higher numbers than this, and than those of the listed tables.</param>
     /// <returns>The tables that were known but no longer exist.</returns>
-    public List<Table> Attach(BucketId id, List<Table> listed, ulong mark, ulong lastNumber)
+    public List<Table> Attach(BucketId id, List<Table> listed, ulong? mark, ulong lastNumber)
     {
         List<Table> gone = [];
         Change(id, bucket =>
@@ -189,6 +189,8 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
             return garbage;
         }
     }
+
+    public void AddGarbage(Table table) => Change(table.Name.Bucket, bucket => bucket.Garbage.Add(table));
 
     public void NoteDeleted(Table table) => Locked(() => _buckets[table.Name.Bucket].Garbage.Remove(table));
 

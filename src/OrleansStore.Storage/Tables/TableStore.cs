@@ -59,8 +59,17 @@ internal sealed class TableStore : ITableStore
     }
 
     /// <inheritdoc cref="TableCatalog.Attach"/>
-    public void Attach(BucketId id, IEnumerable<TableName> listed, ulong mark, ulong lastNumber) =>
+    public void Attach(BucketId id, IEnumerable<TableName> listed, ulong? mark, ulong lastNumber) =>
         Catalog.Attach(id, [.. listed.Select(CreateTable)], mark, lastNumber).ForEach(static gone => gone.Close());
+
+    /// <summary>Leaves incomplete tables to the next maintenance, which deletes them.</summary>
+    public void Discard(IEnumerable<TableName> names)
+    {
+        foreach (var name in names)
+        {
+            Catalog.AddGarbage(CreateTable(name));
+        }
+    }
 
     /// <summary>Loads the attached tables, so that they are merged even if their buckets sleep, and deletes the leftovers of earlier runs.</summary>
     public async ValueTask StartAsync()
@@ -119,7 +128,7 @@ internal sealed class TableStore : ITableStore
             return deletedBytes > 0;
         }
 
-        await MergeUnlessDamagedAsync(job, cancellationToken);
+        await MergeInBackgroundAsync(job, cancellationToken);
         return true;
     }
 
@@ -134,7 +143,7 @@ internal sealed class TableStore : ITableStore
             return deletedBytes;
         }
 
-        await MergeUnlessDamagedAsync(job, cancellationToken);
+        await MergeInBackgroundAsync(job, cancellationToken);
         return job.ExpectedBytes;
     }
 
@@ -248,7 +257,7 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    private async ValueTask MergeUnlessDamagedAsync(TableJob job, CancellationToken cancellationToken)
+    private async ValueTask MergeInBackgroundAsync(TableJob job, CancellationToken cancellationToken)
     {
         try
         {
@@ -257,6 +266,10 @@ internal sealed class TableStore : ITableStore
         catch (CorruptionException) when (!BucketTables.IsSound(job.Inputs))
         {
             // The table has reported its damage, and no later merge takes it.
+        }
+        catch (StoreException reason) when (reason.Code == ErrorCode.WriterFenced)
+        {
+            // The newer writer of the bucket merges its tables.
         }
     }
 

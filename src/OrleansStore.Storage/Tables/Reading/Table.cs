@@ -8,9 +8,14 @@ namespace OrleansStore.Storage.Tables.Reading;
 /// <remarks>Reads throw <see cref="CorruptionException"/> if the table is damaged or missing, and <see cref="StoreException"/> if the medium fails.</remarks>
 internal sealed class Table(ReadContext context, TableName name, string location, Func<IBlockingFile> open)
 {
+    // EIO, as .NET reports it. One may be a passing fault, but repeated ones mean a bad sector.
+    private const int DeviceError = 5;
+    private const int MaxDeviceErrors = 2;
+
     private readonly BlockCache.Owner _pages = context.Cache.CreateOwner();
     private readonly OpenFiles.Slot _file = new(open);
     private Head? _head;
+    private int _deviceErrors;
 
     public TableName Name => name;
 
@@ -173,6 +178,8 @@ internal sealed class Table(ReadContext context, TableName name, string location
         _ when _file.IsClosed => new StoreException(ErrorCode.Unavailable, $"{location} was closed during a read.", isTransient: true, failure),
         CorruptionException damage => Report(damage),
         FileNotFoundException or DirectoryNotFoundException => Report(new CorruptionException(location, 0, "a table", "none")),
+        IOException { HResult: DeviceError } when Interlocked.Increment(ref _deviceErrors) > MaxDeviceErrors =>
+            Report(new CorruptionException($"{location} cannot be read: {failure.Message}", failure)),
         _ => new StoreException(ErrorCode.Unavailable, $"Reading {location} failed: {failure.Message}", isTransient: true, failure),
     };
 
