@@ -31,6 +31,13 @@ internal sealed class ModelBucket(ulong seed)
 
     public List<CorruptionException> Damage { get; } = [];
 
+    public int ChainLength => ((TableSet?)_set)?.Chain.Length ?? 0;
+
+    public static string KeyOf(int number) => $"r{number:D6}";
+
+    public static IEnumerable<(string Key, byte[]? Value)> Numbered(int first, int count, byte[]? value) =>
+        Enumerable.Range(first, count).Select(number => (KeyOf(number), value));
+
     public static byte[] Bytes(string key) => Encoding.Latin1.GetBytes(key);
 
     public static SnapshotMetadata At(int index) => new(new LogIndex((ulong)index), new Term(1), GroupConfig.Empty);

@@ -9,9 +9,9 @@ internal sealed class TableRig
 {
     private readonly StorageOptions? _options;
 
-    public TableRig(bool isEncrypted = false, ulong seed = 1, StorageOptions? options = null)
+    public TableRig(bool isEncrypted = false, ulong seed = 1, StorageOptions? options = null, ulong diskSeed = 1)
     {
-        (Disk, Bucket, Keys, _options) = (new MemoryDisk(seed), new ModelBucket(seed), isEncrypted ? TestKeys.Of(1) : null, options);
+        (Disk, Bucket, Keys, _options) = (new MemoryDisk(diskSeed), new ModelBucket(seed), isEncrypted ? TestKeys.Of(1) : null, options);
         Host = StorageHost.Open(Disk, options, keys: Keys);
 
         // A bucket without a log would lose its snapshot at the next start.
@@ -40,7 +40,14 @@ internal sealed class TableRig
 
     public void Load() => Run(() => Bucket.LoadAsync(Host.Storage));
 
-    public void Scrub() => Run(async () => await Host.Storage.Scrub.RunAsync(_ => default));
+    /// <summary>Returns the damage that a scrub reports.</summary>
+    public List<CorruptionException> Scrub()
+    {
+        List<CorruptionException> found = [];
+        Host.Storage.Tables!.Damaged += (_, damage) => found.Add(damage);
+        Run(async () => await Host.Storage.Scrub.RunAsync(_ => default));
+        return [.. found];
+    }
 
     /// <summary>Cuts the power and opens the storage again, but does not load the bucket.</summary>
     public void Restart(CrashLoss loss = CrashLoss.Random)
