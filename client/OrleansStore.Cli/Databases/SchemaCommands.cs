@@ -45,7 +45,8 @@ internal sealed class SchemaCommands : CommandGroup
                 var isClusteringNew = mustApply && !arguments.GetValue(_noClustering) && await ClusteringSchema.ApplyAsync(connectionString, cancellationToken);
                 var hasClustering = await ClusteringSchema.ExistsAsync(connectionString, cancellationToken);
                 var result = new SchemaOutput(name, version, PostgresSchema.Version, applied, hasClustering, hadBlocks || mustApply, hadSorted || mustApply);
-                session.WriteResult(result, DatabaseJson.Default.SchemaOutput, Describe(result, isClusteringNew, mustApply && !hadBlocks, mustApply && !hadSorted));
+                var text = Describe(result, isClusteringNew, mustApply && !hadBlocks, mustApply && !hadSorted);
+                session.WriteResult(result, DatabaseJson.Default.SchemaOutput, text);
                 exit = version == PostgresSchema.Version ? exit : ExitCode.Failed;
             }
             catch (StoreException e)
