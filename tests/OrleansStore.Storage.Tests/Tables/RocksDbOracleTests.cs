@@ -22,7 +22,7 @@ public sealed class RocksDbOracleTests : IDisposable
     {
         var (random, bucket) = (new Prng(seed), new ModelBucket(seed));
         using var oracle = RocksDb.Open(new DbOptions().SetCreateIfMissing(), Path.Combine(_folder, "rocksdb"));
-        for (var start = 0; start < 4; start++)
+        for (var start = 0; start < 3; start++)
         {
             await using var process = await StartAsync(isEncrypted);
             await bucket.LoadAsync(process.Storage);

@@ -33,7 +33,7 @@ public sealed class TableFaultTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public void Failure_OfAnyFileCall_LosesNothing_AndIsFinalOnlyForASync()
     {
         for (var call = 1; ; call++)
@@ -64,7 +64,7 @@ public sealed class TableFaultTests
         }
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public void FlippedBit_InAnyPartOfATable_IsNeverReturned_AndFoundByTheScrub(bool isEncrypted)

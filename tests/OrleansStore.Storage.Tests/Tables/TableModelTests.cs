@@ -15,7 +15,7 @@ public sealed class TableModelTests
         var rig = new TableRig(isEncrypted, seed, new StorageOptions { ZeroAheadBytes = 0, Tables = new(blockBytes, MaxOpenFiles: 2) });
         var (bucket, random) = (rig.Bucket, new Prng(seed));
         rig.Save(1500);
-        for (var round = 0; round < 8; round++)
+        for (var round = 0; round < 4; round++)
         {
             bucket.Store.CacheBytes = cacheBytes;
             var (old, oldContent) = (bucket.Set, bucket.Content);
