@@ -1,3 +1,11 @@
 using BenchmarkDotNet.Running;
+using OrleansStore.Benchmarks.Tables;
 
-BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
+if (args is ["tables"])
+{
+    await TableComparison.RunAsync();
+}
+else
+{
+    BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
+}
