@@ -8,7 +8,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
 /// <summary>Whole datacenters whose records are many times larger than their memory budget.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow")]
 public sealed class RecordsOnDiskTests
 {
     private const int Records = 300;

@@ -9,6 +9,9 @@ namespace OrleansStore.Simulation.Cluster;
 /// <content>What the histories of the replicas show of requests, locks and leases.</content>
 internal sealed partial class SimChecks
 {
+    /// <summary>Whether the checks are reading a replica. Their reads of tables must not fail.</summary>
+    public bool IsReadingState { get; private set; }
+
     private void WatchChanges(ReplicaId replica, BucketId bucket, BucketView view)
     {
         // What was seen of another replica is read again only where this one begins, so that their contents meet.

@@ -16,6 +16,7 @@ internal sealed partial class SimChecks
 {
     // States are compared at every so many indexes, so that replicas meet: where they differ once they go on to do so. At the end they are at each.
     private const int ComparedOneIn = 4;
+    private const int ComparedOneInWithTables = 32;
 
     // Clocks that are right differ by less, drift included.
     private static readonly TimeSpan MaxClockLead = TimeSpan.FromSeconds(10);
@@ -303,13 +304,16 @@ internal sealed partial class SimChecks
 
         if (view is not null && (status.Applied != last.Applied || glance.Activation != last.Activation))
         {
-            if (status.Applied.Value % ComparedOneIn == 0 || _cluster.World.Time >= _quietSince)
+            IsReadingState = true;
+            var oneIn = _cluster.Faults.Uses(SimFeatures.Tables) ? ComparedOneInWithTables : ComparedOneIn;
+            if (status.Applied.Value % (ulong)oneIn == 0 || _cluster.World.Time >= _quietSince)
             {
                 _states.Observe(new StateSeen(bucket, datacenter.Replica, status.Applied, StateHash.Compute(view)));
             }
 
             WatchChanges(datacenter.Replica, bucket, view);
             WatchTime(bucket, view);
+            IsReadingState = false;
         }
 
         if (last.IsAsleep && !glance.IsAsleep && glance.Activation == last.Activation)

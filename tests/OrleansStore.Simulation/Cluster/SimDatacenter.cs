@@ -106,6 +106,7 @@ internal sealed class SimDatacenter
         (process.DriftPerMille, process.Skew) = (_driftPerMille, _wallOffset + _wallError);
         process.WallSyncInterval = TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30);
         IsBroken = Disk.CapacityBytes < Unlimited;
+        Disk.Fails ??= FailsTableRead;
         Disk.Latency = _ => new ValueTask(world.Delay(DrawDiskTime(), process));
         _cluster.Checks.Supervise(process.Start(FollowStartAsync));
     }
@@ -208,7 +209,7 @@ internal sealed class SimDatacenter
 
         // A process that is starting may have met the full disk already, and tell of it only later.
         var isStarting = Silo is null && Machine.HasProcess;
-        if (Disk.Fails is null && Machine.Failure is null && !isStarting && Silo?.StorageFailure is null)
+        if ((Disk.Fails is null || Disk.Fails == FailsTableRead) && Machine.Failure is null && !isStarting && Silo?.StorageFailure is null)
         {
             IsBroken = false;
         }
@@ -266,6 +267,15 @@ internal sealed class SimDatacenter
     {
         var now = _cluster.World.Time;
         return (_stalledUntil > now ? _stalledUntil - now : TimeSpan.Zero) + _cluster.World.Milliseconds(_slowUntil > now ? 400 : _cluster.Faults.MaxDiskMs);
+    }
+
+    /// <summary>A slow disk also fails some reads of tables.</summary>
+    private bool FailsTableRead(DiskOperation operation)
+    {
+        var fails = operation.Kind == DiskOperationKind.Read && _slowUntil > _cluster.World.Time && !_cluster.Checks.IsReadingState
+            && operation.Path.EndsWith(".table", StringComparison.Ordinal) && _cluster.World.Random.Next(8) == 0;
+        _cluster.Reached("table read failed", fails);
+        return fails;
     }
 
     private DatacenterEnvironment Adapt(DatacenterEnvironment environment) => environment with
