@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Etcd.Calls;
+using OrleansStore.Etcd.KeyValues;
 using OrleansStore.Etcd.Protocol;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service;
@@ -34,6 +35,11 @@ internal static class EtcdServer
         server.RequestHeaderEncodingSelector = AuthorityEncoding.Select;
         server.Listen(address, endpoint =>
         {
+            endpoint.Use(next => connection =>
+            {
+                connection.Features.Set(new OwnWrites());
+                return next(connection);
+            });
             if (tls is null)
             {
                 endpoint.Use(next => connection => PlainHttp2.ServeAsync(connection, next));

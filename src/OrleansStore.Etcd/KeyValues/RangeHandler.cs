@@ -15,12 +15,13 @@ internal static class RangeHandler
     private static readonly Comparer<ReadOnlyMemory<byte>> ByteOrder =
         Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
 
-    public static ValueTask<RangeResponse> RangeAsync(EtcdCall call, RangeRequest request)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public static async ValueTask<RangeResponse> RangeAsync(EtcdCall call, RangeRequest request)
     {
-        var consistency = request.Serializable ? ReadConsistency.Eventual : ReadConsistency.Linearizable;
+        var consistency = request.Serializable ? await OwnWrites.Of(call).ChooseConsistencyAsync(call) : ReadConsistency.Linearizable;
         return request is { RangeEnd.IsEmpty: true, Key.Length: <= StoreLimits.MaxKeyBytes, Revision: <= 0, CountOnly: false } && IsPlain(request)
-            ? ReadKeyAsync(call, request, consistency)
-            : ReadRangeAsync(call, request, consistency);
+            ? await ReadKeyAsync(call, request, consistency)
+            : await ReadRangeAsync(call, request, consistency);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -13,7 +13,10 @@ public sealed class MinorityTests(ReplicatedEtcdFixture store) : IClassFixture<R
         using var etcd = store.Connect();
         var hasLeader = new Metadata { { "hasleader", "true" } };
         var local = new RangeRequest { Key = etcd.Key("a"), Serializable = true };
-        await etcd.Keys.PutAsync(new() { Key = local.Key }, hasLeader);
+
+        // On the connection that wrote it, the key would be visible before this member has it.
+        using var writer = store.Connect();
+        await writer.Keys.PutAsync(new() { Key = local.Key }, hasLeader);
         await Until.TrueAsync("this member has the key", async () => (await etcd.Keys.RangeAsync(local, hasLeader)).Count == 1);
 
         await Task.WhenAll(store.Datacenters.Skip(1).Select(other => other.DisposeAsync().AsTask()));

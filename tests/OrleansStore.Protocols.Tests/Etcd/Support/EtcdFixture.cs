@@ -32,8 +32,10 @@ public class EtcdFixture : StoreFixture
     /// <summary>Connects to the front of <see cref="Endpoint"/>, with a new key prefix.</summary>
     internal Connection Connect(string? token = null) => new(Endpoint, $"{NewName()}/", token);
 
-    internal Task<WebApplication> ServeAsync(EtcdOptions options, ServerTls? tls = null) => Datacenters[0].ServeAsync(
-        server => server.ListenForEtcd(new(IPAddress.Loopback, 0), tls), EtcdServer.MapEtcd, services => services.AddEtcd(Store, options, Clock));
+    internal Task<WebApplication> ServeAsync(EtcdOptions options, ServerTls? tls = null, int datacenter = 0) => Datacenters[datacenter].ServeAsync(
+        server => server.ListenForEtcd(new(IPAddress.Loopback, 0), tls),
+        EtcdServer.MapEtcd,
+        services => services.AddEtcd(Datacenters[datacenter].Store, options, Clock));
 }
 
 /// <summary>The same store with access control on.</summary>
