@@ -1,7 +1,10 @@
+using OrleansStore.Client.Tests.Support;
+
 namespace OrleansStore.Client.Tests;
 
 /// <summary>The samples run, as programs, against a real store, and say what they should.</summary>
-[Trait("Category", "Slow")]
+/// <remarks>A sample has the default timeout of five seconds, so its store must not share the process with other running tests.</remarks>
+[Collection(AloneCollection.Name), Trait("Category", "Slow")]
 public sealed class SampleTests(StoreFixture real) : IClassFixture<StoreFixture>
 {
     [Theory]
