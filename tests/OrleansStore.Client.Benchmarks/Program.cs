@@ -1,4 +1,4 @@
-// The load of infra/bench/client.py: callers that put random keys through a .NET client, one put after another. Any failed put ends the program.
+// The load of the benchmark scenario `client`: callers that put random keys through a .NET client, one put after another. Any failed put ends the program.
 // It prints the puts per second, the median latency in microseconds, and its own processor time per put in microseconds.
 using System.Diagnostics;
 using System.Globalization;

@@ -1,7 +1,7 @@
 // Measures linearizable gets of an application's grains from the store in their own silo, which leads all buckets; two more datacenters are silos of this
 // process.
 // Arguments: seconds, grains that read at a time, keys, first port. Default: 5, 64, 10000, 21111. Prints the gets per second of three rounds.
-// With the first argument `state`, it is the application of infra/bench/grain-state.py instead.
+// With the first argument `state`, it is the application of the scenario grain-state instead.
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;

@@ -10,7 +10,7 @@ using OrleansStore.Orleans;
 
 namespace OrleansStore.Grains.Benchmarks.State;
 
-/// <summary>The application silo of infra/bench/grain-state.py. It prints a line for writes and one for reads: calls per second, p50 ms and p99 ms.</summary>
+/// <summary>The application silo of the scenario grain-state. It prints a line for writes and one for reads: calls per second, p50 ms and p99 ms.</summary>
 internal static class StateBenchmark
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
