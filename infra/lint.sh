@@ -8,6 +8,6 @@ lint() {
   if command -v "$1" >/dev/null; then "$@" || status=1; else echo "lint.sh: $1 is not installed, so its checks are skipped"; fi
 }
 
-lint shellcheck fuzz.sh lint.sh repeat-tests.sh bench/compare.sh
+lint shellcheck fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent bench/{run,loads}.py bench/scenarios/{compare,recovery,transfers}.py
 exit "$status"

@@ -7,6 +7,8 @@ namespace OrleansStore.Client.Tests.Guides;
 [Collection(AloneCollection.Name), Trait("Category", "Slow")]
 public sealed class ReleaseTests
 {
+    private const string Page = "infra/docs/operate/setup.md";
+
     // The page leaves its last server in $!.
     private const string CheckRelease = """
         set -x
@@ -22,14 +24,25 @@ public sealed class ReleaseTests
 
         """;
 
-    [ProgramFact("bash", "curl", "jq", "dpkg-deb", "setpriv")]
+    // Building an archive takes minutes, so this test replaces the first example, which unpacks it.
+    [ProgramFact("bash", "curl", "jq")]
+    public async Task BuiltPrograms_RunTheSetupPage()
+    {
+        var examples = await GuideExample.ReadAsync(Page);
+        examples[0] = new GuideExample(0, "sh", $"mkdir orleansstore && cp -R '{Repository.PathOf("infra/monitoring")}' orleansstore\n", Output: null);
+        using var shell = new GuideShell(TimeSpan.FromMinutes(6));
+
+        await shell.CheckAsync(examples);
+    }
+
+    [ProgramFact("bash", "curl", "jq", "dpkg-deb", "setpriv"), Trait("Category", "Long")]
     public async Task Archive_RunsTheSetupPage_AsAnUnprivilegedUser()
     {
         var platform = $"linux-{RuntimeInformation.OSArchitecture}".ToLowerInvariant();
         using var shell = new GuideShell(TimeSpan.FromMinutes(6)) { UsesRelease = true };
         await ProgramRun.SucceedAsync(TimeSpan.FromMinutes(20), shell.Folder, Repository.PathOf("infra/release.sh"), "--quick", ".", platform);
 
-        await shell.CheckAsync([.. await GuideExample.ReadAsync("infra/docs/operate/setup.md"), new GuideExample(0, "sh", CheckRelease, Output: null)]);
+        await shell.CheckAsync([.. await GuideExample.ReadAsync(Page), new GuideExample(0, "sh", CheckRelease, Output: null)]);
 
         if (ProgramFactAttribute.Find("promtool") is { } promtool)
         {
