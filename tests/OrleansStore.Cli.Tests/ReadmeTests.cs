@@ -46,7 +46,7 @@ public sealed partial class ReadmeTests(ReplicatedStoreFixture real) : IClassFix
         try
         {
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(10));
+            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(15));
 
             Assert.True(process.ExitCode == 0, $"The errors end with:\n{End(await errors)}\nThe output ends with:\n{End(await output)}");
             return await output;

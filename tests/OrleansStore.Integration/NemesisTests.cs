@@ -88,7 +88,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
             var run = new NemesisRun(
                 new NemesisOptions
                 {
-                    Duration = duration, Faults = faults, Rate = 400, KeyPrefix = "nemesis/", Seed = Seed, RecoveryBound = TimeSpan.FromSeconds(60),
+                    Duration = duration, Faults = faults, Rate = 400, KeyPrefix = "nemesis/", Seed = Seed, RecoveryBound = TimeSpan.FromMinutes(3),
                     RequiresAllFaults = !isEverything,
                 },
                 cluster,

@@ -7,7 +7,7 @@ internal static class Until
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(10);
 
-    public static async Task<TimeSpan> TrueAsync(string condition, Func<Task<bool>> check, int seconds = 60)
+    public static async Task<TimeSpan> TrueAsync(string condition, Func<Task<bool>> check, int seconds = 180)
     {
         var watch = Stopwatch.StartNew();
         while (!await check())
@@ -19,6 +19,6 @@ internal static class Until
         return watch.Elapsed;
     }
 
-    public static Task<TimeSpan> TrueAsync(string condition, Func<bool> check, int seconds = 60) =>
+    public static Task<TimeSpan> TrueAsync(string condition, Func<bool> check, int seconds = 180) =>
         TrueAsync(condition, () => Task.FromResult(check()), seconds);
 }

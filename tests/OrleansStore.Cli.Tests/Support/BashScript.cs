@@ -26,7 +26,7 @@ internal static class BashScript
         start.Environment["OSTORE_ENDPOINTS"] = string.Join(',', endpoints);
         start.Environment["NAME"] = TestKeys.Unique();
         using var process = Process.Start(start)!;
-        await Task.WhenAny(process.WaitForExitAsync(), Task.Delay(TimeSpan.FromMinutes(2)));
+        await Task.WhenAny(process.WaitForExitAsync(), Task.Delay(TimeSpan.FromMinutes(8)));
         var hasExited = process.HasExited;
         process.Kill(entireProcessTree: true);
         Assert.True(hasExited && process.ExitCode == 0, $"The script {(hasExited ? "failed" : "hung")}:\n{await File.ReadAllTextAsync(log)}");

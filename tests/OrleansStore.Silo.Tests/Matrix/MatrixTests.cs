@@ -1,6 +1,8 @@
 namespace OrleansStore.Silo.Tests.Matrix;
 
 /// <summary>Crosses every kind of stored data with every mechanism that acts on all data.</summary>
+/// <remarks>The fronts have fixed timeouts of a few seconds, so no other test may share the process.</remarks>
+[CollectionDefinition(nameof(MatrixTests), DisableParallelization = true), Collection(nameof(MatrixTests))]
 public sealed class MatrixTests
 {
     // An x means that the mechanism applies. A capital letter names the reason why it does not, and the test then asserts that it does not.
