@@ -16,15 +16,30 @@ internal sealed record FileDescription
     /// <summary>The attributes, unless the body or the commit supplies them.</summary>
     public ProtocolAttributes Attributes { get; init; } = ProtocolAttributes.None;
 
+    public static FileDescription Of(StoreFileInfo file) => new() { ContentType = file.ContentType, Metadata = file.Metadata, Attributes = file.Attributes };
+
+    /// <summary>Returns the bytes that count towards <see cref="FileLimits.MaxAttributeBytes"/>.</summary>
+    public static int LengthOf(ProtocolAttributes attributes)
+    {
+        var utf8 = Encoding.UTF8;
+        return utf8.GetByteCount(attributes.EntityTag) + utf8.GetByteCount(attributes.Checksum)
+            + attributes.Headers.Sum(header => utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
+    }
+
     /// <exception cref="StoreException">The attributes are too long.</exception>
     public static ProtocolAttributes Checked(ProtocolAttributes attributes)
     {
-        var utf8 = Encoding.UTF8;
-        var length = utf8.GetByteCount(attributes.EntityTag) + utf8.GetByteCount(attributes.Checksum)
-            + attributes.Headers.Sum(header => utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
+        var length = LengthOf(attributes);
         return length <= FileLimits.MaxAttributeBytes
             ? attributes
             : throw new StoreException(ErrorCode.BadRequest, $"The stored headers have {length} bytes; at most {FileLimits.MaxAttributeBytes} are allowed.");
+    }
+
+    /// <summary>Returns this description with one stored header replaced, or removed if the value is null.</summary>
+    public FileDescription WithHeader(string name, string? value)
+    {
+        var others = Attributes.Headers.Where(header => header.Key != name);
+        return this with { Attributes = Attributes with { Headers = (value is null ? others : others.Append(new(name, value))).ToDictionary() } };
     }
 
     /// <summary>Returns a file with this description.</summary>

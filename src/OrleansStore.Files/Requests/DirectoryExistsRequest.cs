@@ -7,13 +7,13 @@ namespace OrleansStore.Files.Requests;
 /// <summary>Finds out whether a directory has a marker or a file. It needs the right read on only one path in the directory.</summary>
 /// <param name="directory">The path of the directory, with the delimiter at its end.</param>
 /// <param name="entry">The rest of a path in it, which need not exist; empty for the marker.</param>
-internal sealed class DirectoryExistsRequest(string directory, string entry) : FileRequest<bool>
+internal sealed class DirectoryExistsRequest(string directory, string entry) : PublishableRequest<bool>
 {
     private StoreKey _entry;
 
     public override string OperationName => "directory-exists";
 
-    public override void RequireAccess(AccessCheck access) => access.File(StoreAction.Read, _entry);
+    protected override void RequireRead(AccessCheck access) => access.File(StoreAction.Read, _entry);
 
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ namespace OrleansStore.Files.Requests;
 
 /// <summary>Reads one page of files in the byte order of their paths. It needs the right read on the whole prefix.</summary>
 /// <param name="prefix">Only paths that begin with this text.</param>
-internal sealed class ListFilesRequest(string prefix) : FileRequest<FilePage>
+internal sealed class ListFilesRequest(string prefix) : PublishableRequest<FilePage>
 {
     private byte[] _prefix = [];
 
@@ -25,7 +25,7 @@ internal sealed class ListFilesRequest(string prefix) : FileRequest<FilePage>
 
     public override string OperationName => "file-list";
 
-    public override void RequireAccess(AccessCheck access) => access.At(Consistency).Files(StoreAction.Scan, _prefix);
+    protected override void RequireRead(AccessCheck access) => access.At(Consistency).Files(StoreAction.Scan, _prefix);
 
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {

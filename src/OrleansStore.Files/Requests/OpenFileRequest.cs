@@ -9,7 +9,7 @@ namespace OrleansStore.Files.Requests;
 /// <param name="consistency">The read level of the name.</param>
 /// <param name="version">An exact version, which is read linearizably or fails with <see cref="ErrorCode.Compacted"/>; null for the present one.</param>
 internal sealed class OpenFileRequest(string path, ReadConsistency consistency = ReadConsistency.Linearizable, Revision? version = null)
-    : FileRequest<OpenedFile?>
+    : PublishableRequest<OpenedFile?>
 {
     private StoreKey _name;
 
@@ -18,7 +18,7 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
 
     public override string OperationName => "file-read";
 
-    public override void RequireAccess(AccessCheck access) => access.At(consistency).File(StoreAction.Read, _name);
+    protected override void RequireRead(AccessCheck access) => access.At(consistency).File(StoreAction.Read, _name);
 
     public override string StatusOf(OpenedFile? result) => result is null ? nameof(ReadStatus.NotFound) : nameof(ReadStatus.Found);
 

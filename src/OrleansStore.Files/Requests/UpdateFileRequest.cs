@@ -10,6 +10,9 @@ namespace OrleansStore.Files.Requests;
 /// <param name="terms">The conditions.</param>
 internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDescription> describe, FileTerms terms) : NameRequest(terms)
 {
+    /// <summary>Whether the file keeps its time of modification.</summary>
+    public bool KeepsTime { get; init; }
+
     public override string OperationName => "file-update";
 
     public override void RequireAccess(AccessCheck access)
@@ -29,7 +32,7 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
         {
             var name = await commit.ReadAsync(plan, cancellationToken) ?? throw NameCommit.NotFound();
             var former = FileRecordLayout.Decode(name);
-            var file = describe(former).ApplyTo(former) with { Modified = scope.Now };
+            var file = describe(former).ApplyTo(former) with { Modified = KeepsTime ? former.Modified : scope.Now };
             return NameChange.Continue(name, file, FileRecordLayout.TailOf(name.Value).Span, Terms).KeepingContent();
         }
     }

@@ -11,16 +11,20 @@ internal static class SiloDifferences
 {
     // Machines of one type report slightly different amounts of memory.
     private const double MinMemoryShare = 0.9;
+    private const string Encryption = "Encryption at rest";
 
     public static bool IsDifference(ReadinessReason reason) =>
         reason.Code is ReadinessCodes.ProtectionDiffers or ReadinessCodes.ReleaseDiffers or ReadinessCodes.MemoryDiffers;
+
+    /// <summary>Whether a warning says that only some processes encrypt at rest.</summary>
+    public static bool IsAboutEncryption(ReadinessReason reason) => IsDifference(reason) && reason.Text.StartsWith(Encryption, StringComparison.Ordinal);
 
     /// <summary>Returns a warning for each property on which the processes disagree.</summary>
     public static ImmutableArray<ReadinessReason> Find(IReadOnlyList<SiloReport> reports)
     {
         var warnings = ImmutableArray.CreateBuilder<ReadinessReason>();
         CompareSwitch(
-            "Encryption at rest", static own => own.Encryption != EncryptionState.Off,
+            Encryption, static own => own.Encryption != EncryptionState.Off,
             "A datacenter without it stores plaintext. Restart it with --encryption-key-file or --encryption-key-command.");
         CompareSwitch("Encryption of backups", static own => own.EncryptsBackups, "Start every process with the same --backup-key-file.");
         CompareSwitch("TLS for clients", static own => own.Tls, "Start every process with --http-certificate and --http-key.");
