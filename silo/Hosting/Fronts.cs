@@ -25,7 +25,7 @@ internal static class Fronts
 
         if (settings.S3 is { } s3)
         {
-            var options = new S3Options(s3.RootKey, limits) { Domains = s3.Domains };
+            var options = new S3Options(s3.RootKey, limits) { Domains = s3.Domains, PublicBuckets = s3.PublicBuckets, IsEncrypted = settings.Encryption.IsOn };
             yield return new Front("S3", s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, options, time));
         }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansStore.Placement;
 using OrleansStore.S3.Authentication;
+using OrleansStore.S3.Targets;
 
 namespace OrleansStore.Silo.Settings;
 
@@ -9,12 +10,13 @@ internal static class S3Binder
 {
     private const int MaxKeyLength = 128;
     private const int MaxDomains = 64;
+    private const int MaxPublicBuckets = 256;
 
     /// <summary>Gives each datacenter an S3 front if <c>--s3</c> is set. They listen on adjacent ports.</summary>
     public static List<DatacenterSettings> Bind(RawSettings raw, List<DatacenterSettings> datacenters)
     {
-        var (key, domains) = (ReadKey(raw), ReadDomains(raw));
-        return FrontPorts.Bind(raw, SettingDefinitions.S3, datacenters, (each, address) => each with { S3 = new(address, key, domains) });
+        var (key, domains, buckets) = (ReadKey(raw), ReadDomains(raw), ReadPublicBuckets(raw));
+        return FrontPorts.Bind(raw, SettingDefinitions.S3, datacenters, (each, address) => each with { S3 = new(address, key, domains, buckets) });
     }
 
     private static string[] ReadDomains(RawSettings raw)
@@ -28,6 +30,23 @@ internal static class S3Binder
         if (names.Length > MaxDomains || !names.All(static name => Ascii.IsValid(name) && Uri.CheckHostName(name) == UriHostNameType.Dns))
         {
             raw.Errors.Add($"{value.Source} is not valid: it must list up to {MaxDomains} host names such as s3.example.com, without a scheme, port or '*'.");
+        }
+
+        return names;
+    }
+
+    private static string[] ReadPublicBuckets(RawSettings raw)
+    {
+        if (FindDependent(raw, SettingDefinitions.S3PublicBuckets) is not { } value)
+        {
+            return [];
+        }
+
+        // A prefix is valid if letters can complete it to a name.
+        var names = value.Text.Split(',', StringSplitOptions.TrimEntries);
+        if (names.Length > MaxPublicBuckets || !names.All(static name => ObjectName.IsValidBucket(name is [.. var prefix, '*'] ? prefix + "abc" : name)))
+        {
+            raw.Errors.Add($"{value.Source} is not valid: it must list up to {MaxPublicBuckets} bucket names or prefixes, such as photos,site-*.");
         }
 
         return names;

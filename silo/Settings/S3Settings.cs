@@ -7,4 +7,5 @@ namespace OrleansStore.Silo.Settings;
 /// <param name="Address">Where it listens.</param>
 /// <param name="RootKey">The key that has all rights; null if only the keys of users are accepted.</param>
 /// <param name="Domains">The host names of the server.</param>
-internal sealed record S3Settings(IPEndPoint Address, S3RootKey? RootKey, IReadOnlyList<string> Domains);
+/// <param name="PublicBuckets">The names and prefixes of the buckets that may be public.</param>
+internal sealed record S3Settings(IPEndPoint Address, S3RootKey? RootKey, IReadOnlyList<string> Domains, IReadOnlyList<string> PublicBuckets);

@@ -34,6 +34,8 @@ internal static class SettingDefinitions
         "S3Key",
         "ID:SECRET[:KEYSPACE]",
         "An S3 key with all rights in one keyspace. Other users can see flags, so prefer ORLEANSSTORE__S3KEY or a settings file. Default: none.");
+    public static readonly SettingDefinition S3PublicBuckets = new(
+        "S3PublicBuckets", "NAME,…", "The S3 buckets that an ACL or a policy may make readable without a key. NAME* is a prefix. Default: none.");
     public static readonly SettingDefinition Consul = new(
         "Consul", "ADDRESS:PORT", "Serve the HTTP API of Consul at this address. With three datacenters, the first of three ports. Default: off.");
     public static readonly SettingDefinition ConsulDns = new(
@@ -166,7 +168,7 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority, HttpRequireClientCertificate,
-        InsecureHttp, S3, S3Domain, S3Key, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
+        InsecureHttp, S3, S3Domain, S3Key, S3PublicBuckets, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,

@@ -1,13 +1,19 @@
+using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Fronts;
+using OrleansStore.Placement;
 using OrleansStore.S3.Authentication;
+using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Buckets;
+using OrleansStore.S3.Cors;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Objects;
+using OrleansStore.S3.Policies;
 using OrleansStore.S3.Signatures;
 using OrleansStore.S3.Targets;
 using OrleansStore.S3.Xml;
@@ -27,12 +33,14 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     private readonly S3Authenticator _authenticator;
     private readonly S3Domains _domains;
     private readonly AddressingGuard _addressing;
+    private readonly StoreEncryption _encryption;
 
     public S3Front(IStoreService store, S3Options options, TimeProvider time, ILogger logger)
         : base("S3")
     {
         (_facade, _options) = (new FacadeContext(store, options.Limits, time, logger), options);
         (_domains, _addressing) = (new S3Domains(options.Domains), new AddressingGuard(time));
+        _encryption = new StoreEncryption(store, options.IsEncrypted, time);
         _metrics = new S3Metrics(store.Datacenter, CountInFlight);
         _authenticator = new S3Authenticator(store, options.RootKey, _facade.Failures, _metrics.Meter);
     }
@@ -40,7 +48,7 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     public Task HandleAsync(HttpContext http)
     {
         var request = new S3Request(http, _facade) { Timeout = _options.Timeout };
-        http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
+        WriteCommonHeaders(http);
         if (http.Request.Headers.Expect.Count > 0)
         {
             http.Response.OnStarting(() => CloseUnlessContinued(http, request.Entered));
@@ -56,7 +64,6 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         var http = exchange.Http;
         var hostBucket = _domains.BucketOf(S3Domains.HostOf(http));
         var target = exchange.Resource = S3Target.Parse(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget, hostBucket);
-        exchange.Signature = RequestSignature.Read(http.Request, target, _facade.Time.GetUtcNow());
         exchange.Action = S3Operations.Find(http.Request, target);
     }
 
@@ -64,12 +71,37 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
 
     protected override async ValueTask<bool> EnterAsync(S3Request exchange)
     {
+        if (exchange.Action == S3Operations.Preflight)
+        {
+            // Its URL and signature are those of the request that will follow.
+            exchange.Admit();
+            await exchange.Action.Handler(CreateExchange(exchange, _facade.Store));
+            return false;
+        }
+
+        // This comes first, so that a page can read why its signature is refused.
+        if (exchange.Headers.Origin.Count == 1)
+        {
+            exchange.Admit();
+            await CorsHandler.TryAllowAsync(CreateExchange(exchange, _facade.Store));
+            exchange.Leave();
+        }
+
+        await ReadSignatureAsync(exchange);
+        if (exchange.Signature is null && await TryEnterAsPublicAsync(exchange))
+        {
+            return true;
+        }
+
         var (operation, aborted) = (exchange.Action.AuditName, exchange.Http.RequestAborted);
         exchange.Caller = await _authenticator.AuthenticateAsync(exchange.Http, exchange.Signature, operation);
         var keyspace = exchange.Caller.Credential?.Keyspace;
         await _facade.Store.RequireEntryAsync(operation, keyspace, exchange.Context, aborted);
-        var store = keyspace is null ? _facade.Store : await _facade.Store.OpenKeyspaceAsync(keyspace, aborted);
-        exchange.Entered = new S3Exchange(exchange, exchange.Resource!, store, exchange.Context, _facade.Time) { Chunks = exchange.Signature?.Chunks };
+        if (exchange.Signature is null || !await TryEnterAsPublicAsync(exchange))
+        {
+            exchange.Entered = CreateExchange(exchange, keyspace is null ? _facade.Store : await _facade.Store.OpenKeyspaceAsync(keyspace, aborted));
+        }
+
         return true;
     }
 
@@ -78,7 +110,18 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         await using var entered = exchange.Entered!;
         UnsupportedFeatures.Refuse(exchange.Action, entered);
         exchange.Admit();
-        await _addressing.CheckAsync(entered, exchange.Caller!.Credential?.Keyspace);
+
+        // The guard reveals which buckets exist, so it is not for unknown callers.
+        if (exchange.Caller is { } caller)
+        {
+            await _addressing.CheckAsync(entered, caller.Credential?.Keyspace);
+        }
+
+        if ((entered.Name.Key.Length > 0 || entered.Form is not null) && _encryption.IsOn)
+        {
+            exchange.Response.Headers[StoreEncryption.Header] = StoreEncryption.Algorithm;
+        }
+
         await exchange.Action.Handler(entered);
     }
 
@@ -109,7 +152,7 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         if (!http.Response.HasStarted)
         {
             http.Response.Clear();
-            http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
+            WriteCommonHeaders(http);
         }
 
         await XmlAnswer.SendAsync(exchange, failure.Error.Status, S3Xml.Error(failure, exchange.Resource?.RawPath, http.TraceIdentifier));
@@ -123,6 +166,63 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
 
     protected override void Count(S3Request exchange, int status) =>
         _metrics.End(exchange.Action.Name, exchange.FailureStatus ?? status, exchange.Elapsed, exchange.Entered);
+
+    private async ValueTask ReadSignatureAsync(S3Request exchange)
+    {
+        var (request, target) = (exchange.Http.Request, exchange.Resource!);
+        exchange.Signature = RequestSignature.Read(request, target, _facade.Time.GetUtcNow());
+        if (exchange.Action != S3Operations.PostObject)
+        {
+            // A presigned URL has now become headers, which may select a copy.
+            exchange.Action = S3Operations.Find(request, target);
+        }
+        else if (exchange.Signature is not null)
+        {
+            // The signature of a form is in its fields.
+            exchange.Action = S3Operation.Unknown;
+        }
+        else
+        {
+            exchange.Form = await PostedForm.ReadAsync(request, _facade.Time);
+            exchange.Signature = FormSignature.Read(exchange.Form.Fields);
+        }
+    }
+
+    /// <summary>Lets a caller without rights on the bucket enter for a read that everyone may make.</summary>
+    private async ValueTask<bool> TryEnterAsPublicAsync(S3Request exchange)
+    {
+        // With replaced headers, a link could present any public file as a web page.
+        if (exchange.Action.PublicAction is not { } action || !IsPublishable(exchange)
+            || exchange.Caller?.Grants.Covers(Keyspace.DefaultName, KeyRights.Read, Encoding.UTF8.GetBytes(exchange.Resource!.Object.Directory)) == true
+            || ObjectHeaders.OverrideParameters.Any(name => exchange.Resource![name] is not null))
+        {
+            return false;
+        }
+
+        exchange.Admit();
+        var visitor = CreateExchange(exchange, _facade.Store);
+        visitor.Publication = await PublicReads.FindAsync(visitor, action);
+        exchange.Leave();
+        exchange.Entered = visitor.IsPublic ? visitor : null;
+        return visitor.IsPublic;
+    }
+
+    private S3Exchange CreateExchange(S3Request exchange, IStoreService store) => new(exchange, exchange.Resource!, store, exchange.Context, _facade.Time)
+    {
+        Chunks = exchange.Signature?.Chunks,
+        Form = exchange.Form,
+        Encryption = _encryption,
+        IsInDefaultKeyspace = IsInDefaultKeyspace(exchange),
+        IsPublishable = IsPublishable(exchange),
+    };
+
+    private bool IsPublishable(S3Request exchange) => IsInDefaultKeyspace(exchange) && _options.MayPublish(exchange.Resource!.Object.Bucket);
+
+    private static bool IsInDefaultKeyspace(S3Request exchange) => exchange.Caller?.Credential?.Keyspace is null or Keyspace.DefaultName;
+
+    // A response without CORS headers varies too: a cache must not give it to a page that needs them.
+    private static void WriteCommonHeaders(HttpContext http) =>
+        (http.Response.Headers[RequestIdHeader], http.Response.Headers.Vary) = (http.TraceIdentifier, "Origin");
 
     // Kestrel sends no "100 Continue" for an empty or unread body. After that, boto3 misreads the next response on the connection and hangs.
     private static Task CloseUnlessContinued(HttpContext http, S3Exchange? exchange)

@@ -1,8 +1,14 @@
 using Microsoft.AspNetCore.Http;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Buckets;
+using OrleansStore.S3.Configuration;
 using OrleansStore.S3.Copies;
+using OrleansStore.S3.Cors;
+using OrleansStore.S3.Forms;
 using OrleansStore.S3.Listings;
 using OrleansStore.S3.Objects;
+using OrleansStore.S3.Policies;
+using OrleansStore.S3.Tags;
 using OrleansStore.S3.Targets;
 using OrleansStore.S3.Uploads;
 
@@ -13,6 +19,10 @@ internal static class S3Operations
 {
     private static readonly string[] ListParameters = ["prefix", "delimiter", "encoding-type"];
     private static readonly string[] ReadParameters = ["partNumber", "versionId", .. ObjectHeaders.OverrideParameters];
+    private static readonly string[] CreationHeaders = [CannedAcl.Header, TagSet.Header];
+
+    public static readonly S3Operation Preflight = new(nameof(Preflight), CorsHandler.PreflightAsync);
+    public static readonly S3Operation PostObject = new(nameof(PostObject), FormHandler.PostAsync) { Headers = CreationHeaders };
 
     private static readonly S3Operation ListBuckets = new(nameof(ListBuckets), BucketHandler.ListAsync, "prefix", "max-buckets", "continuation-token");
 
@@ -20,35 +30,50 @@ internal static class S3Operations
     private static readonly Row[] BucketRows =
     [
         new("GET", "list-type", new(
-            "ListObjectsV2", ListingHandler.ListV2Async, [.. ListParameters, "list-type", "max-keys", "continuation-token", "start-after", "fetch-owner"])),
+            "ListObjectsV2", ListingHandler.ListV2Async, [.. ListParameters, "list-type", "max-keys", "continuation-token", "start-after", "fetch-owner"])
+        {
+            PublicAction = ReadPolicy.ListBucket,
+        }),
         new("GET", "versions", new(
             "ListObjectVersions", ListingHandler.ListVersionsAsync, [.. ListParameters, "versions", "max-keys", "key-marker", "version-id-marker"])),
         new("GET", "uploads", new(
             "ListMultipartUploads", UploadListing.ListUploadsAsync, [.. ListParameters, "uploads", "max-uploads", "key-marker", "upload-id-marker"])),
-        new("GET", "location", new("GetBucketLocation", BucketHandler.GetLocationAsync, "location")),
+        new("GET", "location", new("GetBucketLocation", BucketHandler.GetLocationAsync, "location") { PublicAction = ReadPolicy.GetBucketLocation }),
         new("GET", "versioning", new("GetBucketVersioning", BucketHandler.GetVersioningAsync, "versioning")),
         new("GET", "acl", new("GetBucketAcl", BucketHandler.GetAclAsync, "acl")),
-        new("GET", "", new("ListObjects", ListingHandler.ListAsync, [.. ListParameters, "max-keys", "marker"])),
-        new("HEAD", "", new("HeadBucket", BucketHandler.HeadAsync)),
-        new("PUT", "", new("CreateBucket", BucketHandler.CreateAsync)),
+        new("PUT", "acl", new("PutBucketAcl", BucketHandler.PutAclAsync, "acl") { Headers = [CannedAcl.Header] }),
+        new("GET", "policy", new("GetBucketPolicy", PolicyHandler.GetAsync, "policy")),
+        new("PUT", "policy", new("PutBucketPolicy", PolicyHandler.PutAsync, "policy")),
+        new("DELETE", "policy", new("DeleteBucketPolicy", PolicyHandler.DeleteAsync, "policy")),
+        .. RowsOf("cors", "BucketCors", XmlSetting.Cors),
+        .. RowsOf("encryption", "BucketEncryption", XmlSetting.Encryption),
+        .. RowsOf("lifecycle", "BucketLifecycle", XmlSetting.Lifecycle),
+        .. RowsOf("tagging", "BucketTagging", XmlSetting.Tagging),
+        new("GET", "", new("ListObjects", ListingHandler.ListAsync, [.. ListParameters, "max-keys", "marker"]) { PublicAction = ReadPolicy.ListBucket }),
+        new("HEAD", "", new("HeadBucket", BucketHandler.HeadAsync) { PublicAction = ReadPolicy.ListBucket }),
+        new("PUT", "", new("CreateBucket", BucketHandler.CreateAsync) { Headers = [CannedAcl.Header] }),
         new("DELETE", "", new("DeleteBucket", BucketHandler.DeleteAsync)),
         new("POST", "delete", new("DeleteObjects", DeleteHandler.DeleteManyAsync, "delete")),
+        new("POST", "", PostObject),
     ];
 
     private static readonly Row[] ObjectRows =
     [
         new("GET", "uploadId", new("ListParts", UploadListing.ListPartsAsync, "uploadId", "max-parts", "part-number-marker")),
-        new("GET", "tagging", new("GetObjectTagging", DescriptionHandler.GetTaggingAsync, "tagging", "versionId")),
-        new("GET", "acl", new("GetObjectAcl", DescriptionHandler.GetAclAsync, "acl", "versionId")),
+        new("GET", "tagging", new("GetObjectTagging", LabelHandler.GetTaggingAsync, "tagging", "versionId")),
+        new("GET", "acl", new("GetObjectAcl", LabelHandler.GetAclAsync, "acl", "versionId")),
         new("GET", "attributes", new("GetObjectAttributes", DescriptionHandler.GetAttributesAsync, "attributes", "versionId")),
-        new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters)),
-        new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters)),
+        new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters) { PublicAction = ReadPolicy.GetObject }),
+        new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters) { PublicAction = ReadPolicy.GetObject }),
+        new("PUT", "tagging", new("PutObjectTagging", LabelHandler.PutTaggingAsync, "tagging", "versionId")),
+        new("PUT", "acl", new("PutObjectAcl", LabelHandler.PutAclAsync, "acl", "versionId") { Headers = [CannedAcl.Header] }),
         new("PUT", "uploadId", new("UploadPartCopy", CopyHandler.CopyPartAsync, "uploadId", "partNumber"), IsCopy: true),
         new("PUT", "uploadId", new("UploadPart", UploadHandler.PutPartAsync, "uploadId", "partNumber")),
-        new("PUT", "", new("CopyObject", CopyHandler.CopyAsync), IsCopy: true),
-        new("PUT", "", new("PutObject", PutHandler.PutAsync)),
-        new("POST", "uploads", new("CreateMultipartUpload", UploadHandler.CreateAsync, "uploads")),
+        new("PUT", "", new("CopyObject", CopyHandler.CopyAsync) { Headers = CreationHeaders }, IsCopy: true),
+        new("PUT", "", new("PutObject", PutHandler.PutAsync) { Headers = CreationHeaders }),
+        new("POST", "uploads", new("CreateMultipartUpload", UploadHandler.CreateAsync, "uploads") { Headers = CreationHeaders }),
         new("POST", "uploadId", new("CompleteMultipartUpload", UploadHandler.CompleteAsync, "uploadId")),
+        new("DELETE", "tagging", new("DeleteObjectTagging", LabelHandler.DeleteTaggingAsync, "tagging", "versionId")),
         new("DELETE", "uploadId", new("AbortMultipartUpload", UploadHandler.AbortAsync, "uploadId")),
         new("DELETE", "", new("DeleteObject", DeleteHandler.DeleteAsync, "versionId")),
     ];
@@ -56,6 +81,11 @@ internal static class S3Operations
     /// <summary>Selects an operation. <see cref="UnsupportedFeatures"/> then refuses a request that has other subresources.</summary>
     public static S3Operation Find(HttpRequest request, S3Target target)
     {
+        if (request.Method == "OPTIONS")
+        {
+            return Preflight;
+        }
+
         if (target.Object.Bucket.Length == 0)
         {
             return request.Method == "GET" && target.Object.Key.Length == 0 ? ListBuckets : S3Operation.Unknown;
@@ -72,6 +102,13 @@ internal static class S3Operations
 
         return S3Operation.Unknown;
     }
+
+    private static Row[] RowsOf(string selector, string subject, XmlSetting setting) =>
+    [
+        new("GET", selector, new("Get" + subject, setting.GetAsync, selector)),
+        new("PUT", selector, new("Put" + subject, setting.PutAsync, selector)),
+        new("DELETE", selector, new("Delete" + subject, setting.DeleteAsync, selector)),
+    ];
 
     private sealed record Row(string Method, string Selector, S3Operation Operation, bool IsCopy = false);
 }

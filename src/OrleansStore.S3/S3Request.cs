@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http;
+using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Signatures;
 using OrleansStore.S3.Targets;
@@ -12,6 +13,8 @@ internal sealed class S3Request(HttpContext http, FacadeContext facade) : Exchan
     public S3Target? Resource { get; set; }
 
     public RequestSignature? Signature { get; set; }
+
+    public PostedForm? Form { get; set; }
 
     public S3Operation Action { get; set; } = S3Operation.Unknown;
 

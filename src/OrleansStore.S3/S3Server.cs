@@ -4,7 +4,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Http.Hosting;
 using OrleansStore.Http.Listening;
+using OrleansStore.S3.Lifecycle;
 using OrleansStore.Service;
 
 namespace OrleansStore.S3;
@@ -33,6 +35,9 @@ internal static class S3Server
     {
         var front = new S3Front(store, options, time, app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.S3"));
         app.Lifetime.ApplicationStopped.Register(front.Dispose);
+        var work = AddressAnnouncement.CreateGroup(store, time);
+        app.Lifetime.ApplicationStarted.Register(() => new LifecycleSweeper(store, options.Timeout).Start(work));
+        app.Lifetime.ApplicationStopping.Register(work.Cancel);
         app.Run(front.HandleAsync);
     }
 }

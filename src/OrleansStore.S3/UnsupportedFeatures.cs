@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Http;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Checksums;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Objects;
+using OrleansStore.S3.Tags;
 
 namespace OrleansStore.S3;
 
@@ -33,21 +35,51 @@ internal static class UnsupportedFeatures
 
         foreach (var (name, value) in exchange.Headers)
         {
-            if (name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase) && !IsSupported(name.ToLowerInvariant(), value.ToString()))
+            if (name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase))
             {
-                // The value is left out, because it may be an encryption key.
-                throw S3Error.NotImplemented.With($"This server does not implement what the header {name} asks for. Nothing was changed.");
+                CheckHeader(operation, exchange, name.ToLowerInvariant(), value.ToString());
+            }
+        }
+
+        if (exchange.Form is { } form)
+        {
+            CheckHeader(operation, exchange, CannedAcl.Header, form.Fields["acl"].ToString());
+            if (exchange.Http.Request.Headers.Keys.FirstOrDefault(static name => name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase)) is { } header)
+            {
+                throw S3Error.InvalidRequest.With($"The policy of a form does not cover headers. Send {header} as a field.");
             }
         }
 
         ObjectLookup.RequireNullVersion(exchange.Target["versionId"]);
     }
 
-    private static bool IsSupported(string name, string value) => value.Length == 0 || name switch
+    private static void CheckHeader(S3Operation operation, S3Exchange exchange, string name, string value)
     {
-        "x-amz-acl" => value is "private" or "bucket-owner-full-control",
+        switch (name, value)
+        {
+            case (_, ""):
+            case (TagSet.Header, _) when operation.Headers.Contains(name):
+                break;
+            case (CannedAcl.Header, CannedAcl.PublicRead) when operation.Headers.Contains(name):
+                exchange.RequirePublishable();
+                break;
+            case (StoreEncryption.Header, _) when exchange.Request.Method is "GET" or "HEAD":
+                throw S3Error.InvalidArgument.With($"The header {name} is only for writes. A read needs none.");
+            case (StoreEncryption.Header, StoreEncryption.Algorithm):
+                exchange.Encryption.Require();
+                break;
+            case ("x-amz-object-ownership", "BucketOwnerEnforced") when exchange.IsPublishable:
+            case (_, _) when !IsSupported(name, value):
+                // The value is left out, because it may be an encryption key.
+                throw S3Error.NotImplemented.With($"This server does not implement what the header {name} asks for. Nothing was changed.");
+        }
+    }
+
+    private static bool IsSupported(string name, string value) => name switch
+    {
+        CannedAcl.Header => value is "private" or "bucket-owner-read" or "bucket-owner-full-control",
         "x-amz-storage-class" => value is "STANDARD",
-        "x-amz-tagging" => false,
+        TagSet.Header => false,
         "x-amz-bucket-object-lock-enabled" => value.Equals("false", StringComparison.OrdinalIgnoreCase),
         "x-amz-checksum-mode" or "x-amz-checksum-type" => true,
         "x-amz-checksum-algorithm" or "x-amz-sdk-checksum-algorithm" => ChecksumAlgorithm.Find(value) is not null,

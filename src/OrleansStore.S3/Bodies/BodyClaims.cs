@@ -13,6 +13,9 @@ internal sealed record BodyClaims
     /// <summary>The length without framing; null if it is not known in advance.</summary>
     public long? Length { get; init; }
 
+    /// <summary>The least and the greatest length that the policy of a form allows.</summary>
+    public (long Min, long Max) Sizes { get; init; } = (0, long.MaxValue);
+
     /// <summary>The decoded <c>Content-MD5</c>, if any.</summary>
     public byte[]? Md5 { get; init; }
 

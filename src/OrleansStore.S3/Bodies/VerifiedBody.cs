@@ -111,6 +111,12 @@ internal sealed class VerifiedBody(Payload payload, BodyClaims claims) : Stream
             throw S3Error.IncompleteBody.With($"The headers state {claims.Length} bytes, but {_received} arrived. Nothing was changed.");
         }
 
+        if (_received > claims.Sizes.Max || (piece.IsEmpty && _received < claims.Sizes.Min))
+        {
+            throw (piece.IsEmpty ? S3Error.EntityTooSmall : S3Error.EntityTooLarge).With(
+                $"The policy of the form allows a file of {claims.Sizes.Min} to {claims.Sizes.Max} bytes. Nothing was changed.");
+        }
+
         if (piece.IsEmpty)
         {
             await Precondition;

@@ -88,7 +88,7 @@ internal sealed class WireReader(PipeReader pipe, TimeProvider time) : IDisposab
 
             return result;
         }
-        catch (IOException exception)
+        catch (Exception exception) when (exception is IOException or InvalidDataException)
         {
             throw S3Error.IncompleteBody.With($"The body could not be read, so nothing was changed. {exception.Message}");
         }

@@ -1,9 +1,9 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
-using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Uploads;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
@@ -12,7 +12,7 @@ using static OrleansStore.S3.Xml.S3Xml;
 
 namespace OrleansStore.S3.Buckets;
 
-/// <summary>Lists, creates and deletes buckets, and gives the fixed answers about their settings.</summary>
+/// <summary>Lists, creates and deletes buckets, and serves their ACLs and fixed settings.</summary>
 internal static class BucketHandler
 {
     private const int MaxBuckets = 10_000;
@@ -57,14 +57,13 @@ internal static class BucketHandler
                 "a letter or digit.");
         }
 
-        try
+        await BucketSettings.CreateMarkerAsync(exchange);
+
+        // Some clients create their bucket before every upload, so a request without an ACL leaves the present one.
+        if (!string.IsNullOrEmpty(exchange.Headers[CannedAcl.Header]) && CannedAcl.Of(exchange.Headers) is var acl
+            && acl != (await BucketSettings.ReadAsync(exchange)).GetValueOrDefault(CannedAcl.Header))
         {
-            var empty = new FileBody(Stream.Null) { Length = 0 };
-            await exchange.ExecuteAsync(new PutFileRequest(name.Directory, empty, FileDescription.None, new FileTerms { MustNotExist = true }));
-        }
-        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed)
-        {
-            // The bucket exists. S3 reports success to its owner in the region us-east-1.
+            await BucketSettings.WriteAsync(exchange, CannedAcl.Header, acl);
         }
 
         exchange.Response.Headers.Location = "/" + UriText.Encode(name.Bucket);
@@ -97,7 +96,11 @@ internal static class BucketHandler
 
     public static Task GetVersioningAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, Element("VersioningConfiguration"));
 
-    public static Task GetAclAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, exchange.PrivateAcl());
+    public static async Task GetAclAsync(S3Exchange exchange) =>
+        await exchange.AnswerAsync(CannedAcl.Describe(exchange, await BucketSettings.ReadAsync(exchange)));
+
+    public static async Task PutAclAsync(S3Exchange exchange) =>
+        await BucketSettings.WriteAsync(exchange, CannedAcl.Header, await CannedAcl.ReadAsync(exchange));
 
     private static async Task AnswerIfExistsAsync(S3Exchange exchange, XElement document)
     {

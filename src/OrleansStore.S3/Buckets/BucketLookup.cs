@@ -12,7 +12,7 @@ internal static class BucketLookup
     /// <param name="name">The bucket, and a key or prefix in it that the caller may read.</param>
     public static async Task RequireBucketAsync(this S3Exchange exchange, ObjectName name)
     {
-        if (!await exchange.ExecuteAsync(new DirectoryExistsRequest(name.Directory, name.Key)))
+        if (!await exchange.ExecuteAsync(new DirectoryExistsRequest(name.Directory, name.Key) { IsPublic = exchange.IsPublic }))
         {
             throw Missing(name);
         }

@@ -1,10 +1,12 @@
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Checksums;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Objects;
+using OrleansStore.S3.Tags;
 using OrleansStore.S3.Targets;
 using OrleansStore.S3.Uploads;
 using static OrleansStore.S3.Xml.S3Xml;
@@ -14,17 +16,21 @@ namespace OrleansStore.S3.Copies;
 /// <summary>Writes an object or a part with the bytes of another object.</summary>
 internal static class CopyHandler
 {
+    private const string TaggingDirective = "x-amz-tagging-directive";
+
     public static async Task CopyAsync(S3Exchange exchange)
     {
         var (source, algorithm) = (CopySource.NameOf(exchange.Headers), ChecksumAlgorithm.Find(exchange.Headers[UploadChecksum.AlgorithmHeader].ToString()));
-        var replacement = (string?)exchange.Headers["x-amz-metadata-directive"] switch
+        var replacement = Replaces(exchange, "x-amz-metadata-directive") ? ObjectHeaders.Read(exchange.Headers) : null;
+        if (!Replaces(exchange, TaggingDirective) && !string.IsNullOrEmpty(exchange.Headers[TagSet.Header]))
         {
-            null or "COPY" => null,
-            "REPLACE" => ObjectHeaders.Read(exchange.Headers),
-            var other => throw S3Error.InvalidArgument.With($"The header x-amz-metadata-directive is '{other}', but it must be COPY or REPLACE."),
-        };
+            throw S3Error.InvalidRequest.With($"A copy with the header {TagSet.Header} needs {TaggingDirective}: REPLACE.");
+        }
+
         await exchange.RequireBucketAsync(exchange.Name);
-        var result = source == exchange.Name && algorithm is null
+
+        // A request for encryption writes the bytes again, because they may be older than the master key.
+        var result = source == exchange.Name && algorithm is null && string.IsNullOrEmpty(exchange.Headers[StoreEncryption.Header])
             ? await UpdateAsync(exchange, replacement)
             : await WriteAsync(exchange, source, replacement, algorithm);
         await exchange.AnswerAsync(
@@ -47,7 +53,7 @@ internal static class CopyHandler
         using var source = await exchange.OpenAsync(name);
         var (file, terms) = (source.Info, Conditions.Of(exchange.Headers).ToTerms());
         Conditions.OfCopySource(exchange.Headers).Require(file);
-        var description = replacement ?? DescriptionOf(file);
+        var description = DescribeCopy(exchange, file, replacement);
         return await CopySource.TransferAsync(exchange, source, (0, file.Size), algorithm ?? ObjectAttributes.ChecksumOf(file.Attributes)?.Algorithm, body =>
             exchange.ExecuteAsync(
                 new PutFileRequest(exchange.Name.Path, body.ToFileBody(description.Attributes) with { Crc32C = file.Crc32C }, description, terms)));
@@ -56,7 +62,7 @@ internal static class CopyHandler
     /// <summary>Copies an object onto itself, which keeps its bytes and so its ETag. This is how rclone sets the time of a file.</summary>
     private static ValueTask<FileWriteResult> UpdateAsync(S3Exchange exchange, FileDescription? replacement)
     {
-        if (replacement is null && !exchange.Headers.ContainsKey("x-amz-storage-class"))
+        if (replacement is null && !Replaces(exchange, TaggingDirective) && !exchange.Headers.ContainsKey("x-amz-storage-class"))
         {
             throw S3Error.InvalidRequest.With("This copy of an object onto itself would change nothing. Send x-amz-metadata-directive: REPLACE.");
         }
@@ -66,12 +72,24 @@ internal static class CopyHandler
         FileDescription Describe(StoreFileInfo file)
         {
             Conditions.OfCopySource(exchange.Headers).Require(file);
-            var description = replacement ?? DescriptionOf(file);
+            var description = DescribeCopy(exchange, file, replacement);
             var attributes = file.Attributes with { EntityTag = ObjectAttributes.TagOf(file), Headers = description.Attributes.Headers };
             return description with { Attributes = attributes };
         }
     }
 
-    private static FileDescription DescriptionOf(StoreFileInfo file) =>
-        new() { ContentType = file.ContentType, Metadata = file.Metadata, Attributes = file.Attributes };
+    // A copy never inherits the ACL of its source.
+    private static FileDescription DescribeCopy(S3Exchange exchange, StoreFileInfo source, FileDescription? replacement)
+    {
+        var tags = Replaces(exchange, TaggingDirective) ? TagSet.Parse(exchange.Headers[TagSet.Header].ToString()) : TagSet.Of(source);
+        var description = replacement ?? FileDescription.Of(source);
+        return description.WithHeader(TagSet.Header, tags.Format()).WithHeader(CannedAcl.Header, CannedAcl.Of(exchange.Headers));
+    }
+
+    private static bool Replaces(S3Exchange exchange, string directive) => (string?)exchange.Headers[directive] switch
+    {
+        null or "COPY" => false,
+        "REPLACE" => true,
+        var other => throw S3Error.InvalidArgument.With($"The header {directive} is '{other}', but it must be COPY or REPLACE."),
+    };
 }

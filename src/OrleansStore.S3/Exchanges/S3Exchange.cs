@@ -32,7 +32,8 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
 
     public ObjectName Name => target.Object;
 
-    public IHeaderDictionary Headers => Http.Request.Headers;
+    /// <summary>The headers of the request, or the fields of its form.</summary>
+    public IHeaderDictionary Headers => Form?.Fields ?? Http.Request.Headers;
 
     public HttpResponse Response => Http.Response;
 
@@ -45,11 +46,30 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
     /// <summary>Verifies the chunks of the body; null unless the request has a signature of version 4.</summary>
     public ChunkSignatures? Chunks { get; init; }
 
+    /// <summary>The form of a PostObject request; null for other operations.</summary>
+    public PostedForm? Form { get; init; }
+
+    public required StoreEncryption Encryption { get; init; }
+
+    /// <summary>Whether the bucket is in the keyspace that requests without a key see.</summary>
+    public bool IsInDefaultKeyspace { get; init; }
+
+    /// <summary>Whether the operator allows the bucket and its objects to be public.</summary>
+    public bool IsPublishable { get; init; }
+
+    public Publication Publication { get; set; }
+
+    /// <summary>Whether the request is a read that everyone may make.</summary>
+    public bool IsPublic => Publication != Publication.None;
+
     /// <summary>Whether the server has had a reason to send <c>100 Continue</c>.</summary>
-    public bool HasAskedForBody => _body is { IsStarted: true } && Headers.ContentLength != 0;
+    public bool HasAskedForBody => Form is not null || (_body is { IsStarted: true } && Headers.ContentLength != 0);
 
     /// <summary>The bytes of the request's body that were read, without their framing.</summary>
-    public long ReceivedBytes => _body?.Position ?? 0;
+    public long ReceivedBytes => _body?.Position ?? FormBytes;
+
+    /// <summary>The size of the file that was stored from the <see cref="Form"/>.</summary>
+    public long FormBytes { get; set; }
 
     /// <summary>The bytes of an object that were sent.</summary>
     public long SentBytes { get; set; }
@@ -69,6 +89,9 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
     public Task<XElement?> ReadXmlAsync(string root, BodyClaims claims) =>
         S3Xml.ReadAsync(OpenBody(claims), root, Aborted, reserve: bytes => request.Answer.Cover(bytes, mayRefuse: true));
 
+    public async Task<XElement> RequireXmlAsync(string root) =>
+        await ReadXmlAsync(root, BodyClaims.Read(Headers)) ?? throw S3Error.MalformedXml.With($"The request needs a body with the element {root}.");
+
     /// <summary>Creates the element that names the owner of something. Objects have no owners here, so it names the caller.</summary>
     public XElement Owner(string element = "Owner")
     {
@@ -76,14 +99,13 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
         return S3Xml.Element(element, S3Xml.Element("ID", name), S3Xml.Element("DisplayName", name));
     }
 
-    /// <summary>Creates the only ACL that buckets and objects have: full control for the <see cref="Owner"/>.</summary>
-    public XElement PrivateAcl()
+    public void RequirePublishable()
     {
-        XNamespace schema = "http://www.w3.org/2001/XMLSchema-instance";
-        var grantee = Owner("Grantee");
-        grantee.Add(new XAttribute(XNamespace.Xmlns + "xsi", schema), new XAttribute(schema + "type", "CanonicalUser"));
-        var grant = S3Xml.Element("Grant", grantee, S3Xml.Element("Permission", "FULL_CONTROL"));
-        return S3Xml.Element("AccessControlPolicy", Owner(), S3Xml.Element("AccessControlList", grant));
+        if (!IsPublishable)
+        {
+            throw S3Error.AccessDenied.With(
+                $"The bucket '{Name.Bucket}' must not be public. An operator can allow that in the keyspace 'default' with --s3-public-buckets.");
+        }
     }
 
     public Task AnswerAsync(XElement document) => XmlAnswer.SendAsync(request, StatusCodes.Status200OK, document);

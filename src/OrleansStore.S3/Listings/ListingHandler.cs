@@ -78,7 +78,13 @@ internal static class ListingHandler
     private static async Task<FilePage> ReadAsync(S3Exchange exchange, ListQuery query, string after)
     {
         // Even the first page begins after a path, which leaves out the marker of the bucket.
-        var request = new ListFilesRequest(query.PathOf(query.Prefix)) { Delimiter = query.Delimiter, After = query.PathOf(after), Limit = query.Limit };
+        var request = new ListFilesRequest(query.PathOf(query.Prefix))
+        {
+            Delimiter = query.Delimiter,
+            After = query.PathOf(after),
+            Limit = query.Limit,
+            IsPublic = exchange.IsPublic,
+        };
         var page = query.Limit == 0 ? new FilePage([], [], Next: null) : await exchange.ExecuteAsync(request);
         if (page.Items.IsEmpty && page.Prefixes.IsEmpty)
         {

@@ -8,7 +8,7 @@ using static OrleansStore.S3.Xml.S3Xml;
 
 namespace OrleansStore.S3.Objects;
 
-/// <summary>Answers the requests that describe an object in XML: its attributes, and the fixed answers about its tags and its ACL.</summary>
+/// <summary>Describes the attributes of an object in XML.</summary>
 internal static class DescriptionHandler
 {
     private const string AttributesHeader = "x-amz-object-attributes";
@@ -42,16 +42,6 @@ internal static class DescriptionHandler
         ];
         ObjectHeaders.WriteValidators(exchange.Response.Headers, file);
         await exchange.AnswerAsync(Element("GetObjectAttributesResponse", all.Where(each => each is not null && wanted.Contains(each.Name.LocalName))));
-    }
-
-    public static Task GetTaggingAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, Element("Tagging", Element("TagSet")));
-
-    public static Task GetAclAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, exchange.PrivateAcl());
-
-    private static async Task AnswerIfExistsAsync(S3Exchange exchange, XElement document)
-    {
-        using var file = await exchange.OpenAsync(exchange.Name);
-        await exchange.AnswerAsync(document);
     }
 
     /// <summary>Returns a page of the parts; null unless the object was uploaded in parts through S3.</summary>

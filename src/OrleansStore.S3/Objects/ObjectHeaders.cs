@@ -2,7 +2,9 @@ using System.Globalization;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Files.Names;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Errors;
+using OrleansStore.S3.Tags;
 using OrleansStore.S3.Targets;
 
 namespace OrleansStore.S3.Objects;
@@ -40,6 +42,16 @@ internal static class ObjectHeaders
             }
         }
 
+        if ((string?)headers[TagSet.Header] is { } tagging && TagSet.Parse(tagging).Format() is { } tags)
+        {
+            stored[TagSet.Header] = tags;
+        }
+
+        if (CannedAcl.Of(headers) is { } acl)
+        {
+            stored[CannedAcl.Header] = acl;
+        }
+
         return size <= FileLimits.MaxMetadataBytes
             ? new FileDescription { ContentType = headers.ContentType.ToString(), Metadata = metadata, Attributes = new() { Headers = stored } }
             : throw S3Error.MetadataTooLarge.With($"The names and values of the metadata have {size} bytes, but the limit is {FileLimits.MaxMetadataBytes}.");
@@ -61,7 +73,14 @@ internal static class ObjectHeaders
         (headers.AcceptRanges, headers.XContentTypeOptions) = ("bytes", "nosniff");
         foreach (var (name, value) in file.Attributes.Headers)
         {
-            headers[name] = value;
+            if (name == TagSet.Header)
+            {
+                headers["x-amz-tagging-count"] = TagSet.Parse(value).Count.ToString(CultureInfo.InvariantCulture);
+            }
+            else if (Stored.Contains(name))
+            {
+                headers[name] = value;
+            }
         }
 
         // Like S3, we use the encoding of RFC 2047 for values that are not printable ASCII.

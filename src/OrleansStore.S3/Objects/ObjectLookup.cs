@@ -1,5 +1,6 @@
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Requests;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
@@ -17,8 +18,14 @@ internal static class ObjectLookup
     /// <exception cref="S3Exception">The bucket or the key does not exist.</exception>
     public static async ValueTask<OpenedFile> OpenAsync(this S3Exchange exchange, ObjectName name)
     {
-        if (await exchange.ExecuteAsync(new OpenFileRequest(name.Path)) is { } file)
+        if (await exchange.ExecuteAsync(new OpenFileRequest(name.Path) { IsPublic = exchange.IsPublic }) is { } file)
         {
+            if (exchange.Publication == Publication.ByObject && !CannedAcl.IsPublic(file.Info.Attributes.Headers))
+            {
+                file.Dispose();
+                throw S3Error.AccessDenied.With("The object is not public.");
+            }
+
             return file;
         }
 

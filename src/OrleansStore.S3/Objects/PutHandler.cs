@@ -2,17 +2,19 @@ using OrleansStore.Files.Requests;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Targets;
 
 namespace OrleansStore.S3.Objects;
 
 /// <summary>Writes an object from the body of a request.</summary>
 internal static class PutHandler
 {
-    public static async Task PutAsync(S3Exchange exchange)
+    public static Task PutAsync(S3Exchange exchange) => WriteAsync(exchange, exchange.Name, exchange.OpenUpload(BodyClaims.Read(exchange.Headers)));
+
+    public static async Task WriteAsync(S3Exchange exchange, ObjectName name, VerifiedBody body)
     {
-        var (path, description) = (exchange.Name.Path, ObjectHeaders.Read(exchange.Headers));
-        var body = exchange.OpenUpload(BodyClaims.Read(exchange.Headers));
-        body.Precondition = exchange.RequireBucketAsync(exchange.Name);
+        var (path, description) = (name.Path, ObjectHeaders.Read(exchange.Headers));
+        body.Precondition = exchange.RequireBucketAsync(name);
         var request = new PutFileRequest(path, body.ToFileBody(description.Attributes), description, Conditions.Of(exchange.Headers).ToTerms());
         var file = (await exchange.ExecuteAsync(request)).File;
         exchange.Response.Headers.ETag = ObjectAttributes.Quote(ObjectAttributes.TagOf(file));

@@ -13,7 +13,8 @@ internal sealed class SignatureV2(string keyId, string signature, HttpRequest re
     // The signature covers only these parameters, in this order. Every parameter that selects another operation must be among them.
     private static readonly string[] SignedParameters =
     [
-        "acl", "delete", "location", "partNumber", "response-cache-control", "response-content-disposition", "response-content-encoding",
+        "acl", "cors", "delete", "encryption", "lifecycle", "location", "partNumber", "policy",
+        "response-cache-control", "response-content-disposition", "response-content-encoding",
         "response-content-language", "response-content-type", "response-expires", "tagging", "uploadId", "uploads", "versionId", "versioning", "versions",
     ];
 
@@ -33,6 +34,11 @@ internal sealed class SignatureV2(string keyId, string signature, HttpRequest re
         return new SignatureV2(target["AWSAccessKeyId"]!, signature, request, target);
     }
 
+#pragma warning disable CA5350 // The protocol prescribes HMAC-SHA1, which the known attacks on SHA-1 do not break.
+    public static string Sign(string secret, string text) =>
+        Convert.ToBase64String(HMACSHA1.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(text)));
+#pragma warning restore CA5350
+
     // For a request to a bucket, boto3 signs a slash after its name and does not send it.
     public override bool Verify(string secret, SigningKeys keys) => Matches(secret, target.RawResource)
         || (target.Object is { Bucket.Length: > 0, Key: "" } && !target.Path.EndsWith('/') && Matches(secret, target.RawResource + "/"));
@@ -48,8 +54,6 @@ internal sealed class SignatureV2(string keyId, string signature, HttpRequest re
             '&', SignedParameters.Where(name => target[name] is not null).Select(name => target[name] is "" ? name : $"{name}={target[name]}"));
         var text = $"{request.Method}\n{headers.ContentMD5}\n{headers.ContentType}\n{target["Expires"]}\n{string.Concat(amazonHeaders)}{path}"
             + (query.Length > 0 ? "?" + query : "");
-#pragma warning disable CA5350 // The protocol prescribes HMAC-SHA1, which the known attacks on SHA-1 do not break.
-        return AreEqual(Convert.ToBase64String(HMACSHA1.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(text))), signature);
-#pragma warning restore CA5350
+        return AreEqual(Sign(secret, text), signature);
     }
 }

@@ -11,10 +11,10 @@ namespace OrleansStore.S3.Signatures;
 /// <summary>Signature Version 4, in the header <c>Authorization</c> or in the query.</summary>
 internal sealed class SignatureV4 : RequestSignature
 {
+    public const string Algorithm = "AWS4-HMAC-SHA256";
     public const string PayloadHeader = "x-amz-content-sha256";
     public const string UnsignedPayload = "UNSIGNED-PAYLOAD";
 
-    private const string Algorithm = "AWS4-HMAC-SHA256";
     private const string StampFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const int MaxExpiresSeconds = 7 * 24 * 3600;
 

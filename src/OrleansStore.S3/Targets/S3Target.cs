@@ -58,14 +58,7 @@ internal sealed class S3Target
         }
 
         var parts = target.Split('?', 2);
-        List<(string, string)> query = [];
-        foreach (var parameter in parts.Length == 1 ? [] : parts[1].Replace('+', ' ').Split('&', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var pair = parameter.Split('=', 2);
-            query.Add((UriText.Decode(pair[0]), pair.Length == 1 ? "" : UriText.Decode(pair[1])));
-        }
-
-        return new S3Target(parts[0], query, hostBucket);
+        return new S3Target(parts[0], parts.Length == 1 ? [] : UriText.DecodeQuery(parts[1]), hostBucket);
     }
 
     /// <summary>Returns a parameter that is a whole number in <c>[min, max]</c>; null if the query does not have it.</summary>

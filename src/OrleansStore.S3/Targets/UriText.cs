@@ -14,6 +14,19 @@ internal static class UriText
     /// <summary>Like <see cref="Encode"/>, but keeps slashes.</summary>
     public static string EncodePath(string path) => Encode(path).Replace("%2F", "/", StringComparison.Ordinal);
 
+    /// <summary>Decodes the parameters of a query in their order. One without a value gets an empty value.</summary>
+    public static List<(string Name, string Value)> DecodeQuery(string text)
+    {
+        List<(string, string)> query = [];
+        foreach (var parameter in text.Replace('+', ' ').Split('&', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var pair = parameter.Split('=', 2);
+            query.Add((Decode(pair[0]), pair.Length == 1 ? "" : Decode(pair[1])));
+        }
+
+        return query;
+    }
+
     /// <summary>Decodes strictly, so that a target has only one meaning. The framework's decoders pass invalid sequences through.</summary>
     /// <exception cref="S3Exception">An escape is incomplete, or the bytes are not UTF-8.</exception>
     public static string Decode(string text)

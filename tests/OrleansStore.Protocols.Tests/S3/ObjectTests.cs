@@ -122,10 +122,8 @@ public sealed class ObjectTests(S3Fixture store) : IClassFixture<S3Fixture>
     public async Task UnsupportedFeature_IsRefused_AndKeepsTheObject()
     {
         var bucket = await store.CreateBucketAsync("k");
-        var tags = new Tagging { TagSet = [new() { Key = "a", Value = "b" }] };
-        await RefusedAsync(501, "NotImplemented", S3.PutObjectTaggingAsync(new() { BucketName = bucket, Key = "k", Tagging = tags }));
-        await RefusedAsync(501, "NotImplemented", S3.DeleteObjectTaggingAsync(new() { BucketName = bucket, Key = "k" }));
-        await RefusedAsync(501, "NotImplemented", S3.DeleteBucketPolicyAsync(bucket));
+        await RefusedAsync(501, "NotImplemented", S3.PutObjectLegalHoldAsync(new() { BucketName = bucket, Key = "k", LegalHold = new() { Status = "ON" } }));
+        await RefusedAsync(501, "NotImplemented", S3.DeleteBucketWebsiteAsync(bucket));
         await RefusedAsync(501, "NotImplemented", S3.PutObjectAsync(new() { BucketName = bucket, Key = "k", ContentBody = "x", WriteOffsetBytes = 1 }));
         await RefusedAsync(501, "NotImplemented", S3.PutObjectAsync(
             new() { BucketName = bucket, Key = "k", ContentBody = "x", ServerSideEncryptionMethod = ServerSideEncryptionMethod.AES256 }));

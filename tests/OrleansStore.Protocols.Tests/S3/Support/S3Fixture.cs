@@ -23,7 +23,12 @@ public sealed class S3Fixture : StoreFixture
 
     public S3Fixture() => (Names, BucketCount, Mode) = (["one"], 4, AccessMode.On);
 
+    internal static S3Options Options =>
+        new(new(KeyId, Secret, "default"), new() { MaxAuthenticationFailures = 1000, DefaultTimeout = RequestTimeout }) { PublicBuckets = ["bucket-*"] };
+
     internal string Endpoint { get; private set; } = "";
+
+    internal RequestContext RootContext => new(TimeSpan.FromSeconds(30), _root);
 
     internal string HttpEndpoint => Addresses[0].GetLeftPart(UriPartial.Authority);
 
@@ -35,7 +40,7 @@ public sealed class S3Fixture : StoreFixture
     public override async Task InitializeAsync()
     {
         await base.InitializeAsync();
-        Endpoint = await ServeS3Async(new(new(KeyId, Secret, "default"), new() { MaxAuthenticationFailures = 1000, DefaultTimeout = RequestTimeout }));
+        Endpoint = await ServeS3Async(Options);
         S3 = Connect(KeyId, Secret);
         _root = await Store.FindAccessControl()!.Authenticator.AuthenticateTokenAsync(RootToken, default);
     }
@@ -89,5 +94,5 @@ public sealed class S3Fixture : StoreFixture
     }
 
     /// <summary>Executes a request as the other fronts do.</summary>
-    internal ValueTask<T> ExecuteAsync<T>(StoreRequest<T> request) => Store.ExecuteAsync(request, new(TimeSpan.FromSeconds(30), _root), default);
+    internal ValueTask<T> ExecuteAsync<T>(StoreRequest<T> request) => Store.ExecuteAsync(request, RootContext, default);
 }
