@@ -24,6 +24,8 @@ public sealed class S3SettingsTests
     [InlineData("--s3-domain s3.test", "--s3-domain needs --s3 ADDRESS:PORT")]
     [InlineData("--s3 127.0.0.1:9000 --s3-domain s3.test:9000", "--s3-domain is not valid")]
     [InlineData("--s3 127.0.0.1:9000 --s3-domain *.s3.test", "--s3-domain is not valid")]
+    [InlineData("--s3-public-buckets photos", "--s3-public-buckets needs --s3 ADDRESS:PORT")]
+    [InlineData("--s3 127.0.0.1:9000 --s3-public-buckets *-site", "--s3-public-buckets is not valid")]
     [InlineData("--s3 9000", "--s3 9000 is not valid")]
     [InlineData("--s3 127.0.0.1:65534", "the first of 3 ports")]
     [InlineData("--s3 127.0.0.1:5099", "needs the port 5101, on which dc1 serves HTTP")]

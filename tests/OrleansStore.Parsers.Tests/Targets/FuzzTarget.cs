@@ -23,6 +23,8 @@ internal abstract class FuzzTarget
         ["s3-signature"] = new S3SignatureTarget(),
         ["s3-chunks"] = new S3ChunksTarget(),
         ["s3-xml"] = new S3XmlTarget(),
+        ["s3-form"] = new S3FormTarget(),
+        ["s3-settings"] = new S3SettingsTarget(),
         ["dns"] = new DnsTarget(),
         ["frames"] = new FramesTarget(),
         ["etcd-json"] = new EtcdJsonTarget(),

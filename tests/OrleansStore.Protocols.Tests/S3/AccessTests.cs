@@ -35,6 +35,24 @@ public sealed class AccessTests(S3Fixture store) : IClassFixture<S3Fixture>
     }
 
     [Fact]
+    public async Task SettingsAndTags_NeedRights_EvenOnPublicObjects()
+    {
+        var bucket = await store.CreateBucketAsync("public", "own/k");
+        await store.S3.PutObjectAclAsync(new() { BucketName = bucket, Key = "public", ACL = S3CannedACL.PublicRead });
+        var key = await IssueAsync(store, bucket, $"{bucket}/own/");
+        using var user = store.Connect(key.Credential.Id, key.Token!);
+
+        await user.GetObjectMetadataAsync(bucket, "public");
+        await user.DeleteObjectTaggingAsync(new() { BucketName = bucket, Key = "own/k" });
+        await Task.WhenAll(
+            RefusedAsync(403, "AccessDenied", user.GetObjectTaggingAsync(new() { BucketName = bucket, Key = "public" })),
+            RefusedAsync(403, "AccessDenied", user.DeleteObjectTaggingAsync(new() { BucketName = bucket, Key = "public" })),
+            RefusedAsync(403, "AccessDenied", user.PutBucketAclAsync(new() { BucketName = bucket, ACL = S3CannedACL.PublicRead })),
+            RefusedAsync(403, "AccessDenied", user.DeleteLifecycleConfigurationAsync(bucket)),
+            RefusedAsync(403, "AccessDenied", user.GetCORSConfigurationAsync(bucket)));
+    }
+
+    [Fact]
     public async Task UserKey_SeesOnlyItsKeyspace_AndExpires()
     {
         var bucket = await store.CreateBucketAsync("k");
