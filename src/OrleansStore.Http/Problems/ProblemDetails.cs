@@ -110,8 +110,8 @@ internal static class ProblemDetails
         WriteStatus.OutOfRange => "An increment would leave its bounds, or overflow 64 bits. Nothing changed.",
         WriteStatus.NotANumber => "An increment found a record whose value is not a whole decimal number. Nothing changed.",
         WriteStatus.RangeTooLarge =>
-            $"A prefix that is compared or counted has more than {StoreLimits.MaxRangeRecords} records, or ranges returned over 3 MiB, or they need more than a "
-            + "quarter of the server's memory. Nothing was changed.",
+            $"A prefix that is compared or counted has more than {StoreLimits.MaxRangeRecords} records, or ranges returned over 3 MiB, or they need more "
+            + "than a quarter of the server's memory. Nothing was changed.",
         WriteStatus.NotUpgraded => "Not all datacenters support this kind of request yet. Finish the upgrade first. Nothing was proposed.",
         _ => "The write may still take effect. Retry only with the same Idempotency-Key, or query /v1/outcomes with this requestId.",
     };
