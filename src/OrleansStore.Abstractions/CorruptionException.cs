@@ -49,4 +49,7 @@ public sealed class CorruptionException : Exception
 
     /// <summary>The actual content; null if the data did not come from a file.</summary>
     public string? Actual { get; }
+
+    /// <summary>Whether the damage is in a table of a bucket. Such damage has lost no vote and no log entry.</summary>
+    internal bool IsInTable { get; set; }
 }

@@ -77,6 +77,7 @@ public sealed class BucketReplica : ISnapshotSource
         HasNewerConfig = _core.HasNewerConfig,
         Stateless = State.Stateless,
         IsHollow = State.IsHollow,
+        RepairIndex = Repair.WantedIndex,
         NeedsKeeper = State.NeedsKeeper,
     };
 
@@ -117,7 +118,7 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
     public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
-        || _core.StoredAppends.HasRequests;
+        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive;
 
     /// <summary>The replica that shall lead whenever it can; <see cref="ReplicaId.None"/> for no preference.</summary>
     public ReplicaId PreferredLeader { get => _core.PreferredLeader; set => _core.PreferredLeader = value; }
@@ -226,6 +227,8 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>The index of a snapshot that storage cannot read. A member that needs a snapshot gets a new one.</summary>
     internal LogIndex DamagedSnapshot { get => _parts.Snapshots.Damaged; set => _parts.Snapshots.Damaged = value; }
 
+    internal Repair.RepairRequester Repair => _parts.OwnRepair;
+
     internal Log.RetainedLog RetainedLog => _parts.RetainedLog;
 
     /// <summary>The time from which <see cref="BucketReplicaOptions.HibernateAfter"/> counts.</summary>
@@ -273,6 +276,12 @@ public sealed class BucketReplica : ISnapshotSource
     {
         Invariant.Check(message.Type != RaftMessageType.InstallSnapshot, "a snapshot needs its state");
         _parts.Clock.Set(time);
+        if (message.Type == RaftMessageType.SnapshotRequest)
+        {
+            _parts.PeerRepairs.OnRequest(message);
+            return;
+        }
+
         var slept = _core.Hibernation == HibernationPhase.Asleep;
         _core.Step(time.Now, message);
         if (slept && _core.Hibernation == HibernationPhase.Awake)
@@ -317,6 +326,8 @@ public sealed class BucketReplica : ISnapshotSource
             _parts.Dropper.DropIfDue();
         }
 
+        _parts.OwnRepair.SendIfDue();
+        _parts.PeerRepairs.ForgetSilent();
         _parts.Snapshots.AfterFlush();
         _parts.RetainedLog.AfterFlush();
         _parts.Throttle.AfterFlush();
@@ -499,6 +510,7 @@ public sealed class BucketReplica : ISnapshotSource
         _parts.Clock.Set(time);
         _core.ReportSnapshot(time.Now, peer, isDelivered);
         _parts.Members.OnTransferEnded(peer);
+        _parts.PeerRepairs.OnTransferEnded(peer);
     }
 
     /// <summary>Records the result of a delivery.</summary>

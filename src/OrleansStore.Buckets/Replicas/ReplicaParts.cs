@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Replicas.Log;
 using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.Replicas.Raft;
+using OrleansStore.Buckets.Replicas.Repair;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Buckets.Replicas.Sleep;
 using OrleansStore.Buckets.Replicas.Tables;
@@ -59,6 +60,8 @@ internal sealed class ReplicaParts
         var writes = new WriteHandler(core, Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
         Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
+        OwnRepair = new RepairRequester(core, Applied, Clock, Conditions, Snapshots, effects);
+        PeerRepairs = new RepairResponder(core, Applied, Clock, Snapshots, Members, Sleep, effects);
         DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
         Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
         var applier = new EntryApplier(core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members);
@@ -116,6 +119,10 @@ internal sealed class ReplicaParts
     public RequestDispatcher Requests { get; }
 
     public SleepPolicy Sleep { get; }
+
+    public RepairRequester OwnRepair { get; }
+
+    public RepairResponder PeerRepairs { get; }
 
     public DueTimeKeeper DueTime { get; }
 

@@ -31,6 +31,9 @@ public readonly record struct ReplicaStatus(
     /// <summary>Whether this replica has dropped its records.</summary>
     public bool IsHollow { get; init; }
 
+    /// <inheritdoc cref="Repair.RepairRequester.WantedIndex"/>
+    internal LogIndex? RepairIndex { get; init; }
+
     /// <inheritdoc cref="BucketState.NeedsKeeper"/>
     internal bool NeedsKeeper { get; init; }
 }

@@ -53,4 +53,9 @@ public enum RaftMessageType : byte
 
     /// <summary>The response to <see cref="Hibernate"/>.</summary>
     HibernateResponse = 16,
+
+    /// <summary>
+    /// Reports that the sender's state is damaged, and asks for a snapshot that reaches <see cref="RaftMessage.Index"/>. The driver handles it, not the core.
+    /// </summary>
+    SnapshotRequest = 17,
 }

@@ -113,6 +113,7 @@ public static class ReadinessDecider
             facts.FailedReplicas > 0,
             ReadinessCodes.ReplicasFailed,
             $"{facts.FailedReplicas} replicas have stopped and stay down until this datacenter is restarted. See its log for the cause.");
+        Warn(facts.TableDamage is not null, ReadinessCodes.RecordsDamaged, facts.TableDamage!);
         Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, "The disk reserve of this datacenter is used up, so it refuses all writes except deletes.");
         Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "This machine is low on memory.");
         Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This datacenter does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");

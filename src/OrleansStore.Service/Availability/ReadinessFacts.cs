@@ -38,6 +38,9 @@ public sealed record ReadinessFacts
     /// <summary>The number of local replicas that have failed permanently.</summary>
     public int FailedReplicas { get; init; }
 
+    /// <summary>Describes the local buckets whose tables are damaged; null if there are none.</summary>
+    internal string? TableDamage { get; init; }
+
     /// <summary>The datacenters that cannot be reached.</summary>
     public ImmutableArray<UnreachableDatacenter> Unreachable { get; init; } = [];
 

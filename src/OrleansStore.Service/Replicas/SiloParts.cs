@@ -76,7 +76,7 @@ internal sealed class SiloParts
         CatchUp = new CatchUpCheck(Work, PeerPositions, localPositions, Waker, Topology, Peers, Clock);
         Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
-        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, failures, Clock);
+        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
         MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
         Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);

@@ -13,7 +13,7 @@ internal static class RaftMessageRules
     /// <returns>A fixed sentence, or null.</returns>
     public static string? FindViolation(in RaftMessage message)
     {
-        if (message.Type is < RaftMessageType.PreVote or > RaftMessageType.HibernateResponse)
+        if (message.Type is < RaftMessageType.PreVote or > RaftMessageType.SnapshotRequest)
         {
             return "The type is unknown.";
         }

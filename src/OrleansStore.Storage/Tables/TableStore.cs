@@ -311,7 +311,10 @@ internal sealed class TableStore : ITableStore
 
     private CorruptionException ReportGap(BucketId bucket, ulong mark)
     {
-        var damage = new CorruptionException(_medium.LocationOf(bucket), 0, $"tables that lead from mark 0 to mark {mark}", "that one is missing");
+        var damage = new CorruptionException(_medium.LocationOf(bucket), 0, $"tables that lead from mark 0 to mark {mark}", "that one is missing")
+        {
+            IsInTable = true,
+        };
         Damaged?.Invoke(bucket, damage);
         return damage;
     }

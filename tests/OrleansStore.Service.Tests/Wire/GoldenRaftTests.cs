@@ -84,7 +84,7 @@ public sealed class GoldenRaftTests
         string[] types =
         [
             "PreVote", "PreVoteResponse", "Vote", "VoteResponse", "Append", "AppendResponse", "Heartbeat", "HeartbeatResponse", "InstallSnapshot",
-            "TimeoutNow", "Propose", "ReadIndex", "ReadIndexResponse", "TransferLeadership", "Hibernate", "HibernateResponse",
+            "TimeoutNow", "Propose", "ReadIndex", "ReadIndexResponse", "TransferLeadership", "Hibernate", "HibernateResponse", "SnapshotRequest",
         ];
         Assert.Equal(types, Enum.GetValues<RaftMessageType>().Order().Select(type => type.ToString()));
         Assert.Equal(Enumerable.Range(1, types.Length), Enum.GetValues<RaftMessageType>().Order().Select(type => (int)type));

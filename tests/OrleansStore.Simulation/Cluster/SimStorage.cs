@@ -40,17 +40,25 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
 
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => Inner.RefreshAsync(cancellationToken);
 
-    public async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken)
+    public async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) =>
+        await WatchAsync(await Inner.OpenAsync(bucket, cancellationToken), cancellationToken);
+
+    async ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) =>
+        await WatchAsync(await Inner.OpenRecentAsync(bucket, cancellationToken), cancellationToken);
+
+    private async ValueTask<OpenedReplica> WatchAsync(OpenedReplica opened, CancellationToken cancellationToken)
     {
-        var opened = await Inner.OpenAsync(bucket, cancellationToken);
-        var state = opened.State;
+        var (bucket, state) = (opened.Log.Bucket, opened.State);
+        var skipped = state.IsPartial
+            ? await opened.Log.ReadEntriesAsync(state.CompactedTo.Index.Next, state.Entries[0].Index, long.MaxValue, cancellationToken)
+            : [];
         cluster.Checks.Observe(new ReplicaRecovered(
             bucket,
             Replica,
             IsAfterCrash: _opened.Add(bucket),
             new DurableVote(state.HardState.Term, state.HardState.Vote),
             ToPosition(state.CompactedTo),
-            [.. state.Entries.Select(ToEntry)],
+            [.. skipped.Concat(state.Entries).Select(ToEntry)],
             state.Snapshot is { } snapshot ? ToPosition(snapshot.Metadata.LastEntry) : null));
         return opened with { Log = new WatchedLog(this, opened.Log) };
     }

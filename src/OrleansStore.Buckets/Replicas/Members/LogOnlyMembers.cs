@@ -27,6 +27,9 @@ internal sealed class LogOnlyMembers(
     // Invariant: one element for each member that the applied state lists as unfilled.
     private readonly List<Refill> _refills = [];
 
+    // The members that wait for a repair. No change is made meanwhile, because it might drop the last intact copy.
+    private ReplicaId[] _damaged = [];
+
     // The last change of the log-only members that this replica proposed.
     private EntryId _lastChange;
 
@@ -38,7 +41,7 @@ internal sealed class LogOnlyMembers(
     /// <inheritdoc cref="BucketReplica.CanChangeMembers"/>
     public bool CanChangeMembers =>
         core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake } && !applied.State.IsHollow && applied.Term == core.Term && !core.HasNewerConfig
-        && !core.Config.IsJoint && (_lastChange.Term != core.Term || _lastChange.Index <= applied.Index);
+        && !core.Config.IsJoint && _damaged.Length == 0 && (_lastChange.Term != core.Term || _lastChange.Index <= applied.Index);
 
     /// <summary>Whether a leader's ticks have a member to fill, or entries to release on the witness.</summary>
     public bool HasWork => _refills.Count > 0 || (Listed.Witness != ReplicaId.None && (_releaseAt is not null || IsReleaseDue));
@@ -107,6 +110,13 @@ internal sealed class LogOnlyMembers(
 
     public void CountApplied(long bytes) => _bytesSinceRelease += bytes;
 
+    /// <summary>Sets the other members that are log-only because their tables are damaged.</summary>
+    public void SetDamaged(ReplicaId[] damaged)
+    {
+        _damaged = damaged;
+        OnMembersChanged();
+    }
+
     public void OnSnapshotInstalled()
     {
         _refills.Clear();
@@ -117,7 +127,8 @@ internal sealed class LogOnlyMembers(
     public void OnMembersChanged()
     {
         var (listed, config) = (Listed, core.Config);
-        core.Stateless = [.. config.Members.Where(member => listed.Contains(member) || (member == core.Id && applied.State.IsHollow))];
+        core.Stateless =
+            [.. config.Members.Where(member => listed.Contains(member) || _damaged.Contains(member) || (member == core.Id && applied.State.IsHollow))];
         _refills.RemoveAll(refill => !config.IsMember(refill.Member) || !listed.Unfilled.Contains(refill.Member));
         foreach (var member in listed.Unfilled)
         {

@@ -40,6 +40,11 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
             replica.RetainedLog.Recover(stored.CompactedTo, stored.SkippedBytes);
         }
 
+        if (loaded.State.IsHollow && stored.Snapshot is { TableMark: not 0 })
+        {
+            replica.Repair.Begin();
+        }
+
         return replica;
     }
 

@@ -21,6 +21,9 @@ internal sealed class ReplicaLoader(
 
     public BucketId Bucket => bucket;
 
+    /// <summary>Whether the next load leaves out the tables, and so gives a log-only replica. Set it before the load is queued.</summary>
+    public bool SkipsTables { get; set; }
+
     /// <summary>Whether a load has ended and its result has not been taken.</summary>
     public bool HasResult => _finished is not null;
 
@@ -62,7 +65,11 @@ internal sealed class ReplicaLoader(
         var (state, applied) = (BucketState.Create(limits), LogIndex.None);
         try
         {
-            if (opened.State.Snapshot is { } snapshot)
+            if (SkipsTables && opened.State.Snapshot is { TableMark: not 0 } damaged)
+            {
+                (state, applied) = ((await SnapshotContent.ReadResidentAsync(storage.Opened.Snapshots, damaged)).State.ToLogOnly(), damaged.Metadata.Index);
+            }
+            else if (opened.State.Snapshot is { } snapshot)
             {
                 (state, snapshot) = await snapshots.LoadAsync(snapshot);
                 opened = opened with { State = opened.State with { Snapshot = snapshot } };

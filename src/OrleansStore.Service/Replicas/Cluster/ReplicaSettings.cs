@@ -44,7 +44,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.MayLead = view.MayLead;
         replica.FeatureFloor = view.FeatureFloor;
         replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);
-        replica.CampaignsFirst = view.FirstToLead(topology.LeadersOf(bucket)) == topology.Local;
+        replica.CampaignsFirst = view.FirstToLead(topology.LeadersOf(bucket)) == topology.Local && replica.Repair.WantedIndex is null;
         replica.Spared = view.FindSpared(config, logOnly);
         replica.Unreachable = view.FindUnreachable(config);
         return true;

@@ -30,6 +30,18 @@ internal sealed class RaftSender(PeerMessenger messenger, SnapshotSender snapsho
         }
     }
 
+    /// <summary>Reports to a replica that its messages no longer reach a datacenter.</summary>
+    public static void ReportLostLink(BucketReplica replica, ReplicaTime time, DatacenterId datacenter)
+    {
+        foreach (var member in replica.Config.Members)
+        {
+            if (member.Datacenter == datacenter.Value)
+            {
+                replica.ReportLost(time, member);
+            }
+        }
+    }
+
     private void Send(BucketReplica replica, BucketSnapshots source, in RaftMessage message, HeartbeatBatch? heartbeats)
     {
         if (cluster.View.Current(new DatacenterId(message.To.Datacenter)) != message.To)

@@ -23,6 +23,7 @@ internal sealed class ReadinessReporter(
         LockedKeys = lockedKeys.Found,
         CatchUp = catchUp.State,
         OlderReleases = [.. topology.Placement.Topology.Datacenters.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
+        TableDamage = failures.TableDamage,
         FailedReplicas = failures.FailedReplicas,
         Unreachable =
         [

@@ -72,6 +72,6 @@ internal sealed class ReplicaStatuses(HostTable hosts, SettledReplicas settled, 
             status.Term,
             status.Commit,
             isAwake ? status.Applied : LogIndex.None,
-            host.State == HostState.Failed ? "failed" : isAwake ? RoleOf(status) : "hibernated");
+            host.State == HostState.Failed || status.RepairIndex is not null ? "failed" : isAwake ? RoleOf(status) : "hibernated");
     }
 }

@@ -153,17 +153,6 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     /// <summary>Runs the scheduled turn.</summary>
     void IThreadPoolWorkItem.Execute() => RunTurn(TurnCause.Inputs, heartbeats: null);
 
-    private static void ReportLostLink(BucketReplica replica, ReplicaTime time, DatacenterId datacenter)
-    {
-        foreach (var member in replica.Config.Members)
-        {
-            if (member.Datacenter == datacenter.Value)
-            {
-                replica.ReportLost(time, member);
-            }
-        }
-    }
-
     private void RunTurn(TurnCause cause, HeartbeatBatch? heartbeats, in RaftMessage heartbeat = default)
     {
         try
@@ -255,6 +244,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             case HostInput.Failed failed:
                 _lifecycle.Fail(failed.Reason);
                 return;
+            case HostInput.Damaged damaged:
+                _lifecycle.TryRepair(damaged.Damage);
+                return;
             case HostInput.Vacate vacate:
                 _lifecycle.Vacate(vacate.Commit);
                 return;
@@ -265,8 +257,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 _history.AnswerExpired(Replica, LastStatus?.Applied);
                 return;
             case HostInput.Leave leave:
-                _lifecycle.ForceUnload();
-                _log.ReleaseBudget();
+                _lifecycle.Leave();
                 leave.Done.TrySetResult();
                 return;
             case HostInput.Tick:
@@ -334,7 +325,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 break;
             case HostInput.PeerLost lost:
                 ApplyClusterView(replica);
-                ReportLostLink(replica, time, lost.Datacenter);
+                RaftSender.ReportLostLink(replica, time, lost.Datacenter);
                 break;
             case HostInput.Snapshotted snapshotted:
                 Snapshots.OnSaved(replica, time, snapshotted, _log.Writer);
@@ -492,6 +483,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _services.Failures.ReportLostEntries(Bucket, replica);
         _history.AnswerApplied(replica);
         _status.Publish(replica);
+        _lifecycle.Repair.EndIfDone(replica);
         Share.Publish(replica);
         if (_status.OldestPrepared is not null || replica.State.NeedsKeeper)
         {
@@ -501,8 +493,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _sleep.SetDueTime(replica.WakeAt);
         if (Snapshots.NeedsReload(replica))
         {
-            _lifecycle.ForceUnload();
-            Post(new HostInput.Due());
+            _lifecycle.Reload();
         }
         else if (replica.CanDeactivate && Mailbox.IsEmpty && !_log.HasBlockedWrites)
         {

@@ -37,6 +37,8 @@ internal sealed class ReplicaLifecycle(
 
     public BudgetShare Share { get; } = new(services.TableBudget);
 
+    public TableRepair Repair { get; } = new(bucket, services.Topology, services.Failures, services.Logger);
+
     /// <summary>Why the bucket failed; null while it has not.</summary>
     public Exception? Failure { get; private set; }
 
@@ -47,6 +49,7 @@ internal sealed class ReplicaLifecycle(
     public void BeginLoading()
     {
         State = HostState.Activating;
+        _loader.SkipsTables = Repair.IsPending;
         services.Activations.Enqueue(_loader);
     }
 
@@ -68,10 +71,15 @@ internal sealed class ReplicaLifecycle(
                 services.Logger.LogBucketNotLoaded(bucket, error.Message);
                 State = HostState.Inactive;
                 break;
+            case (_, CorruptionException { IsInTable: true } damage) when Repair.TryBegin(damage, replica: null):
+                services.DueTimes.RetrySoon(bucket);
+                State = HostState.Inactive;
+                break;
             case (_, { } error):
                 Fail(error);
                 break;
             default:
+                Repair.Forget();
                 State = HostState.Inactive;
                 break;
         }
@@ -128,6 +136,7 @@ internal sealed class ReplicaLifecycle(
         if (IsTakenOver(reason))
         {
             services.Logger.LogBucketTaken(bucket);
+            Repair.Forget();
             ForceUnload();
         }
         else
@@ -140,6 +149,11 @@ internal sealed class ReplicaLifecycle(
     /// <remarks>If only a table could not be read, the replica is loaded again. Any other error is final.</remarks>
     public void OnTurnFailed(Exception reason)
     {
+        if (reason is CorruptionException { IsInTable: true } damage && State == HostState.Active && TryRepair(damage))
+        {
+            return;
+        }
+
         if (reason is not StoreException error || !(error.IsTransient || IsTakenOver(error)) || State == HostState.Activating)
         {
             Fail(reason);
@@ -151,6 +165,38 @@ internal sealed class ReplicaLifecycle(
         services.Logger.LogBucketNotLoaded(bucket, error.Message);
         ForceUnload();
         services.DueTimes.RetrySoon(bucket);
+    }
+
+    /// <summary>Reloads the replica without its damaged tables, unless it has the only copy.</summary>
+    public bool TryRepair(CorruptionException damage)
+    {
+        var wasPending = Repair.IsPending;
+        if (State == HostState.Failed || !Repair.TryBegin(damage, Replica))
+        {
+            return false;
+        }
+
+        if (!wasPending || Replica is { State.IsHollow: false })
+        {
+            history.RefuseAll();
+            Reload();
+        }
+
+        return true;
+    }
+
+    public void Reload()
+    {
+        ForceUnload();
+        mailbox.Post(new HostInput.Due());
+    }
+
+    /// <summary>Unloads a bucket that leaves this process.</summary>
+    public void Leave()
+    {
+        ForceUnload();
+        log.ReleaseBudget();
+        Repair.Forget();
     }
 
     public void FailIf(StoreException? reason)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Replicas;
 
@@ -9,10 +10,26 @@ namespace OrleansStore.Service.Replicas.Resources;
 /// <param name="onDamage">Called if stored bytes are damaged.</param>
 internal sealed class FailureReporter(ILogger logger, Action<ReplicaId> onLostEntries, Action<CorruptionException> onDamage)
 {
+    private readonly ConcurrentDictionary<BucketId, string> _tableDamage = new();
     private int _failedReplicas;
 
     /// <summary>The number of replicas that have stopped permanently.</summary>
     public int FailedReplicas => Volatile.Read(ref _failedReplicas);
+
+    /// <summary>Describes the buckets whose tables are damaged; null if there are none.</summary>
+    public string? TableDamage => _tableDamage.ToArray() is { Length: > 0 } all
+        ? all.MinBy(static each => each.Key).Value + (all.Length > 1 ? $" In all, {all.Length} buckets are damaged; see the log." : string.Empty)
+        : null;
+
+    /// <summary>Sets the description of a bucket's damage, and returns whether it had none.</summary>
+    public bool SetTableDamage(BucketId bucket, string description)
+    {
+        var isNew = !_tableDamage.ContainsKey(bucket);
+        _tableDamage[bucket] = description;
+        return isNew;
+    }
+
+    public void RemoveTableDamage(BucketId bucket) => _tableDamage.TryRemove(bucket, out _);
 
     public void ReportFailed(BucketId bucket, Exception reason)
     {
@@ -24,7 +41,8 @@ internal sealed class FailureReporter(ILogger logger, Action<ReplicaId> onLostEn
     public void ReportIfDamage(Exception reason)
     {
         // If the error names no file, the bytes had a valid checksum. Every replica would fail at them, so a copy would not help.
-        if (reason is CorruptionException { File: not null } damage)
+        // A damaged table is reported to its bucket, which repairs itself.
+        if (reason is CorruptionException { File: not null, IsInTable: false } damage)
         {
             onDamage(damage);
         }

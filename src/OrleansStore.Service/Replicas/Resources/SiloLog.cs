@@ -56,6 +56,12 @@ internal static partial class SiloLog
     [LoggerMessage(16, LogLevel.Information, "Memory is available again: {Used} of {Limit} MiB are in use. All writes are accepted")]
     public static partial void LogMemoryFree(this ILogger logger, long used, long limit);
 
+    [LoggerMessage(6602, LogLevel.Error, "A table of bucket {Bucket} is damaged: {Damage}. None of the damaged data was served. {Remedy} Check the disk")]
+    public static partial void LogTableDamaged(this ILogger logger, BucketId bucket, string damage, string remedy);
+
+    [LoggerMessage(6603, LogLevel.Information, "Bucket {Bucket} is repaired, and no longer uses its damaged table")]
+    public static partial void LogTableRepaired(this ILogger logger, BucketId bucket);
+
     [LoggerMessage(10, LogLevel.Information, "Bucket {Bucket} was taken over by another process of this datacenter")]
     public static partial void LogBucketTaken(this ILogger logger, BucketId bucket);
 

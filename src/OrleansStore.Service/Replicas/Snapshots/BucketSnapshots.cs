@@ -64,6 +64,7 @@ internal sealed class BucketSnapshots(BucketId bucket, Mailbox mailbox)
     {
         KeepNewest(received.Snapshot);
         _receivedIndex = received.Snapshot.Metadata.Index;
+        replica.Repair.OnSnapshotStored(_receivedIndex);
         replica.ReceiveSnapshot(time, received.Content, received.State);
     }
 

@@ -36,7 +36,8 @@ internal sealed class SnapshotReceiver(
             return;
         }
 
-        if (recipient.Status is { } status && status.Commit >= snapshot.Metadata.Index && !status.Stateless.Unfilled.Contains(recipient.Id))
+        if (recipient.Status is { } status && status.Commit >= snapshot.Metadata.Index && !status.Stateless.Unfilled.Contains(recipient.Id)
+            && (status.RepairIndex is null || snapshot.Metadata.Index < status.RepairIndex))
         {
             // The replica already has this state. It must report its position, because the leader's log may be too short to find it by probing.
             recipient.Mailbox.Post(new HostInput.Unneeded(offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value)));

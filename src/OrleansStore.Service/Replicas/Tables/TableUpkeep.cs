@@ -8,8 +8,7 @@ namespace OrleansStore.Service.Replicas.Tables;
 
 /// <summary>Keeps the tables of a silo within their budgets: it chooses the buckets to flush, sizes the cache, and starts merges. Only ticks use it.</summary>
 internal sealed class TableUpkeep(
-    SiloStorage storage, TableBudget budget, BudgetOptions options, TableThreads threads, HostTable hosts, LoadedHosts loaded, FailureReporter failures,
-    SiloClock clock)
+    SiloStorage storage, TableBudget budget, BudgetOptions options, TableThreads threads, HostTable hosts, LoadedHosts loaded, SiloClock clock)
 {
     // With one worker, the merge of a large bucket would let the small tables of all others pile up.
     private const int MergeWorkers = 2;
@@ -58,7 +57,7 @@ internal sealed class TableUpkeep(
         tables.IsSlowOverride = options.IsSlow;
         tables.WorkDue += () => _isMergeDue = true;
         tables.Replaced += bucket => hosts.Find(bucket)?.Post(FollowMerges);
-        tables.Damaged += (_, damage) => failures.ReportIfDamage(damage);
+        tables.Damaged += (bucket, damage) => hosts.GetOrAdd(bucket)?.Post(new HostInput.Damaged(damage));
         return tables;
     }
 

@@ -107,5 +107,8 @@ internal abstract record HostInput
 
     public sealed record PeerLost(DatacenterId Datacenter) : HostInput;
 
+    /// <summary>A table of the bucket is damaged or missing.</summary>
+    public sealed record Damaged(CorruptionException Damage) : HostInput;
+
     public sealed record Failed(Exception Reason) : HostInput;
 }

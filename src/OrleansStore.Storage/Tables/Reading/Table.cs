@@ -185,6 +185,7 @@ internal sealed class Table(ReadContext context, TableName name, string location
 
     private CorruptionException Report(CorruptionException damage)
     {
+        damage.IsInTable = true;
         Damage = damage;
         context.OnDamage(this, damage);
         return damage;
