@@ -142,7 +142,7 @@ public sealed class TableRecoveryTests : IDisposable
         _store.RunUntil(() => WarningOf(1) is not null);
 
         Assert.Contains("restore its records from a backup", WarningOf(1), StringComparison.Ordinal);
-        Assert.Throws<StoreException>(() => AssertHasAll(1));
+        Assert.Contains(nameof(ReadStatus.Unavailable), Assert.Throws<Xunit.Sdk.ContainsException>(() => AssertHasAll(1)).Message, StringComparison.Ordinal);
         Assert.Single(_store.LogOf(1).Lines, static line => line.Id == DamagedEvent);
     }
 

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Consensus;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
@@ -17,6 +18,9 @@ internal sealed class LogWriter(
     // The ownership lease that allows this activation to send and serve. Invariant: not null while a replica is in memory.
     private IReplicaClaim? _claim;
 
+    // The last hard state that storage has accepted.
+    private HardState _hardState;
+
     // The share of this bucket in the budget. It also counts while the bucket is unloaded, because the entries stay on disk.
     private long _retainedBytes;
 
@@ -31,7 +35,17 @@ internal sealed class LogWriter(
     /// <summary>As <see cref="HoldsClaim"/>, for a caller that has just read the clock.</summary>
     public bool HoldsClaimAt(MonotonicTime now) => _claim is { } claim && claim.IsHeldAt(now);
 
-    public void Open(OpenedReplica opened) => (_log, _claim, Writer) = (opened.Log, opened.Claim, opened.Log.Writer);
+    public void Open(OpenedReplica opened) => (_log, _claim, Writer, _hardState) = (opened.Log, opened.Claim, opened.Log.Writer, opened.State.HardState);
+
+    /// <summary>Stores that the applied entries are committed, so that the next activation shows no older state. Call it just before closing.</summary>
+    /// <remarks>If storage refuses the write, that activation learns the commit index from its leader, as after a crash.</remarks>
+    public void StoreCommit(LogIndex applied)
+    {
+        if (applied > _hardState.Commit)
+        {
+            _log!.TryAppend(new LogAppend { HardState = _hardState with { Commit = applied } }, token: 0);
+        }
+    }
 
     /// <summary>Gives up the claim and drops the blocked writes. Writes that storage has accepted still become durable.</summary>
     public void Close()
@@ -124,6 +138,7 @@ internal sealed class LogWriter(
         switch (status)
         {
             case AppendStatus.Queued:
+                _hardState = write.HardState ?? _hardState;
                 return true;
             case AppendStatus.Throttled or AppendStatus.DiskFull:
                 return false;

@@ -187,6 +187,7 @@ internal sealed class ReplicaLifecycle(
 
     public void Reload()
     {
+        log.StoreCommit(Replica?.Applied ?? LogIndex.None);
         ForceUnload();
         mailbox.Post(new HostInput.Due());
     }
