@@ -14,6 +14,9 @@ internal sealed class PrefixCount(ImmutableArray<BucketId> buckets, int parallel
     // The first page that was not served: without it there is no count.
     private ScanPage? _fault;
 
+    /// <summary>Whether the buckets can count a range themselves. Listing millions of keys takes longer than a request may.</summary>
+    public bool UsesTotals { get; init; }
+
     /// <returns>The number, or the page that was not served.</returns>
     public async ValueTask<(long Count, ScanPage? Fault)> RunAsync(NamespaceId space, ReadOnlyMemory<byte> prefix)
     {
@@ -27,15 +30,16 @@ internal sealed class PrefixCount(ImmutableArray<BucketId> buckets, int parallel
         {
             for (ReadOnlyMemory<byte>? start = prefix; start is { } from;)
             {
-                var page = await readAsync(buckets[place - 1], new ScanRequest(space, prefix, from, limit: ScanRequest.MaxLimit, includeValues: false));
+                var scan = new ScanRequest(space, prefix, from, limit: ScanRequest.MaxLimit, includeValues: false);
+                var page = await readAsync(buckets[place - 1], UsesTotals ? scan.ToCount() : scan);
                 if (page.Status != ReadStatus.Found || Volatile.Read(ref _fault) is not null)
                 {
                     Interlocked.CompareExchange(ref _fault, page, null);
                     return;
                 }
 
-                Interlocked.Add(ref _count, page.Records.Length);
-                start = page.Next;
+                Interlocked.Add(ref _count, page.Totals?.Count ?? page.Records.Length);
+                start = page.Totals is null ? page.Next : null;
             }
         }
     }

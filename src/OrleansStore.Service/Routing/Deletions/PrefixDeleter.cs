@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Identity;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
@@ -134,7 +135,10 @@ internal sealed class PrefixDeleter(
     private async ValueTask<PrefixDeletionResult> CountAsync(PendingDeletion deletion)
     {
         var count = new PrefixCount(deletion.Buckets, environment.ScanParallelism, (bucket, page) => environment.Caller.CallAsync(
-            routes.PlanFor(deletion.Map, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock));
+            routes.PlanFor(deletion.Map, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock))
+        {
+            UsesTotals = environment.Client.FeatureFloor >= FeatureLevels.Restore,
+        };
         var (number, fault) = await count.RunAsync(deletion.Request.Namespace, deletion.Request.Prefix);
         return fault is null ? new PrefixDeletionResult(WriteStatus.Applied, number)
             : new PrefixDeletionResult(fault.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable, 0)
