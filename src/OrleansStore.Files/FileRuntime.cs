@@ -23,6 +23,12 @@ internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileR
     /// <summary>The collection and repair of this process; null if it has none.</summary>
     public IKeeping? Keeping { get; init; }
 
+    /// <summary>The memory that the process may use.</summary>
+    public long MemoryBytes { get; init; } = long.MaxValue;
+
+    /// <summary>How many entries a job that visits every file may hold, such as a check or a backup. They fill about a sixteenth of the memory.</summary>
+    public int EntriesPerJob => (int)Math.Clamp(MemoryBytes / 4096, 1 << 14, 1 << 22);
+
     /// <exception cref="StoreException">The process has no file system.</exception>
     public static FileRuntime Of(KeyspaceRouter router) =>
         router.Environment.Files as FileRuntime ?? throw new StoreException(ErrorCode.Unavailable, "This process does not serve files yet.", isTransient: true);

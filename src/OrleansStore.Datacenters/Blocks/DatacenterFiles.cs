@@ -31,7 +31,8 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         BucketSilo silo, bool isEncrypted)
     {
         var available = environment.Scheduler is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
-        var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(Math.Min(options.Buckets.MemoryLimitBytes ?? available, available));
+        var memoryBytes = Math.Min(options.Buckets.MemoryLimitBytes ?? available, available);
+        var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(memoryBytes);
         Network = new BlockNetwork(uplink);
         Node = new TransferNode(new TransferEnvironment
         {
@@ -59,6 +60,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         {
             Stopping = Node.Context.Tasks.Stopping,
             Keeping = Keeping,
+            MemoryBytes = memoryBytes,
         };
         _uplink = uplink;
         var known = new DatacenterDisks(Node, Keeping.Registry, () => uplink.FeatureFloor >= FeatureLevels.Restore, () => router.Status.NotReadyReason is null);

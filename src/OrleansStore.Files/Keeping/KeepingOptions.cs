@@ -41,4 +41,10 @@ internal sealed record KeepingOptions
 
     /// <summary>How many contents one keeper drops at the same time.</summary>
     public int MaxDrops { get; init; } = 4;
+
+    /// <summary>The length of each queue of work, summed over the keepers of a keyspace. They find further work by reading the records again.</summary>
+    public int QueuedRecords { get; init; } = 16_384;
+
+    /// <summary>Returns the length of each queue of one keeper, which is also the size of the pages that it reads.</summary>
+    public int QueueLengthFor(int buckets) => Math.Clamp(QueuedRecords / buckets, 8, ScanRequest.MaxLimit);
 }

@@ -61,7 +61,7 @@ public sealed class FileEngineTests
         List<(StoreKey Key, bool Exists)> changes = [];
         for (var number = 1; number <= 3; number++)
         {
-            store[number].Buckets.Contents.Changed += (_, key, record) => changes.Add((key, record is not null));
+            store[number].Buckets.Contents.Changed += (_, change) => changes.Add((change.Key, change.Record is not null));
         }
 
         store.Commit([.. Paths.Select(static path => PutInline(path))]);

@@ -99,9 +99,9 @@ public sealed class CollectionTests
             var (seen, leader) = (new HashSet<long>(), 0);
             foreach (var number in cluster.Numbers)
             {
-                cluster[number].Buckets.Contents.Changed += (_, key, record) =>
+                cluster[number].Buckets.Contents.Changed += (_, change) =>
                 {
-                    var isStep = record is null || ContentKeys.KindOf(key.Bytes.Span) == ContentKind.Trash;
+                    var isStep = change.Record is null || ContentKeys.KindOf(change.Key.Bytes.Span) == ContentKind.Trash;
                     leader = isStep && seen.Add(cluster.World.NowTicks) && seen.Count == steps + 1 ? number : leader;
                 };
             }

@@ -5,77 +5,125 @@ using OrleansStore.Files.Records;
 namespace OrleansStore.Files.Keeping.Checks;
 
 /// <summary>Checks in one keyspace that every content has exactly one owner and all its blocks, and that every block can be read.</summary>
-/// <remarks>The store keeps running, so the lists are not of one moment. Whatever looks wrong in them is read again before it is reported.</remarks>
-internal sealed class FileCheck(FileRecords records, BlockInspector inspector, FileCheckProgress progress)
+/// <remarks>
+/// Each pass covers a range of content ids that has at most <paramref name="maxContents"/> owners, which must be 2 or more. The store keeps running, so the
+/// lists are not of one moment. Whatever looks wrong in them is read again before it is reported.
+/// </remarks>
+internal sealed class FileCheck(FileRecords records, BlockInspector inspector, FileCheckProgress progress, int maxContents)
 {
     private const int ParallelBlocks = 8;
 
     // A list of the owners misses a content that is moved or undeleted meanwhile. That would have to happen during every one of these lists.
     private const int SearchesForOwners = 4;
 
-    private readonly Dictionary<ContentId, ContentOwner> _owners = [];
-    private readonly Dictionary<ContentId, long> _blockBytes = [];
-    private readonly Dictionary<ContentId, FileFaultKind> _unreadable = [];
+    private readonly Dictionary<ContentId, OwnedContent> _owned = [];
+
+    // The contents that are unreadable, or whose owner the list did not show.
+    private readonly Dictionary<ContentId, FileFaultKind> _sought = [];
+
+    /// <summary>The largest number of contents that a pass has held at its end.</summary>
+    public int PeakContents { get; private set; }
 
     /// <exception cref="StoreException">Some records could not be read.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await ReadOwnersAsync(cancellationToken);
-        var scan = new ScanRequest(NamespaceId.Contents, new[] { (byte)ContentKind.Block }, limit: ScanRequest.MaxLimit);
-        await foreach (var blocks in records.ScanAsync(scan, cancellationToken).Chunk(ParallelBlocks))
+        for (ContentId? next = ContentId.None; next is { } start;)
         {
-            var conditions = await Task.WhenAll(blocks.Select(block => inspector.InspectAsync(block, cancellationToken)));
-            foreach (var (block, condition) in blocks.Zip(conditions))
+            next = await ReadOwnersAsync(start, cancellationToken);
+            await InspectBlocksAsync(start, next, cancellationToken);
+            foreach (var owner in _owned.Values.Where(static content => content.MayLackBlocks).Select(static content => content.Owner))
             {
-                Count(block, condition);
+                if (!await HasAllBlocksAsync(owner, cancellationToken) && await ReadIfUnchangedAsync(owner, cancellationToken) is { } record)
+                {
+                    progress.Add(FaultOf(FileFaultKind.MissingBlocks, owner, record));
+                }
             }
-        }
 
-        var doubtful = _owners.Values.Where(owner => owner.Size is { } size && (owner.HasLayout || size != _blockBytes.GetValueOrDefault(owner.Content)));
-        foreach (var owner in doubtful)
-        {
-            if (!await HasAllBlocksAsync(owner, cancellationToken) && await ReadIfUnchangedAsync(owner, cancellationToken) is { } record)
-            {
-                Add(FileFaultKind.MissingBlocks, owner, record);
-            }
+            PeakContents = Math.Max(PeakContents, _owned.Count + _sought.Count);
+            _owned.Clear();
         }
 
         await FindOwnersAsync(cancellationToken);
         progress.Complete();
     }
 
-    private async Task ReadOwnersAsync(CancellationToken cancellationToken)
+    private static FileFault FaultOf(FileFaultKind kind, ContentOwner owner, StoreRecord record) =>
+        new(kind, owner.Content, ContentOwners.PathOf(record), owner.Kind);
+
+    /// <summary>Reads the owners of as many contents from a start as fit. Returns the exclusive end of their range, or null if all fit.</summary>
+    private async Task<ContentId?> ReadOwnersAsync(ContentId start, CancellationToken cancellationToken)
     {
+        ContentId? end = null;
+        List<FileFault> faults = [];
         await foreach (var owner in records.ListOwnersAsync(cancellationToken))
         {
-            progress.CountFiles(owner.IsName ? 1 : 0);
-            if (owner.Content == ContentId.None)
+            if (owner.IsName && start == ContentId.None)
+            {
+                progress.CountFiles(1);
+            }
+
+            if (owner.Content == ContentId.None || owner.Content.Value < start.Value || owner.Content.Value >= end?.Value)
             {
                 continue;
             }
 
             // The earlier owner existed before and after the later one was read, so both existed at once.
-            if (_owners.TryGetValue(owner.Content, out var earlier) && await ReadIfUnchangedAsync(earlier, cancellationToken) is { } record)
+            if (_owned.TryGetValue(owner.Content, out var earlier) && await ReadIfUnchangedAsync(earlier.Owner, cancellationToken) is { } record)
             {
-                Add(FileFaultKind.TwoOwners, earlier, record);
+                faults.Add(FaultOf(FileFaultKind.TwoOwners, earlier.Owner, record));
             }
 
-            _owners[owner.Content] = owner;
+            _owned[owner.Content] = new OwnedContent(owner);
+            if (_owned.Count > maxContents)
+            {
+                var postponed = _owned.Keys.OrderBy(static content => content.Value).Skip(maxContents * 3 / 4).ToList();
+                postponed.ForEach(content => _owned.Remove(content));
+                end = postponed[0];
+            }
+        }
+
+        // A later pass reports the faults of the postponed contents.
+        faults.FindAll(fault => _owned.ContainsKey(fault.Content)).ForEach(progress.Add);
+        return end;
+    }
+
+    private async Task InspectBlocksAsync(ContentId start, ContentId? end, CancellationToken cancellationToken)
+    {
+        var endKey = end is { } bound ? ContentKeys.Of(ContentKind.Block, bound).Bytes : default;
+        var scan = new ScanRequest(
+            NamespaceId.Contents, new[] { (byte)ContentKind.Block }, ContentKeys.Of(ContentKind.Block, start).Bytes, endKey, ScanRequest.MaxLimit);
+        await foreach (var blocks in records.ScanAsync(scan, cancellationToken).Chunk(ParallelBlocks))
+        {
+            var conditions = await Task.WhenAll(blocks.Select(block => inspector.InspectAsync(block, cancellationToken)));
+            foreach (var (block, condition) in blocks.Zip(conditions))
+            {
+                // The search waits for the last block of a content, so that it is reported once.
+                var content = ContentKeys.ContentOf(block.Key.Bytes.Span);
+                if (_sought.Count >= maxContents && !_sought.ContainsKey(content))
+                {
+                    await FindOwnersAsync(cancellationToken);
+                }
+
+                Count(content, block, condition);
+            }
         }
     }
 
-    private void Count(StoreRecord block, BlockCondition condition)
+    private void Count(ContentId content, StoreRecord block, BlockCondition condition)
     {
-        var content = ContentKeys.ContentOf(block.Key.Bytes.Span);
-        _blockBytes[content] = _blockBytes.GetValueOrDefault(content) + BlockRecord.Decode(block.Value).Length;
         progress.CountBlock(isDegraded: condition == BlockCondition.Degraded);
-        if (condition == BlockCondition.Damaged)
+        if (_owned.TryGetValue(content, out var owned))
         {
-            _unreadable[content] = FileFaultKind.Damaged;
+            owned.BlockBytes += BlockRecord.Decode(block.Value).Length;
         }
-        else if (condition == BlockCondition.Unreachable)
+        else
         {
-            _unreadable.TryAdd(content, FileFaultKind.Unreachable);
+            _sought.TryAdd(content, FileFaultKind.NoOwner);
+        }
+
+        if (condition is BlockCondition.Damaged or BlockCondition.Unreachable && _sought.GetValueOrDefault(content) != FileFaultKind.Damaged)
+        {
+            _sought[content] = condition == BlockCondition.Damaged ? FileFaultKind.Damaged : FileFaultKind.Unreachable;
         }
     }
 
@@ -97,42 +145,50 @@ internal sealed class FileCheck(FileRecords records, BlockInspector inspector, F
     /// <summary>Reports the unreadable contents under their present paths, and the contents that have blocks and no owner.</summary>
     private async Task FindOwnersAsync(CancellationToken cancellationToken)
     {
-        HashSet<ContentId> sought = [.. _unreadable.Keys, .. _blockBytes.Keys.Where(content => !_owners.ContainsKey(content))];
-        for (var search = 0; search < SearchesForOwners && sought.Count > 0; search++)
+        for (var search = 0; search < SearchesForOwners && _sought.Count > 0; search++)
         {
-            await foreach (var owner in records.ListOwnersAsync(cancellationToken).Where(owner => sought.Contains(owner.Content)))
+            await foreach (var owner in records.ListOwnersAsync(cancellationToken).Where(owner => _sought.ContainsKey(owner.Content)))
             {
-                if (!_unreadable.TryGetValue(owner.Content, out var kind))
+                var kind = _sought[owner.Content];
+                if (kind == FileFaultKind.NoOwner)
                 {
-                    sought.Remove(owner.Content);
+                    _sought.Remove(owner.Content);
                 }
                 else if (await records.GetAsync(owner.Key, cancellationToken) is { } record)
                 {
-                    sought.Remove(owner.Content);
-                    Add(kind, owner, record);
+                    _sought.Remove(owner.Content);
+                    progress.Add(FaultOf(kind, owner, record));
                 }
             }
 
             // The blocks of a content go before its last owner.
-            foreach (var content in sought.ToList())
+            foreach (var content in _sought.Keys.ToList())
             {
                 var prefix = ContentKeys.Of(ContentKind.Block, content);
                 if ((await records.ScanPageAsync(new ScanRequest(prefix.Namespace, prefix.Bytes, limit: 1), cancellationToken)).Records.IsEmpty)
                 {
-                    sought.Remove(content);
+                    _sought.Remove(content);
                 }
             }
         }
 
-        foreach (var content in sought.OrderBy(static content => content.Value))
+        foreach (var content in _sought.Keys.OrderBy(static content => content.Value))
         {
             progress.Add(new FileFault(FileFaultKind.NoOwner, content, Path: null, Owner: null));
         }
+
+        _sought.Clear();
     }
 
     private async Task<StoreRecord?> ReadIfUnchangedAsync(ContentOwner owner, CancellationToken cancellationToken) =>
         await records.GetAsync(owner.Key, cancellationToken) is { } record && record.ModifyRevision == owner.Revision ? record : null;
 
-    private void Add(FileFaultKind kind, ContentOwner owner, StoreRecord record) =>
-        progress.Add(new FileFault(kind, owner.Content, ContentOwners.PathOf(record), owner.Kind));
+    private sealed class OwnedContent(ContentOwner owner)
+    {
+        public ContentOwner Owner => owner;
+
+        public long BlockBytes { get; set; }
+
+        public bool MayLackBlocks => owner.Size is { } size && (owner.HasLayout || size != BlockBytes);
+    }
 }

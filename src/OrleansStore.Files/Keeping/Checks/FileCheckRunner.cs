@@ -77,7 +77,8 @@ internal sealed class FileCheckRunner(DiskRegistry registry, KeepingOptions opti
                 await registry.ReadAsync(cancellationToken);
                 registry.UpdateView();
                 var records = new FileRecords(router, options.RequestTimeout);
-                await new FileCheck(records, new BlockInspector(records, registry, job.Subject.ReadsCopies), job.Progress).RunAsync(cancellationToken);
+                var inspector = new BlockInspector(records, registry, job.Subject.ReadsCopies);
+                await new FileCheck(records, inspector, job.Progress, runtime.EntriesPerJob).RunAsync(cancellationToken);
             }
             catch (Exception failure)
             {

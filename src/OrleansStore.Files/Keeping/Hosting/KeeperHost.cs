@@ -23,7 +23,7 @@ internal sealed class KeeperHost(KeyspaceRouter router, KeeperContext context, W
     public int Count => _keepers.Count;
 
     /// <summary>Passes a change of a bucket to its keeper. It does not block.</summary>
-    public void OnChanged(BucketId bucket, StoreKey key, StoreRecord? record) => _keepers.GetValueOrDefault(bucket)?.OnChanged(key, record);
+    public void OnChanged(BucketId bucket, RecordChange change) => _keepers.GetValueOrDefault(bucket)?.OnChanged(change);
 
     /// <summary>Starts and stops keepers, so that exactly the given buckets have one for the given term. Its calls must not overlap.</summary>
     public void Follow(List<(BucketId Bucket, Term Term)> led)

@@ -1,63 +1,76 @@
-using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Plans;
 
 namespace OrleansStore.Files.Keeping.Keepers;
 
-/// <summary>The blocks of one bucket, grouped by the places of their copies. It finds the block that needs a move most. Safe for concurrent use.</summary>
+/// <summary>Counts the blocks of one bucket by the places of their copies, and finds the block that needs a move most. Safe for concurrent use.</summary>
 /// <remarks>
-/// A change of one block takes constant time. A change of the disks costs one decision for each group, and no read of records. The index only chooses what to
-/// look at: every move is decided again from the record itself.
+/// It holds the keys of a limited number of the blocks that need a move. If the counts show that there are more, it has the caller search the records. The
+/// index only chooses what to look at: every move is decided again from the record itself.
 /// </remarks>
-internal sealed class BlockIndex(KeyspaceId keyspace, KeepingOptions options)
+/// <param name="keyspace">The keyspace of the bucket.</param>
+/// <param name="options">The times.</param>
+/// <param name="queueLength">The limit of each queue.</param>
+/// <param name="started">When the keeper began. The blocks that existed by then may have been written just before.</param>
+internal sealed class BlockIndex(KeyspaceId keyspace, KeepingOptions options, int queueLength, MonotonicTime started)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<StoreKey, Block> _blocks = [];
     private readonly Dictionary<CopySet, Group> _groups = [];
-    private readonly Queue<(Block Block, MonotonicTime Created)> _young = new();
+    private readonly YoungBlocks _young = new(options.YoungBlockAge);
+    private readonly SortedList<(int Priority, TimeSpan Pause), MoveBacklog> _backlogs = [];
+    private readonly Dictionary<StoreKey, LinkedListNode<QueuedBlock>> _queued = [];
 
-    // Invariant: it has the groups whose move for _view is not null, and perhaps some that are empty.
-    private readonly List<Group> _unsettled = [];
+    // For each block that is taken, whether its record has changed since.
+    private readonly Dictionary<StoreKey, bool> _taken = [];
+
+    // Set while a page is being read. The page may be out of date for the keys that have changed meanwhile.
+    private (MoveBacklog Backlog, HashSet<StoreKey> Changed)? _search;
     private DiskView? _view;
     private CopyPolicy? _policy;
 
     /// <summary>The number of decisions so far, which shows that they do not grow with the number of blocks.</summary>
     public long Decisions { get; private set; }
 
-    /// <summary>Adds a block or notes its new copies.</summary>
-    /// <param name="key">The key of its record.</param>
-    /// <param name="record">The value of its record.</param>
-    /// <param name="isNew">Whether the block was written just now, unless the index already has it.</param>
-    /// <param name="now">The present.</param>
-    public void Set(StoreKey key, BlockRecord record, bool isNew, MonotonicTime now)
+    /// <summary>The number of blocks whose keys are in memory.</summary>
+    public int QueuedBlocks => _queued.Count;
+
+    /// <summary>Counts a block that the first scan has read.</summary>
+    public void Add(BlockSummary block)
     {
-        var copies = CopySet.Of(record);
         lock (_gate)
         {
-            if (_blocks.TryGetValue(key, out var block))
-            {
-                Leave(block);
-            }
-            else
-            {
-                _blocks[key] = block = new Block(key, record.Length) { IsYoung = isNew };
-                if (isNew)
-                {
-                    _young.Enqueue((block, now));
-                }
-            }
-
-            Join(block, copies, now);
+            Count(block, 1);
         }
     }
 
-    public void Remove(StoreKey key)
+    /// <summary>Counts the creation, change or removal of a block. Null stands for no record.</summary>
+    /// <returns>False if the previous record cannot have been counted, so that a change was missed.</returns>
+    public bool TryChange(BlockSummary? previous, BlockSummary? current, MonotonicTime now)
     {
         lock (_gate)
         {
-            if (_blocks.Remove(key, out var block))
+            if (previous is not null && !_groups.ContainsKey(previous.Copies))
             {
-                Leave(block);
+                return false;
             }
+
+            if (previous is not null)
+            {
+                Count(previous, -1);
+                NoteChange(previous.Key);
+            }
+            else if (current is not null)
+            {
+                _young.NoteCreation(current, now);
+                NoteChange(current.Key);
+            }
+
+            if (current is not null)
+            {
+                Count(current, 1);
+                Enqueue(current.Key, current.Copies, QueueStage.Changed, now);
+            }
+
+            return true;
         }
     }
 
@@ -66,22 +79,23 @@ internal sealed class BlockIndex(KeyspaceId keyspace, KeepingOptions options)
     {
         lock (_gate)
         {
-            return FindDue(view, now)?.Group!.Move!.Priority;
+            return FindDue(view, now)?.Priority;
         }
     }
 
-    /// <summary>Takes the block whose move is most urgent. It is not offered again before <see cref="Release"/>.</summary>
+    /// <summary>Takes the queued block whose move is most urgent. It is not offered again before <see cref="Release"/>.</summary>
     public StoreKey? Take(DiskView view, MonotonicTime now)
     {
         lock (_gate)
         {
-            if (FindDue(view, now) is not { } block)
+            if (FindDue(view, now)?.FindDue(now) is not { } block)
             {
                 return null;
             }
 
-            block.Node.List!.Remove(block.Node);
-            block.IsTaken = true;
+            Dequeue(block.Key);
+            _taken.Add(block.Key, false);
+            Enqueue(block.Key, block.Copies, QueueStage.Moving, now);
             return block.Key;
         }
     }
@@ -91,10 +105,55 @@ internal sealed class BlockIndex(KeyspaceId keyspace, KeepingOptions options)
     {
         lock (_gate)
         {
-            if (_blocks.TryGetValue(key, out var block) && block.IsTaken)
+            if (_taken.Remove(key, out var hasChanged) && Dequeue(key) is { } block)
             {
-                (block.HasChanged ? block.Group!.Untried : block.Group!.Tried).AddLast(block.Node);
-                (block.IsTaken, block.HasChanged, block.Since) = (false, false, now);
+                Enqueue(key, block.Copies, hasChanged ? QueueStage.Changed : QueueStage.Failed, now);
+            }
+        }
+    }
+
+    /// <summary>Returns whether a page of block records is needed. The caller then calls <see cref="EndSearch"/>, even if the read fails.</summary>
+    public bool TryBeginSearch(DiskView view, MonotonicTime now, out ReadOnlyMemory<byte> start)
+    {
+        lock (_gate)
+        {
+            Follow(view, now);
+            foreach (var backlog in _backlogs.Values)
+            {
+                if (!backlog.HasUnqueuedBlocks)
+                {
+                    backlog.SearchStart = default;
+                }
+                else if (_search is null && now >= backlog.SearchDue && backlog[QueueStage.Found].Count <= queueLength / 2)
+                {
+                    _search = (backlog, []);
+                    start = backlog.SearchStart;
+                    return true;
+                }
+            }
+
+            start = default;
+            return false;
+        }
+    }
+
+    /// <summary>Queues the blocks of a page that the search was looking for.</summary>
+    /// <param name="page">The blocks; at most the length of a queue.</param>
+    /// <param name="next">The key at which to continue; null at the end of the bucket.</param>
+    /// <param name="now">The present.</param>
+    public void EndSearch(IEnumerable<BlockSummary> page, ReadOnlyMemory<byte>? next, MonotonicTime now)
+    {
+        lock (_gate)
+        {
+            var (backlog, changed) = _search!.Value;
+            _search = null;
+            (backlog.SearchStart, backlog.SearchDue) = (next?.ToArray(), next is null ? now + backlog.Pause : now);
+            foreach (var block in page.Where(block => _groups.GetValueOrDefault(block.Copies)?.Backlog == backlog))
+            {
+                if (!changed.Contains(block.Key) && !_queued.ContainsKey(block.Key) && !_young.IsYoungerThan(block, backlog.Wait, now))
+                {
+                    Enqueue(block.Key, block.Copies, QueueStage.Found, now);
+                }
             }
         }
     }
@@ -103,137 +162,122 @@ internal sealed class BlockIndex(KeyspaceId keyspace, KeepingOptions options)
     {
         lock (_gate)
         {
-            Age(now);
-            return [.. _groups.Values.Select(group => new BlockGroup(keyspace, group.Copies, group.Blocks, group.YoungBlocks, group.Bytes))];
+            _young.Age(now);
+            return [.. _groups.Values.Select(group => new BlockGroup(keyspace, group.Copies, group.Blocks, _young.Count(group.Copies), group.Bytes))];
         }
     }
 
-    private void Join(Block block, CopySet copies, MonotonicTime now)
+    private void Count(BlockSummary block, int sign)
     {
-        if (!_groups.TryGetValue(copies, out var group))
+        if (!_groups.TryGetValue(block.Copies, out var group))
         {
-            _groups[copies] = group = new Group(copies);
-            Decide(group);
+            _groups[block.Copies] = group = new Group(block.Copies) { Backlog = Decide(block.Copies) };
         }
 
-        (block.Group, block.Since, block.HasChanged) = (group, now, block.IsTaken);
-        group.Count(block, 1);
-        if (!block.IsTaken)
-        {
-            group.Untried.AddLast(block.Node);
-        }
-    }
-
-    private void Leave(Block block)
-    {
-        var group = block.Group!;
-        block.Node.List?.Remove(block.Node);
-        block.Group = null;
-        group.Count(block, -1);
+        (group.Blocks, group.Bytes) = (group.Blocks + sign, group.Bytes + (sign * block.Length));
+        group.Backlog?.Blocks += sign;
+        _young.Add(block, sign);
         if (group.Blocks == 0)
         {
-            _groups.Remove(group.Copies);
+            _groups.Remove(block.Copies);
         }
     }
 
-    private void Age(MonotonicTime now)
+    private void NoteChange(StoreKey key)
     {
-        while (_young.TryPeek(out var oldest) && now - oldest.Created >= options.YoungBlockAge)
+        Dequeue(key);
+        _search?.Changed.Add(key);
+        if (_taken.ContainsKey(key))
         {
-            var block = _young.Dequeue().Block;
-            block.Group?.Count(block, -1);
-            block.IsYoung = false;
-            block.Group?.Count(block, 1);
+            _taken[key] = true;
         }
     }
 
-    private Block? FindDue(DiskView view, MonotonicTime now)
+    /// <summary>Queues a block if it needs a move and the queue has space. Otherwise it is only counted.</summary>
+    private void Enqueue(StoreKey key, CopySet copies, QueueStage stage, MonotonicTime since)
     {
-        Age(now);
-        if (!ReferenceEquals(view, _view))
+        stage = _taken.ContainsKey(key) ? QueueStage.Moving : stage;
+
+        // A search begins when its queue is half empty, and the whole page must fit.
+        var limit = stage == QueueStage.Found ? queueLength + (queueLength / 2) : queueLength;
+        if (_groups.GetValueOrDefault(copies) is { Backlog: { } backlog } group && backlog[stage].Count < limit)
         {
-            (_view, _policy) = (view, CopyPolicy.Of(view.Topology, keyspace));
-            _unsettled.Clear();
-            foreach (var group in _groups.Values)
-            {
-                Decide(group);
-            }
+            // The key is copied, because it may be a slice of a whole page.
+            key = new StoreKey(key.Namespace, key.Bytes.ToArray());
+            _queued.Add(key, backlog[stage].AddLast(new QueuedBlock(key, group.Copies, stage, since)));
         }
-
-        _unsettled.RemoveAll(static group => group.Blocks == 0);
-        return _unsettled.Select(group => FindDue(group, now)).OfType<Block>().MinBy(static block => (block.Group!.Move!.Priority, block.Since));
     }
 
-    private Block? FindDue(Group group, MonotonicTime now)
+    private QueuedBlock? Dequeue(StoreKey key)
     {
-        var wait = group.Move!.Reason == MoveReason.Missing ? options.LateCopyWait : TimeSpan.Zero;
-        var pause = group.Move.Sources == 0 && !group.CanEvacuate ? options.DamagedRetryInterval : options.RetryInterval;
-        return group.Untried.First?.Value is { } untried && now - untried.Since >= wait ? untried
-            : group.Tried.First?.Value is { } tried && now - tried.Since >= pause ? tried
-            : null;
+        _queued.Remove(key, out var node);
+        node?.List!.Remove(node);
+        return node?.Value;
     }
 
-    private void Decide(Group group)
+    private MoveBacklog? FindDue(DiskView view, MonotonicTime now)
     {
-        if (_view is null || _policy is null)
+        Follow(view, now);
+        return _backlogs.Values.FirstOrDefault(backlog => backlog.FindDue(now) is not null);
+    }
+
+    /// <summary>Decides again for all groups if the view has changed, and moves the queued blocks to their new backlogs.</summary>
+    private void Follow(DiskView view, MonotonicTime now)
+    {
+        _young.Age(now);
+        if (ReferenceEquals(view, _view))
         {
             return;
         }
 
-        Decisions++;
-        var evacuation = CopyPlanner.PlanEvacuation(group.Copies, _policy, _view);
-        (group.Move, group.CanEvacuate) = (CopyPlanner.Plan(group.Copies, _policy, _view) ?? evacuation, evacuation is not null);
-        if (group.Move is not null)
+        (_view, _policy) = (view, CopyPolicy.Of(view.Topology, keyspace));
+        foreach (var group in _groups.Values)
         {
-            _unsettled.Add(group);
+            if (Decide(group.Copies) is var backlog && backlog != group.Backlog)
+            {
+                group.Backlog?.Blocks -= group.Blocks;
+                group.Backlog = backlog;
+                backlog?.Blocks += group.Blocks;
+                backlog?.SearchDue = started + backlog.Wait;
+            }
         }
+
+        var blocks = _queued.Values.Select(static node => node.Value).OrderBy(static block => (block.Since, block.Key)).ToList();
+        blocks.ForEach(block => Dequeue(block.Key));
+        blocks.ForEach(block => Enqueue(block.Key, block.Copies, block.Stage, block.Since));
     }
 
-    private sealed class Block
+    private MoveBacklog? Decide(CopySet copies)
     {
-        public Block(StoreKey key, int length) => (Key, Length, Node) = (key, length, new LinkedListNode<Block>(this));
+        if (_view is null || _policy is null)
+        {
+            return null;
+        }
 
-        public StoreKey Key { get; }
+        Decisions++;
+        var evacuation = CopyPlanner.PlanEvacuation(copies, _policy, _view);
+        if ((CopyPlanner.Plan(copies, _policy, _view) ?? evacuation) is not { } move)
+        {
+            return null;
+        }
 
-        public int Length { get; }
-
-        /// <summary>Its place in a list of its group. It is in no list while the block is taken.</summary>
-        public LinkedListNode<Block> Node { get; }
-
-        public Group? Group { get; set; }
-
-        /// <summary>When it entered its list.</summary>
-        public MonotonicTime Since { get; set; }
-
-        public bool IsYoung { get; set; }
-
-        public bool IsTaken { get; set; }
-
-        /// <summary>Whether its record has changed while it was taken.</summary>
-        public bool HasChanged { get; set; }
+        // A drain waits for a damaged copy, which can move even if the block cannot be repaired.
+        var pause = move.Sources == 0 && evacuation is null ? options.DamagedRetryInterval : options.RetryInterval;
+        var wait = move.Reason == MoveReason.Missing ? options.LateCopyWait : TimeSpan.Zero;
+        return _backlogs.TryGetValue((move.Priority, pause), out var backlog)
+            ? backlog
+            : _backlogs[(move.Priority, pause)] = new MoveBacklog(move.Priority, wait, pause) { SearchDue = started + wait };
     }
 
     private sealed class Group(CopySet copies)
     {
         public CopySet Copies => copies;
 
-        public CopyMove? Move { get; set; }
+        /// <summary>The backlog that counts its blocks; null if they need no move.</summary>
+        public MoveBacklog? Backlog { get; set; }
 
-        /// <summary>Whether a drain waits for a damaged copy, which can move even if the block cannot be repaired.</summary>
-        public bool CanEvacuate { get; set; }
+        public long Blocks { get; set; }
 
-        /// <summary>The blocks that no move has failed for, oldest first.</summary>
-        public LinkedList<Block> Untried { get; } = new();
-
-        public LinkedList<Block> Tried { get; } = new();
-
-        public long Blocks { get; private set; }
-
-        public long YoungBlocks { get; private set; }
-
-        public long Bytes { get; private set; }
-
-        public void Count(Block block, int sign) =>
-            (Blocks, YoungBlocks, Bytes) = (Blocks + sign, YoungBlocks + (block.IsYoung ? sign : 0), Bytes + (sign * block.Length));
+        public long Bytes { get; set; }
     }
 }

@@ -6,36 +6,41 @@ using OrleansStore.Files.Records;
 namespace OrleansStore.Files.Keeping.Keepers;
 
 /// <summary>Collects the trash and keeps the copies of one bucket, for one term of its leader in this process. Safe for concurrent use.</summary>
-/// <remarks>It reads the bucket's records once, and then follows their changes. It stores nothing of its own, so it can end at any time.</remarks>
+/// <remarks>It counts the bucket's blocks once, and then follows their changes. It stores nothing of its own, so it can end at any time.</remarks>
 internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperContext context)
 {
-    private static readonly ContentKind[] Kinds = [ContentKind.Block, ContentKind.Trash, ContentKind.Leftover];
-
-    private readonly BlockIndex _index = new(bucket.Keyspace, context.Options);
-    private readonly TrashCollector _collector = new(records, context);
+    private readonly int _pageLength = QueueLengthOf(records, context);
+    private readonly BlockIndex _index = new(bucket.Keyspace, context.Options, QueueLengthOf(records, context), records.Router.Now);
+    private readonly TrashCollector _collector = new(bucket.Number, records, context, QueueLengthOf(records, context));
     private readonly BlockMover _mover = new(records, context);
-    private readonly ConcurrentQueue<(StoreKey Key, StoreRecord? Record)> _changes = new();
+    private readonly ConcurrentQueue<RecordChange> _changes = new();
+    private readonly CountedPages _pages = new();
 
     // Keeps the changes in order while several tasks apply them.
     private readonly Lock _applying = new();
     private volatile bool _isLoaded;
+    private volatile bool _hasMissedChange;
 
     public BucketId Bucket => bucket;
 
     private MonotonicTime Now => records.Router.Now;
 
     /// <summary>Queues a change of the bucket. It does not block.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="record">The new record; null if it was removed.</param>
-    public void OnChanged(StoreKey key, StoreRecord? record)
+    public void OnChanged(RecordChange change)
     {
-        if (Array.IndexOf(Kinds, ContentKeys.KindOf(key.Bytes.Span)) >= 0)
+        var kind = ContentKeys.KindOf(change.Key.Bytes.Span);
+        if (kind == ContentKind.Block)
         {
-            _changes.Enqueue((key, record));
+            _changes.Enqueue(change);
+        }
+        else if (kind is ContentKind.Trash or ContentKind.Leftover && change.Record is { } record)
+        {
+            // These cannot wait for the next tick, because the deletion of a prefix makes too many of them.
+            _collector.Schedule(record);
         }
     }
 
-    /// <summary>Counts the blocks by the places of their copies; null until the records have been read.</summary>
+    /// <summary>Counts the blocks by the places of their copies; null until the records have been read, and after a missed change.</summary>
     public List<BlockGroup>? CountBlocks()
     {
         if (!_isLoaded)
@@ -44,35 +49,28 @@ internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperC
         }
 
         ApplyChanges();
-        return _index.Count(Now);
+        return _hasMissedChange ? null : _index.Count(Now);
     }
 
     /// <summary>Works until it is cancelled, and returns when all its steps have ended. It is called once.</summary>
-    /// <exception cref="StoreException">The records of the bucket could not be read.</exception>
+    /// <exception cref="StoreException">The records of the bucket could not be read, or a new keeper must count them again.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // The changes since before this read are applied afterwards and in order, so the index ends up current.
-        foreach (var kind in Kinds)
-        {
-            await foreach (var record in records.ScanBucketAsync(kind, bucket.Number, cancellationToken))
-            {
-                Apply(record.Key, record, isChange: false);
-            }
-        }
-
-        _isLoaded = true;
+        await LoadAsync(cancellationToken);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task> drops = [];
         List<Task> moves = [];
         try
         {
-            while (true)
+            while (!_hasMissedChange)
             {
                 ApplyChanges();
                 await FillAsync(drops, context.Options.MaxDrops, () => _collector.CollectDueAsync(stop.Token));
                 await FillAsync(moves, context.Options.MaxMoves, () => MoveDueAsync(stop.Token));
                 await Task.Delay(context.Options.TickInterval, context.Time, cancellationToken);
             }
+
+            throw new StoreException(ErrorCode.Unavailable, $"The keeper of bucket {bucket} has missed a change, and starts again.", isTransient: true);
         }
         finally
         {
@@ -93,6 +91,8 @@ internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperC
         }
     }
 
+    private static int QueueLengthOf(FileRecords records, KeeperContext context) => context.Options.QueueLengthFor(records.Router.Map.BucketCount.Value);
+
     /// <summary>Starts workers until they are enough, or until one finds nothing to do.</summary>
     private static async ValueTask FillAsync(List<Task> workers, int count, Func<Task> start)
     {
@@ -108,9 +108,47 @@ internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperC
         }
     }
 
+    private async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        for (ReadOnlyMemory<byte>? next = ReadOnlyMemory<byte>.Empty; next is { } start;)
+        {
+            var page = await records.ReadBucketPageAsync(ContentKind.Block, bucket.Number, start, _pageLength, cancellationToken);
+            foreach (var block in page.Records.Select(Summarize).OfType<BlockSummary>())
+            {
+                _index.Add(block);
+            }
+
+            _pages.Add(page.Revision, next = page.Next);
+            ApplyChanges();
+        }
+
+        _isLoaded = true;
+    }
+
+    /// <summary>Refills the queues of the index, and returns the priority of the most urgent move; null if none is due.</summary>
+    private async ValueTask<int?> FindMoveAsync(CancellationToken cancellationToken)
+    {
+        while (_index.TryBeginSearch(context.View(), Now, out var start))
+        {
+            try
+            {
+                var page = await records.ReadBucketPageAsync(ContentKind.Block, bucket.Number, start, _pageLength, cancellationToken);
+                _index.EndSearch(page.Records.Select(Summarize).OfType<BlockSummary>(), page.Next, Now);
+            }
+            catch (StoreException failure)
+            {
+                context.ReportFailure("search for blocks to move", failure);
+                _index.EndSearch([], start, Now);
+                break;
+            }
+        }
+
+        return _index.FindPriority(context.View(), Now);
+    }
+
     private async Task MoveDueAsync(CancellationToken cancellationToken)
     {
-        for (var isWorking = true; isWorking && _index.FindPriority(context.View(), Now) is { } priority;)
+        for (var isWorking = true; isWorking && await FindMoveAsync(cancellationToken) is { } priority;)
         {
             await context.Slots.EnterAsync(priority, cancellationToken);
             try
@@ -135,32 +173,32 @@ internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperC
         {
             while (_changes.TryDequeue(out var change))
             {
-                Apply(change.Key, change.Record, isChange: true);
+                if (_pages.HaveMissed(change.Key, change.Revision)
+                    && (change.LacksPrevious || !_index.TryChange(Summarize(change.Previous), Summarize(change.Record), Now)))
+                {
+                    _hasMissedChange = true;
+                }
             }
         }
     }
 
-    private void Apply(StoreKey key, StoreRecord? record, bool isChange)
+    private BlockSummary? Summarize(StoreRecord? record)
     {
+        if (record is null)
+        {
+            return null;
+        }
+
         try
         {
-            switch (ContentKeys.KindOf(key.Bytes.Span), record)
-            {
-                case (ContentKind.Block, null):
-                    _index.Remove(key);
-                    break;
-                case (ContentKind.Block, _):
-                    _index.Set(key, BlockRecord.Decode(record.Value), isNew: isChange, Now);
-                    break;
-                case (_, not null):
-                    _collector.Schedule(record, isChange);
-                    break;
-            }
+            var block = BlockRecord.Decode(record.Value);
+            return new BlockSummary(record.Key, CopySet.Of(block), block.Length, record.CreateRevision);
         }
         catch (InvalidDataException failure)
         {
             // One unreadable record must not stop the work on all others.
             context.ReportFailure("read a record", failure);
+            return null;
         }
     }
 }

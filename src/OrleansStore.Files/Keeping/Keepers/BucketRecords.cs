@@ -1,7 +1,8 @@
 using OrleansStore.Files.Records;
 using OrleansStore.Placement;
-using OrleansStore.Service.Routing.Scans;
+using OrleansStore.Service;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Scans;
 
 namespace OrleansStore.Files.Keeping.Keepers;
 
@@ -18,6 +19,15 @@ internal static class BucketRecords
         return opened.Map.Keyspace == keyspace
             ? new FileRecords(opened, timeout)
             : throw new StoreException(ErrorCode.KeyspaceNotFound, $"The store has no keyspace with the number {keyspace.Value}.");
+    }
+
+    /// <summary>Reads a page of the records of one kind in one bucket, linearizably. An empty start gives the first page.</summary>
+    public static ValueTask<ScanReply> ReadBucketPageAsync(
+        this FileRecords records, ContentKind kind, uint bucket, ReadOnlyMemory<byte> start, int limit, CancellationToken cancellationToken)
+    {
+        var range = ContentRanges.RangeOf(kind, bucket, records.Router.Map.BucketCount);
+        var scan = new ScanRequest(NamespaceId.Contents, start: start.IsEmpty ? range.Start : start, end: range.End, limit: limit);
+        return records.ScanPageAsync(scan, cancellationToken);
     }
 
     /// <summary>Lists the records of one kind in one bucket, linearizably.</summary>

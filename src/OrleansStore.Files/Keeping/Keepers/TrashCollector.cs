@@ -5,12 +5,12 @@ namespace OrleansStore.Files.Keeping.Keepers;
 
 /// <summary>Drops the contents of due trash entries, and the parts that commits left over. Safe for concurrent use.</summary>
 /// <remarks>Every step can be repeated, and the record that asks for the work is deleted last. So another keeper can take over at any point.</remarks>
-internal sealed class TrashCollector(FileRecords records, KeeperContext context)
+internal sealed class TrashCollector(uint bucket, FileRecords records, KeeperContext context, int queueLength)
 {
     // The end of a file and the time of a backup come from the clocks of different datacenters.
     private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
-    private readonly TrashQueue _queue = new();
+    private readonly TrashQueue _queue = new(queueLength, context.Options.RetryInterval);
 
     private WallTime Now => records.Router.Wall;
 
@@ -24,18 +24,20 @@ internal sealed class TrashCollector(FileRecords records, KeeperContext context)
         }
     }
 
-    /// <summary>Schedules a trash entry or a leftover.</summary>
-    /// <param name="record">Its record.</param>
-    /// <param name="isChange">Whether it was written just now. An entry that was just marked is in the queue already.</param>
-    /// <exception cref="InvalidDataException">The record is malformed.</exception>
-    public void Schedule(StoreRecord record, bool isChange)
+    /// <summary>Schedules a trash entry or a leftover that was written just now. It does not block.</summary>
+    public void Schedule(StoreRecord record)
     {
-        var entry = ContentKeys.KindOf(record.Key.Bytes.Span) == ContentKind.Trash ? TrashEntry.Decode(record.Value) : null;
-        if (entry is { WasUpload: false, IsDropping: false })
+        if (!TryDecode(record, out var entry) || entry is { IsDropping: true })
+        {
+            // An entry that was just marked has been scheduled before.
+            return;
+        }
+
+        if (entry is { WasUpload: false })
         {
             _queue.AddAging(record.Key, entry.Ended);
         }
-        else if (!isChange || entry is not { IsDropping: true })
+        else
         {
             _queue.Add(record.Key, WallTime.Zero);
         }
@@ -44,7 +46,7 @@ internal sealed class TrashCollector(FileRecords records, KeeperContext context)
     /// <summary>Works until nothing is due or a step fails.</summary>
     public async Task CollectDueAsync(CancellationToken cancellationToken)
     {
-        while (_queue.TakeDue(Now, History) is { } key)
+        while (await TakeDueAsync(cancellationToken) is { } key)
         {
             try
             {
@@ -63,10 +65,71 @@ internal sealed class TrashCollector(FileRecords records, KeeperContext context)
         }
     }
 
+    /// <summary>Refills the queue from the records if it asks for that, and takes a due key.</summary>
+    private async ValueTask<StoreKey?> TakeDueAsync(CancellationToken cancellationToken)
+    {
+        while (_queue.BeginSearch(Now, History) is var (kind, start))
+        {
+            try
+            {
+                var page = await records.ReadBucketPageAsync(kind, bucket, start, queueLength, cancellationToken);
+                foreach (var record in page.Records)
+                {
+                    ScheduleFound(record);
+                }
+
+                _queue.EndSearch(page.Next, Now);
+            }
+            catch (StoreException failure)
+            {
+                context.ReportFailure("search the trash", failure);
+                _queue.EndSearch(start, Now);
+                break;
+            }
+        }
+
+        return _queue.TakeDue(Now, History);
+    }
+
+    private void ScheduleFound(StoreRecord record)
+    {
+        if (!TryDecode(record, out var entry))
+        {
+            return;
+        }
+
+        if (entry is not null && IsKept(entry))
+        {
+            _queue.AddAging(record.Key, entry.Ended);
+        }
+        else
+        {
+            _queue.AddFound(record.Key);
+        }
+    }
+
+    /// <summary>Reads a trash entry, which is null for a leftover. One unreadable record must not stop the work on all others.</summary>
+    private bool TryDecode(StoreRecord record, out TrashEntry? entry)
+    {
+        try
+        {
+            entry = ContentKeys.KindOf(record.Key.Bytes.Span) == ContentKind.Trash ? TrashEntry.Decode(record.Value) : null;
+            return true;
+        }
+        catch (InvalidDataException failure)
+        {
+            context.ReportFailure("read a record", failure);
+            entry = null;
+            return false;
+        }
+    }
+
+    private bool IsKept(TrashEntry entry) => entry is { IsDropping: false, WasUpload: false } && Now - entry.Ended < History;
+
     private async Task CollectEntryAsync(StoreRecord record, CancellationToken cancellationToken)
     {
         var (entry, content) = (TrashEntry.Decode(record.Value), ContentKeys.ContentOf(record.Key.Bytes.Span));
-        if (entry is { IsDropping: false, WasUpload: false } && Now - entry.Ended < History)
+        if (IsKept(entry))
         {
             _queue.AddAging(record.Key, entry.Ended);
             return;

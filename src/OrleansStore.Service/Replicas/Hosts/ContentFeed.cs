@@ -11,10 +11,10 @@ namespace OrleansStore.Service.Replicas.Hosts;
 internal sealed class ContentFeed(LoadedHosts loaded, CutTable cuts)
 {
     /// <summary>
-    /// Raised when a leader has applied a change in <see cref="NamespaceId.Contents"/>, with the key and its new record, or null for a removal. Changes
-    /// before its term are not reported. Handlers run in the bucket's turn, and must not block or throw.
+    /// Raised when a leader has applied a change in <see cref="NamespaceId.Contents"/>, in the order of the revisions. Changes before its term are not
+    /// reported. Handlers run in the bucket's turn, and must not block or throw.
     /// </summary>
-    public event Action<BucketId, StoreKey, StoreRecord?>? Changed;
+    public event Action<BucketId, RecordChange>? Changed;
 
     /// <summary>A running backup needs the blocks of the files that existed at this time; null if none is running.</summary>
     public WallTime? BackupTime => cuts.OldestBegan;
@@ -42,7 +42,12 @@ internal sealed class ContentFeed(LoadedHosts loaded, CutTable cuts)
     {
         foreach (var change in changes)
         {
-            Changed?.Invoke(bucket, change.StoreKey, change.Kind == ChangeKind.Put ? change.Record.ToRecord() : null);
+            var record = change.Kind == ChangeKind.Put ? change.Record.ToRecord() : null;
+            Changed?.Invoke(bucket, new RecordChange((RecordChangeKind)change.Kind, change.StoreKey, change.Revision, record)
+            {
+                Previous = change.Previous.IsValid ? change.Previous.ToRecord() : null,
+                LacksPrevious = change.LacksPrevious,
+            });
         }
     }
 }
