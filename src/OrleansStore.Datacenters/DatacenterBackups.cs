@@ -18,7 +18,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     private readonly Signal _started;
     private volatile bool _isServing;
 
-    public DatacenterBackups(DatacenterOptions datacenter, DatacenterEnvironment environment, KeyspaceRouter router, BucketSilo silo)
+    public DatacenterBackups(DatacenterOptions datacenter, DatacenterEnvironment environment, KeyspaceRouter router, BucketSilo silo, int maxResumedObjects)
     {
         _scheduler = environment.Scheduler;
         _work = new WorkGroup(silo.Supervisor, environment.Time, environment.TurnScheduler);
@@ -31,7 +31,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
         };
         var runner = new BackupRunner(router, silo, environment.Random, datacenter.Backup.FixedHold);
         router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
-            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work));
+            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects));
     }
 
     public BackupService Service { get; }

@@ -97,7 +97,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         status.Disks = Files.Watch;
         status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Environment.Files = Files.Runtime;
-        Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo);
+        Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo, Files.Runtime.EntriesPerJob / 2);
         status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
         status.Protection.Start();
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
@@ -9,6 +10,11 @@ namespace OrleansStore.Archive.Folders;
 internal sealed class ObjectFiles(StoreFolder folder, ObjectCodec codec)
 {
     public static string NameOf(string area, ObjectReference reference) => $"{area}/{reference.Run}/{reference.Number}";
+
+    /// <summary>Returns the run and the number in a name, or null unless <see cref="NameOf"/> can have made it.</summary>
+    public static (BackupId Run, long Number)? ParseName(string name) =>
+        name.Split('/') is [_, var id, var digits and not ['0', _, ..]] && BackupId.TryParse(id, out var run)
+            && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? (run, number) : null;
 
     /// <summary>Reads the plain bytes of an object into a buffer of exactly their length.</summary>
     public async Task ReadAsync(string area, ObjectReference reference, Memory<byte> plain, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ namespace OrleansStore.Archive.Manifests;
 
 /// <summary>The JSON form of manifests. The names of the members are part of the format.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectNullableAnnotations = true,

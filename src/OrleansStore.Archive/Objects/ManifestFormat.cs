@@ -30,13 +30,14 @@ internal static class ManifestFormat
     private const int PrefixBytes = 20;
     private const int HeadBytes = 24;
     private const int MaxSummaryBytes = 4 * 1024 * 1024;
+    private const int UsualChunkJsonBytes = 350;
 
     private static ReadOnlySpan<byte> Magic => "OSBM"u8;
 
     public static byte[] Encode(BackupManifest manifest, ObjectCodec codec)
     {
         var summary = JsonSerializer.SerializeToUtf8Bytes(manifest.Summary, ManifestJson.Default.BackupSummary);
-        var json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.BackupManifest);
+        var json = Serialize(manifest);
         if (json.Length > MaxBytes)
         {
             throw new StoreException(ErrorCode.ValueTooLarge, $"The manifest of the backup has {json.Length} bytes, but at most {MaxBytes} are allowed.");
@@ -49,7 +50,7 @@ internal static class ManifestFormat
         BinaryPrimitives.WriteInt32LittleEndian(prefix[12..], json.Length);
         Seal(prefix);
 
-        using var body = codec.Encode(json, prefix);
+        using var body = codec.Encode(json, prefix, isRare: true);
         var bodyOffset = HeadBytes + summary.Length + sizeof(uint);
         var stored = new byte[bodyOffset + body.Length + sizeof(uint)];
         prefix.CopyTo(stored);
@@ -102,6 +103,16 @@ internal static class ManifestFormat
         Require(manifest.Keyspaces.Sum(keyspace => keyspace.Buckets.Sum(bucket => bucket.Records)) == manifest.Summary.Records, "its counts differ");
         Require(HasNoNull(manifest.Notes), "one of its notes is null");
         return manifest;
+    }
+
+    // The serializer's own buffers would take up to four times the size of the result, and stay in the pool.
+    private static ReadOnlySpan<byte> Serialize(BackupManifest manifest)
+    {
+        var estimate = manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.Chunks)
+            .Sum(chunk => UsualChunkJsonBytes + (chunk.FirstKey.Length * 4L / 3));
+        using var json = new MemoryStream((int)Math.Min(estimate, MaxBytes));
+        JsonSerializer.Serialize(json, manifest, ManifestJson.Default.BackupManifest);
+        return json.GetBuffer().AsSpan(0, (int)json.Length);
     }
 
     private static bool IsValid(BackupKeyspace? keyspace) =>

@@ -57,10 +57,11 @@ internal sealed class ObjectCodec
     /// <summary>Returns the stored form. The caller owns it.</summary>
     /// <param name="plain">The content.</param>
     /// <param name="associatedData">Bytes that decryption authenticates together with the content.</param>
-    public PooledBytes Encode(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> associatedData)
+    /// <param name="isRare">Whether the buffer bypasses the pool.</param>
+    public PooledBytes Encode(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> associatedData, bool isRare = false)
     {
         var (head, overhead) = _key is null ? (0, 0) : (Envelope.HeadBytes, Envelope.OverheadBytes);
-        var stored = new PooledBytes(Compressor.GetCompressBound(plain.Length) + overhead);
+        var stored = new PooledBytes(Compressor.GetCompressBound(plain.Length) + overhead, isRare);
         using var compressor = new Compressor(Level);
         stored.Length = compressor.Wrap(plain, stored.Span[head..]) + overhead;
         if (_key is not null)

@@ -8,7 +8,7 @@ namespace OrleansStore.Archive.Pruning;
 /// <summary>The chunks and blobs that the kept backups refer to.</summary>
 internal sealed class LiveObjects(StoreFolder folder)
 {
-    private readonly HashSet<(ulong Run, long Number)> _objects = [];
+    private readonly NumberSet<ulong> _objects = new();
     private readonly List<(ulong First, ulong Last)> _wholeRuns = [];
     private readonly List<BackupId> _rescues = [];
 
@@ -21,7 +21,7 @@ internal sealed class LiveObjects(StoreFolder folder)
     public bool Contains(BackupId run, string number) =>
         run.IsRescue ? _rescues.Contains(run)
         : _wholeRuns.Exists(runs => run.Sequence >= runs.First && run.Sequence <= runs.Last)
-            || (long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) && _objects.Contains((run.Sequence, parsed)));
+            || (long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) && _objects.Contains(run.Sequence, parsed));
 
     public async Task AddAsync(BackupId id, CancellationToken cancellationToken)
     {
@@ -49,16 +49,17 @@ internal sealed class LiveObjects(StoreFolder folder)
         var files = new ObjectFiles(folder, ObjectCodec.ForReading(manifest.Summary, folder.Keys));
         foreach (var chunk in manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.Chunks))
         {
-            if (chunk.Blobs.Count > 0 && !_objects.Contains(KeyOf(chunk.Object)))
+            if (chunk.Blobs.Count > 0 && !_objects.Contains(chunk.Object.Run.Sequence, chunk.Object.Number))
             {
                 using var plain = new PooledBytes(chunk.Object.Bytes);
                 var records = await files.ReadChunkAsync(chunk, plain.Memory, cancellationToken);
-                _objects.UnionWith(records.Where(record => record.Blob is not null).Select(record => KeyOf(record.Blob!.Object)));
+                foreach (var blob in records.Select(record => record.Blob?.Object).OfType<ObjectReference>())
+                {
+                    _objects.Add(blob.Run.Sequence, blob.Number);
+                }
             }
 
-            _objects.Add(KeyOf(chunk.Object));
+            _objects.Add(chunk.Object.Run.Sequence, chunk.Object.Number);
         }
     }
-
-    private static (ulong, long) KeyOf(ObjectReference reference) => (reference.Run.Sequence, reference.Number);
 }

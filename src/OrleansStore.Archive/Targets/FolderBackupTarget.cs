@@ -22,6 +22,7 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     private const int MaxThreads = 32;
     private const int MaxMarkerBytes = 4096;
+    private const int ListedEntriesPerCall = 1024;
 
     private readonly SemaphoreSlim _threads = new(MaxThreads);
     private readonly string _root;
@@ -53,7 +54,7 @@ public sealed class FolderBackupTarget : IBackupTarget
         var folders = new Stack<string>([folder]);
         while (folders.TryPop(out var current))
         {
-            foreach (var (name, isFolder) in await RunAsync(() => List(PathOf(current)), cancellationToken))
+            await foreach (var (name, isFolder) in ListEntriesAsync(PathOf(current), cancellationToken))
             {
                 if (isFolder)
                 {
@@ -104,15 +105,42 @@ public sealed class FolderBackupTarget : IBackupTarget
         }
     }
 
-    private static (string Name, bool IsFolder)[] List(string path)
+    private static IEnumerable<(string Name, bool IsFolder)> List(string path)
     {
         try
         {
-            return [.. new DirectoryInfo(path).EnumerateFileSystemInfos().Select(entry => (entry.Name, entry is DirectoryInfo))];
+            return new DirectoryInfo(path).EnumerateFileSystemInfos().Select(entry => (entry.Name, entry is DirectoryInfo));
         }
         catch (DirectoryNotFoundException)
         {
             return [];
+        }
+    }
+
+    /// <summary>Lists a folder in batches, because that of a run has an entry for each block.</summary>
+    private async IAsyncEnumerable<(string Name, bool IsFolder)> ListEntriesAsync(string path, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var batches = await RunAsync(() => List(path).Chunk(ListedEntriesPerCall).GetEnumerator(), cancellationToken);
+        try
+        {
+            for (var hasMore = await RunAsync(batches.MoveNext, cancellationToken); hasMore;)
+            {
+                // Reading ahead closes the folder before the caller deletes its last object, which removes the folder too.
+                var batch = batches.Current;
+                hasMore = await RunAsync(batches.MoveNext, cancellationToken);
+                foreach (var entry in batch)
+                {
+                    yield return entry;
+                }
+            }
+        }
+        finally
+        {
+            // A cancelled read may still block its thread, and disposing would wait for it. The finalizer then closes the folder.
+            if (!cancellationToken.IsCancellationRequested)
+            {
+                batches.Dispose();
+            }
         }
     }
 

@@ -57,7 +57,11 @@ internal sealed class BackupWriter
     /// <summary>Chooses the backup whose objects the run reuses, and announces the run to later pruners.</summary>
     /// <remarks>The caller must confirm its lock after this call, so that every later holder of the lock sees the announcement.</remarks>
     /// <exception cref="StoreException">The target fails, or has a backup that is not older than <paramref name="id"/>.</exception>
-    public static async Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken)
+    public static Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
+        StartAsync(folder, id, int.MaxValue, cancellationToken);
+
+    /// <summary>Starts a run that remembers a limited number of the objects of unfinished runs.</summary>
+    public static async Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, int maxResumedObjects, CancellationToken cancellationToken)
     {
         var codec = ObjectCodec.ForWriting(folder.Keys);
         var existing = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
@@ -71,7 +75,7 @@ internal sealed class BackupWriter
             ? default
             : await ParentBackup.ChooseAsync(folder, existing[^1], codec, cancellationToken);
         await folder.WriteTextAsync($"{Area.Runs}/{id}", parent?.Manifest.Summary.Id.ToString() ?? "full", cancellationToken);
-        var unfinished = new UnfinishedRuns(folder, codec);
+        var unfinished = new UnfinishedRuns(folder, codec, maxResumedObjects);
         await unfinished.ReadAsync(existing.LastOrDefault().Sequence, id.Sequence, cancellationToken);
         var writer = new BackupWriter(folder, id, codec, parent, unfinished);
         if (parent?.Check.Lost.Count is > 0 and var lost)
@@ -133,7 +137,7 @@ internal sealed class BackupWriter
         {
             // A bucket that completes after the next Begin is added to the attempt that was given up.
             var attempt = Current;
-            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], _check?.Lost ?? [], chunks =>
+            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], _check?.Lost ?? new(), chunks =>
             {
                 lock (_gate)
                 {

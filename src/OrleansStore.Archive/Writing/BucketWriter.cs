@@ -1,6 +1,7 @@
 using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
 
 namespace OrleansStore.Archive.Writing;
 
@@ -22,10 +23,10 @@ internal sealed class BucketWriter : IDisposable
     private StoreKey _lastKey;
 
     public BucketWriter(
-        ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, IReadOnlySet<ObjectReference> lost, Action<IReadOnlyList<ChunkReference>> complete)
+        ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, NumberSet<BackupId> lost, Action<IReadOnlyList<ChunkReference>> complete)
     {
         (_uploader, _complete) = (uploader, complete);
-        previous = [.. previous.Where(chunk => !lost.Contains(chunk.Object))];
+        previous = [.. previous.Where(chunk => !lost.Contains(chunk.Object.Run, chunk.Object.Number))];
         _previousChunks = previous.DistinctBy(chunk => chunk.Object.Hash).ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
         _previousBlobs = new PreviousBlobs(uploader.Files, previous, lost);
         _builder = new ChunkBuilder(uploader.Codec.BoundarySeed);

@@ -12,7 +12,7 @@ internal sealed class ParentCheck
     private const int ConcurrentReads = 4;
 
     private readonly ObjectFiles _files;
-    private readonly HashSet<string> _present = new(StringComparer.Ordinal);
+    private readonly NumberSet<(string Area, BackupId Run)> _present = new();
 
     // One object in this many is read. The seed makes each run choose others.
     private readonly ulong _stride;
@@ -20,8 +20,8 @@ internal sealed class ParentCheck
 
     private ParentCheck(ObjectFiles files, ulong stride, ulong seed) => (_files, _stride, _seed) = (files, stride, seed);
 
-    /// <summary>The chunks and blobs that are missing or altered.</summary>
-    public HashSet<ObjectReference> Lost { get; } = [];
+    /// <summary>The chunks and blobs that are missing or altered. A run numbers both kinds in one series.</summary>
+    public NumberSet<BackupId> Lost { get; } = new();
 
     /// <summary>The chunks that are lost, or that refer to a lost blob.</summary>
     public HashSet<ObjectReference> AffectedChunks { get; } = [];
@@ -38,7 +38,10 @@ internal sealed class ParentCheck
         {
             await foreach (var name in folder.ListAsync(area, cancellationToken))
             {
-                check._present.Add(name);
+                if (ObjectFiles.ParseName(name) is var (run, number))
+                {
+                    check._present.Add((area, run), number);
+                }
             }
         }
 
@@ -46,7 +49,7 @@ internal sealed class ParentCheck
         {
             foreach (var (chunk, lost) in batch.Zip(await Task.WhenAll(batch.Select(chunk => check.FindLostAsync(chunk, cancellationToken)))))
             {
-                check.Lost.UnionWith(lost);
+                lost.ForEach(each => check.Lost.Add(each.Run, each.Number));
                 check.AffectedChunks.UnionWith(lost.Count > 0 ? [chunk.Object] : []);
             }
         }
@@ -77,7 +80,7 @@ internal sealed class ParentCheck
 
     private async Task<bool> IsIntactAsync(string area, ObjectReference reference, bool mustRead, Func<Task> read)
     {
-        if (!_present.Contains(ObjectFiles.NameOf(area, reference)))
+        if (!_present.Contains((area, reference.Run), reference.Number))
         {
             return false;
         }

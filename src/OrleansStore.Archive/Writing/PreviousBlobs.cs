@@ -1,11 +1,12 @@
 using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
 
 namespace OrleansStore.Archive.Writing;
 
 /// <summary>Finds the blobs that the previous backup has for a bucket. Keys are looked up in ascending order, so it holds one chunk at a time.</summary>
-internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkReference> chunks, IReadOnlySet<ObjectReference> lost)
+internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkReference> chunks, NumberSet<BackupId> lost)
 {
     private int _nextChunk;
     private List<BackupRecord> _records = [];
@@ -32,7 +33,7 @@ internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkRefere
 
         return _nextRecord < _records.Count && _records[_nextRecord] is var (previous, blob)
             && previous.Key == record.Key && previous.Value.Span.SequenceEqual(record.Value.Span)
-            && blob is not null && !lost.Contains(blob.Object) ? blob : null;
+            && blob is not null && !lost.Contains(blob.Object.Run, blob.Object.Number) ? blob : null;
     }
 
     private async Task<List<BackupRecord>> ReadAsync(ChunkReference chunk, CancellationToken cancellationToken)

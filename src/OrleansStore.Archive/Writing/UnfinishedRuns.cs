@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
@@ -8,11 +7,14 @@ namespace OrleansStore.Archive.Writing;
 /// <summary>The objects that runs since the newest backup stored before they failed. A run reuses them by their hash. Immutable once it is read.</summary>
 /// <remarks>
 /// Each object is read, and its hash is computed from its present bytes. So an altered object is never found. One that cannot be decoded is damaged or has
-/// another key.
+/// another key. Only the first <paramref name="maxObjects"/> are kept, and the run writes the others again.
 /// </remarks>
-internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec)
+internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec, int maxObjects)
 {
     private const int ConcurrentReads = 4;
+
+    // A list gives no sizes. Buffers for the largest object would take 24 MiB for each read, so smaller ones are tried first.
+    private const int UsualBytes = 2 * 1024 * 1024;
 
     // A run with this many undecodable objects had another key, so its other objects are not read.
     private const int MaxUndecodable = 256;
@@ -37,18 +39,12 @@ internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec)
 
     private async Task AddAsync(BackupId run, string area, CancellationToken cancellationToken)
     {
-        List<string> names = [];
-        await foreach (var name in folder.ListAsync($"{area}/{run}", cancellationToken))
-        {
-            names.Add(name);
-        }
-
         var undecodable = 0;
-        foreach (var batch in names.Chunk(ConcurrentReads))
+        await foreach (var batch in folder.ListAsync($"{area}/{run}", cancellationToken).Take(maxObjects - _objects.Count).Chunk(ConcurrentReads))
         {
-            foreach (var (name, reference) in batch.Zip(await Task.WhenAll(batch.Select(name => TryReadAsync(run, name, cancellationToken)))))
+            foreach (var reference in await Task.WhenAll(batch.Select(name => TryReadAsync(name, cancellationToken))))
             {
-                if (reference is not null && ObjectFiles.NameOf(area, reference) == name)
+                if (reference is not null)
                 {
                     _objects[(area, reference.Hash)] = reference;
                 }
@@ -60,20 +56,23 @@ internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec)
         }
     }
 
-    private async Task<ObjectReference?> TryReadAsync(BackupId run, string name, CancellationToken cancellationToken)
+    private async Task<ObjectReference?> TryReadAsync(string name, CancellationToken cancellationToken) =>
+        await TryReadAsync(name, UsualBytes, cancellationToken) ?? await TryReadAsync(name, ObjectReference.MaxStoredBytes + 1, cancellationToken);
+
+    private async Task<ObjectReference?> TryReadAsync(string name, int bufferBytes, CancellationToken cancellationToken)
     {
-        if (!long.TryParse(name.AsSpan(name.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        if (ObjectFiles.ParseName(name) is not var (run, number))
         {
             return null;
         }
 
-        using var stored = await folder.ReadAsync(name, ObjectReference.MaxStoredBytes, cancellationToken);
-        if (stored is not { Length: > 0 })
+        using var stored = await folder.ReadAsync(name, bufferBytes, cancellationToken);
+        if (stored is not { Length: > 0 } || stored.Length == bufferBytes)
         {
             return null;
         }
 
-        using var plain = new PooledBytes(ObjectReference.MaxBytes);
+        using var plain = new PooledBytes(Math.Min(bufferBytes, ObjectReference.MaxBytes));
         var checksum = Castagnoli.Append(0, stored.Span);
         return codec.TryDecode(stored.Memory, associatedData: [], plain.Memory.Span, out var bytes)
             ? new ObjectReference(run, number, codec.Hash(plain.Span[..bytes]), bytes, stored.Length, checksum)

@@ -110,7 +110,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         finally
         {
             // A bucket that was copied without a damaged block must not be reused. At a later cut, a file may need the block.
-            if (blocks.Unreadable.Values.Any(static failure => failure.Code == ErrorCode.FileDamaged))
+            if (blocks.Unreadable.Any(static content => content.Value == ErrorCode.FileDamaged))
             {
                 Interlocked.Exchange(ref _origin, random.NextUInt64());
             }
@@ -148,10 +148,10 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                     break;
                 }
 
-                if (name.Owner is null && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var failure))
+                if (name.Owner is null && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var error))
                 {
                     var file = $"the file '{name.Key.GetText()}' of the keyspace {keyspace.Name}";
-                    writer.AddOmission(failure.Code == ErrorCode.FileDamaged
+                    writer.AddOmission(error == ErrorCode.FileDamaged
                         ? $"The backup lacks {file}, because no intact copy of one of its blocks could be read."
                         : throw new CutLostException($"the blocks of {file} were removed before they were copied"));
                 }

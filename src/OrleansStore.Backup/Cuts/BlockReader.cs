@@ -18,7 +18,7 @@ internal sealed class BlockReader(KeyspaceRouter router)
     private volatile bool _hasGivenUp;
 
     /// <summary>The contents with a block that is gone, damaged or out of reach. That matters only if a file refers to them.</summary>
-    public ConcurrentDictionary<ContentId, StoreException> Unreadable { get; } = new();
+    public ConcurrentDictionary<ContentId, ErrorCode> Unreadable { get; } = new();
 
     /// <summary>Whether the store has lost its majority. A block that the reachable datacenters cannot provide then counts as damaged.</summary>
     public bool UsesOnlySurvivors { get; init; }
@@ -43,7 +43,7 @@ internal sealed class BlockReader(KeyspaceRouter router)
         }
         catch (StoreException failure) when (IsPermanent(failure))
         {
-            Unreadable[home.Content] = failure;
+            Unreadable[home.Content] = failure.Code;
             throw;
         }
     }

@@ -9,13 +9,16 @@ namespace OrleansStore.Backup.Cuts;
 /// <param name="withCredentials">Whether credentials are copied.</param>
 internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
 {
+    // About 3 MB for each bucket that is being copied.
+    private const int MaxUnusedEntries = 65_536;
+
     /// <summary>Copies a bucket. A block that is gone or damaged is left out, and is listed in <see cref="BlockReader.Unreadable"/>.</summary>
     /// <param name="records">Lists the records of all namespaces in ascending order, after a key or from the start. It always gives the same records.</param>
     /// <param name="writer">Receives the records. The caller completes it.</param>
     /// <param name="cancellationToken">Ends the copy.</param>
     public async Task CopyAsync(Func<StoreKey?, IAsyncEnumerable<StoreRecord>> records, BucketWriter writer, CancellationToken cancellationToken)
     {
-        var (unused, hasReadAhead) = (new UnusedBlocks(), false);
+        var (unused, hasReadAhead) = (new UnusedBlocks(MaxUnusedEntries), false);
         var released = new ReleasedRecords(records);
         await foreach (var listed in records(null))
         {

@@ -13,6 +13,7 @@ namespace OrleansStore.Backup.Hosting;
 /// <param name="Scheduler">Runs the operations.</param>
 /// <param name="Logger">The logger.</param>
 /// <param name="Work">Runs the checks of the schedules.</param>
+/// <param name="MaxResumedObjects">How many objects of failed runs a backup can reuse.</param>
 internal sealed record BackupEnvironment(
     IStoreService Store, Func<BackupWriter, CancellationToken, Task> CopyAsync, TimeProvider Time, IRandomSource Random, TaskScheduler Scheduler,
-    ILogger Logger, WorkGroup Work);
+    ILogger Logger, WorkGroup Work, int MaxResumedObjects);

@@ -25,7 +25,7 @@ internal sealed class BackupJobs(BackupService service, StoreFolder folder, Runn
         await (spec.AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(folder, cancellationToken));
         var now = service.Time.GetUtcNow();
         var id = held.IsHeld ? BackupId.Create(folder.Store, now, held.FencingToken) : BackupId.ForRescue(folder.Store, now);
-        var writer = await BackupWriter.StartAsync(folder, id, cancellationToken);
+        var writer = await BackupWriter.StartAsync(folder, id, service.Environment.MaxResumedObjects, cancellationToken);
         (operation.Backup, operation.Step, writer.Excluded) = (id, "copying", spec.Excluded);
         if (!held.IsHeld)
         {

@@ -19,6 +19,9 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     private volatile StrongBox<StoreId>? _storeId;
 
+    // The backup of the latest unfinished export. A large manifest takes much longer to read than a page.
+    private volatile BackupReader? _exported;
+
     public BackupEnvironment Environment => environment;
 
     public IStoreService Store => environment.Store;
@@ -105,6 +108,19 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public async Task<BackupReader> OpenAsync(BackupId id, string? target, CancellationToken cancellationToken) =>
         await BackupReader.OpenAsync((await FindAsync(id, target, cancellationToken)).Folder, id, cancellationToken);
+
+    /// <summary>Reads a page of an export, as <see cref="RecordPage.ReadAsync"/> does.</summary>
+    public async Task<RecordPage> ReadPageAsync(
+        BackupId id, string? target, string keyspace, ReadOnlyMemory<byte> prefix, int cursor, CancellationToken cancellationToken)
+    {
+        var (_, folder) = await FindAsync(id, target, cancellationToken);
+        var reader = cursor > 0 && _exported is { } open && open.Manifest.Summary.Id == id && open.Folder.Location == folder.Location
+            ? open
+            : await BackupReader.OpenAsync(folder, id, cancellationToken);
+        var page = await RecordPage.ReadAsync(reader, keyspace, prefix, cursor, cancellationToken);
+        _exported = page.Next is null ? null : reader;
+        return page;
+    }
 
     /// <summary>Runs work under the one-runner lock, so that this store prunes nothing meanwhile.</summary>
     public Task ExclusiveAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken) =>

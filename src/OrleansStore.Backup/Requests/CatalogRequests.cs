@@ -65,6 +65,6 @@ internal sealed class ReadBackupRequest(BackupId id, string? target, string keys
 
     public override string? ChangeDescription => cursor == 0 ? $"export of backup {id}" : null;
 
-    protected override async Task<RecordPage> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) =>
-        await RecordPage.ReadAsync(await service.OpenAsync(id, target, cancellationToken), keyspace, prefix, cursor, cancellationToken);
+    protected override Task<RecordPage> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) =>
+        service.ReadPageAsync(id, target, keyspace, prefix, cursor, cancellationToken);
 }

@@ -31,7 +31,10 @@ internal sealed class KeyspaceLoader(BackupReader reader, RestoreChannel channel
     public async Task LoadAsync(KeyspaceRestore plan, VerifiedKeyspace contents, CancellationToken cancellationToken)
     {
         await Workers.ForEachAsync(plan.Source.Buckets, ParallelBuckets, (bucket, token) => LoadBucketAsync(bucket, contents, token), cancellationToken);
-        await Workers.ForEachAsync(contents.Files, ParallelFiles, (file, token) => LoadFileAsync(file, plan.IsResumed, token), cancellationToken);
+        await foreach (var files in contents.ReadIntactFilesAsync(cancellationToken))
+        {
+            await Workers.ForEachAsync(files, ParallelFiles, (file, token) => LoadFileAsync(file, plan.IsResumed, token), cancellationToken);
+        }
     }
 
     private async Task LoadBucketAsync(BackupBucket source, VerifiedKeyspace contents, CancellationToken cancellationToken)
@@ -43,7 +46,7 @@ internal sealed class KeyspaceLoader(BackupReader reader, RestoreChannel channel
             var now = channel.Router.Wall;
             foreach (var (record, _) in chunk)
             {
-                if (record.Key.Namespace == NamespaceId.System || FileIndex.Takes(record) || SkipIfExpired(record, now))
+                if (record.Key.Namespace == NamespaceId.System || FileJoin.Takes(record) || SkipIfExpired(record, now))
                 {
                     continue;
                 }

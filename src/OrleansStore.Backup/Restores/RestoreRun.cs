@@ -16,8 +16,6 @@ namespace OrleansStore.Backup.Restores;
 /// <param name="spec">The options.</param>
 internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, RestoreSpec spec)
 {
-    private const int MaxFilesInNotes = 900;
-
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
@@ -213,12 +211,12 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             $"Keyspace {name}: restored {contents.Records - expired} records and files"
                 + (expired > 0 ? $", and left out {expired} that have expired since the backup." : "."),
             .. contents.LostRanges.Select(range => $"Keyspace {name}: {range} are left out, because their chunk is damaged."),
-            .. contents.IncompleteFiles.Take(MaxFilesInNotes)
+            .. contents.IncompleteFiles.Order()
                 .Select(file => $"Keyspace {name}: the file '{file.GetText()}' is left out, because it lacks blocks or they are damaged."),
         ];
-        if (contents.IncompleteFiles.Count > MaxFilesInNotes)
+        if (contents.FurtherIncompleteFiles > 0)
         {
-            notes.Add($"Keyspace {name}: {contents.IncompleteFiles.Count - MaxFilesInNotes} more files are left out, because they lack intact blocks.");
+            notes.Add($"Keyspace {name}: {contents.FurtherIncompleteFiles} more files are left out, because they lack intact blocks.");
         }
 
         if (plan.FillsExisting)

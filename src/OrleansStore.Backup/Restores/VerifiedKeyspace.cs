@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Cuts;
 using OrleansStore.Buckets.Restores;
@@ -11,13 +12,19 @@ namespace OrleansStore.Backup.Restores;
 internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace source, RestoreSpec spec)
 {
     private const int ParallelReads = 4;
+    private const int MaxNamedFiles = 900;
+    private const int NameBatchBytes = 8 * 1024 * 1024;
+    private const int BlobsPerBatch = 8192;
     private const string Advice = "Add --skip-damaged to restore everything that is intact";
 
     private readonly Lock _gate = new();
     private readonly List<StoreRecord> _systemRecords = [];
-    private readonly List<BackupFile> _files = [];
     private readonly List<StoreKey> _incompleteFiles = [];
     private readonly SortedSet<(uint Bucket, int Index)> _damagedChunks = [];
+    private readonly SortedSet<(uint Bucket, int Index)> _chunksWithNames = [];
+
+    // The files that are left out, by their batch and their position in it.
+    private readonly NumberSet<int> _skippedFiles = new();
 
     /// <summary>The highest revision that any of its buckets had.</summary>
     public Revision Highest { get; private set; } = new(source.Buckets.Max(static bucket => bucket.Position.Revision));
@@ -28,11 +35,11 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     /// <summary>The users, roles and credentials.</summary>
     public IReadOnlyList<StoreRecord> SystemRecords => _systemRecords;
 
-    /// <summary>The files that have blocks.</summary>
-    public IReadOnlyList<BackupFile> Files => _files;
-
-    /// <summary>The names of the files that are left out, because the backup lacks an intact block of theirs.</summary>
+    /// <summary>The names of the first files that are left out, because the backup lacks an intact block of theirs.</summary>
     public IReadOnlyList<StoreKey> IncompleteFiles => _incompleteFiles;
+
+    /// <summary>The number of files that are left out besides <see cref="IncompleteFiles"/>.</summary>
+    public long FurtherIncompleteFiles => _skippedFiles.Count - _incompleteFiles.Count;
 
     /// <summary>Describes the records of each chunk that is left out.</summary>
     public IEnumerable<string> LostRanges => _damagedChunks.Select(each => DescribeChunk(source.Buckets[(int)each.Bucket], each.Index));
@@ -46,23 +53,27 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     /// <exception cref="StoreException">The backup is damaged or incomplete, or the target fails.</exception>
     public async Task ReadAsync(Action<int> count, CancellationToken cancellationToken)
     {
-        var index = new FileIndex();
         await Workers.ForEachAsync(source.Buckets, ParallelReads, ReadBucketAsync, cancellationToken);
         if (Highest.Value > RestoreRules.MaxRevision)
         {
             throw Refuse($"it has the revision {Highest}, which no store can have made");
         }
 
-        FindFiles(index);
-        await Workers.ForEachAsync(_files, ParallelReads, CheckFileAsync, cancellationToken);
-        var incomplete = _incompleteFiles.ToHashSet();
-        Records -= _files.RemoveAll(file => incomplete.Contains(file.Name.Key));
+        await foreach (var (batch, files) in JoinFilesAsync(cancellationToken).Index())
+        {
+            await Workers.ForEachAsync(
+                [.. files.Index()],
+                ParallelReads,
+                (each, token) => CheckFileAsync(each.Item.Name, each.Item.File, skip: () => SkipFile(batch, each.Index, each.Item.Name), token),
+                cancellationToken);
+        }
 
         async Task ReadBucketAsync(BackupBucket bucket, CancellationToken token)
         {
             foreach (var (i, chunk) in bucket.Chunks.Index())
             {
-                await CheckAsync(async () => Take(await ReadChunkAsync(bucket, i, token), index), skip: () => _damagedChunks.Add((bucket.Number, i)));
+                var place = (bucket.Number, i);
+                await CheckAsync(async () => Take(await ReadChunkAsync(bucket, i, token), place), skip: () => _damagedChunks.Add(place));
                 count(chunk.Records);
             }
         }
@@ -77,6 +88,10 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
         }
     }
 
+    /// <summary>Reads the selected files that have blocks again, in batches and without those that are left out.</summary>
+    public IAsyncEnumerable<List<BackupFile>> ReadIntactFilesAsync(CancellationToken cancellationToken) => JoinFilesAsync(cancellationToken)
+        .Select((files, batch) => files.Where((_, i) => !_skippedFiles.Contains(batch, i)).Select(static each => each.File!).ToList());
+
     private static string DescribeChunk(BackupBucket bucket, int index) =>
         $"{bucket.Chunks[index].Records} records or files of bucket {bucket.Number}, from '{bucket.Chunks[index].GetFirstKey()}' "
         + (index + 1 < bucket.Chunks.Count ? $"to before '{bucket.Chunks[index + 1].GetFirstKey()}'," : "to its end,");
@@ -84,7 +99,47 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     private async Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, CancellationToken cancellationToken) =>
         (await reader.ReadChunkAsync(bucket, index, cancellationToken)).FindAll(each => spec.Selects(each.Record.Key));
 
-    private Task CheckFileAsync(BackupFile file, CancellationToken cancellationToken) => CheckAsync(
+    // Chunks never change, so every call gives the same batches.
+    private IAsyncEnumerable<List<(StoreKey Name, BackupFile? File)>> JoinFilesAsync(CancellationToken cancellationToken)
+    {
+        return new FileJoin(source.Buckets, ReadIntactAsync, NameBatchBytes).RunAsync(ReadNamesAsync(), cancellationToken)
+            .InBatchesAsync(BlobsPerBatch, static each => 1 + (each.File?.Blobs.Count ?? 0));
+
+        async Task<List<BackupRecord>> ReadIntactAsync(BackupBucket bucket, int index, CancellationToken token) =>
+            _damagedChunks.Contains((bucket.Number, index)) ? [] : await ReadChunkAsync(bucket, index, token);
+
+        async IAsyncEnumerable<StoreRecord> ReadNamesAsync()
+        {
+            foreach (var (bucket, index) in _chunksWithNames)
+            {
+                var chunk = await ReadChunkAsync(source.Buckets[(int)bucket], index, cancellationToken);
+                foreach (var name in chunk.Select(static each => each.Record).Where(FileJoin.IsName))
+                {
+                    yield return name;
+                }
+            }
+        }
+    }
+
+    private Task CheckFileAsync(StoreKey name, BackupFile? file, Action skip, CancellationToken cancellationToken)
+    {
+        if (file is not null)
+        {
+            return CheckBlobsAsync(file, skip, cancellationToken);
+        }
+
+        // A partial backup has said what it lacks. It still must not replace a keyspace unasked, because that may have the only copies.
+        var mayLackFiles = spec.SkipsDamaged || (reader.Manifest.Summary.IsPartial ? !spec.Replaces : !reader.Manifest.Summary.HasCut);
+        if (!mayLackFiles)
+        {
+            throw Refuse($"the file '{name.GetText()}' lacks blocks. {Advice}");
+        }
+
+        skip();
+        return Task.CompletedTask;
+    }
+
+    private Task CheckBlobsAsync(BackupFile file, Action skip, CancellationToken cancellationToken) => CheckAsync(
         async () =>
         {
             var checksum = 0U;
@@ -99,7 +154,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
                 throw Refuse("the bytes of a file do not have its checksum");
             }
         },
-        skip: () => _incompleteFiles.Add(file.Name.Key));
+        skip);
 
     private async Task CheckAsync(Func<Task> read, Action skip)
     {
@@ -125,22 +180,23 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     private StoreException Refuse(string reason) =>
         new(ErrorCode.BackupDamaged, $"The keyspace {source.Name} of the backup {spec.Backup} cannot be restored: {reason}.");
 
-    private void Take(List<BackupRecord> chunk, FileIndex index)
+    private void Take(List<BackupRecord> chunk, (uint Bucket, int Index) place)
     {
         lock (_gate)
         {
-            foreach (var (record, blob) in chunk)
+            foreach (var (record, _) in chunk)
             {
                 Highest = new Revision(Math.Max(Highest.Value, Math.Max(record.ModifyRevision.Value, record.Version)));
                 if (record.Key.Namespace == NamespaceId.System)
                 {
                     _systemRecords.Add(record);
                 }
-                else if (FileIndex.Takes(record))
+                else if (FileJoin.IsName(record))
                 {
-                    index.Add(record, blob);
+                    _chunksWithNames.Add(place);
+                    Records++;
                 }
-                else
+                else if (!FileJoin.Takes(record))
                 {
                     Records++;
                 }
@@ -148,20 +204,15 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
         }
     }
 
-    private void FindFiles(FileIndex index)
+    private void SkipFile(int batch, int position, StoreKey name)
     {
-        // A partial backup has said what it lacks. It still must not replace a keyspace unasked, because that may have the only copies.
-        var mayLackFiles = spec.SkipsDamaged || (reader.Manifest.Summary.IsPartial ? !spec.Replaces : !reader.Manifest.Summary.HasCut);
-        foreach (var name in index.Names)
+        lock (_gate)
         {
-            if (index.Find(name) is { } file)
+            Records--;
+            _skippedFiles.Add(batch, position);
+            if (_incompleteFiles.Count < MaxNamedFiles)
             {
-                _files.Add(file);
-                Records++;
-            }
-            else
-            {
-                _incompleteFiles.Add(mayLackFiles ? name.Key : throw Refuse($"the file '{name.Key.GetText()}' lacks blocks. {Advice}"));
+                _incompleteFiles.Add(name);
             }
         }
     }

@@ -104,7 +104,9 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
     private StoreException? FindFailure(BucketId bucket, WriteStatus status, bool hasTimedOut) => status switch
     {
         _ when !router.Exists => new(ErrorCode.KeyspaceNotFound, $"The keyspace into which {mark.Source} was being restored has been deleted."),
-        WriteStatus.MemoryFull => new(ErrorCode.MemoryFull, $"The memory for records is used up, so bucket {bucket} cannot be loaded."),
+
+        // A load can outrun the flushes and merges, which then end the shortage.
+        WriteStatus.MemoryFull when hasTimedOut => new(ErrorCode.MemoryFull, $"The memory for records is used up, so bucket {bucket} cannot be loaded."),
         WriteStatus.DiskFull => new(ErrorCode.DiskFull, $"The disks are full, so bucket {bucket} cannot be loaded."),
         _ when hasTimedOut => new(ErrorCode.Unavailable, $"Bucket {bucket} took no write for {Durations.Format(StepTimeout)} ({status}).", isTransient: true),
         _ => null,
