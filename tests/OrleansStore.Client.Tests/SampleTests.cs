@@ -22,6 +22,10 @@ public sealed class SampleTests(StoreFixture real) : IClassFixture<StoreFixture>
         var words = command.Split(' ');
         var binary = BuiltFiles.Output($"client/samples/OrleansStore.Samples.{words[0]}");
 
+        // The first write compiles the server's code, which must not count against the sample's timeout.
+        using var store = real.Connect();
+        await store.PutAsync("warm-up", "").ThrowIfNotApplied();
+
         var output = await BuiltFiles.RunAsync(Repository.Root, [binary, .. words[1..], .. real.Addresses.Select(address => address.ToString())]);
 
         var said = output.Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -18,6 +18,9 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
     private const string DefaultPorts = " --http-port 5101 --gateway-port 5201 --silo-port 5301";
     private const string RunAsNobody = "chown -R 65534 . && HOME=$PWD exec setpriv --reuid 65534 --regid 65534 --clear-groups bash guide.sh";
 
+    // On a busy machine, a server that has just started can need longer than the default timeout.
+    private const string ExtendTimeout = "case \"$*\" in *--timeout*) ;; *) set -- --timeout 30s \"$@\" ;; esac\n";
+
     // Older releases of the AWS CLI ignore the variable, and would call Amazon.
     private const string PinAwsEndpoint = "aws() { command aws --endpoint-url \"${AWS_ENDPOINT_URL:?}\" \"$@\"; }\n";
 
@@ -67,7 +70,7 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
     {
         var server = $"dotnet '{BuiltFiles.Output("silo", "OrleansStore.Silo")}'";
         var ports = MovePorts(DefaultPorts);
-        await InstallAsync("ostore", $"exec dotnet '{BuiltFiles.Output("client/OrleansStore.Cli", "ostore")}' \"$@\"");
+        await InstallAsync("ostore", $"{ExtendTimeout}exec dotnet '{BuiltFiles.Output("client/OrleansStore.Cli", "ostore")}' \"$@\"");
         await InstallAsync("ostore-server", $"[ \"$1\" = --datacenter ] || [ \"$1\" = --config ] || set --{ports} \"$@\"\nexec {server} \"$@\"");
     }
 

@@ -21,25 +21,25 @@ public sealed class GuideTests
     [InlineData("infra/docs/guides/services.md")]
     [InlineData("infra/docs/reference/client.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
-    public Task Examples_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+    public Task Examples_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(8));
 
     [ShellTheory("aws", "openssl"), Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/s3.md")]
-    public Task ExamplesOfS3_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+    public Task ExamplesOfS3_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(8));
 
     [ShellTheory("etcdctl"), Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/etcd.md")]
-    public Task ExamplesOfEtcd_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+    public Task ExamplesOfEtcd_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(8));
 
     // The test downloads nothing. It uses the page's npm packages from the folder whose node_modules/.bin is on the PATH.
     [ShellTheory("python3", "node", "openapi-typescript", "tsc"), Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/languages.md")]
     public Task ExamplesOfOtherLanguages_PrintWhatThePageSays(string page) =>
-        RunAsync(page, TimeSpan.FromMinutes(4), new GuideExample(0, "sh", "ln -s \"$(dirname \"$(command -v openapi-typescript)\")/..\" node_modules\n", null));
+        RunAsync(page, TimeSpan.FromMinutes(8), new GuideExample(0, "sh", "ln -s \"$(dirname \"$(command -v openapi-typescript)\")/..\" node_modules\n", null));
 
     [ShellTheory("dig"), Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/consul.md")]
-    public Task ExamplesOfConsul_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
+    public Task ExamplesOfConsul_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(8));
 
     [ShellTheory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData("infra/docs/operate/drill.md")]

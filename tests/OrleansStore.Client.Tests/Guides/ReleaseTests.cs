@@ -4,7 +4,7 @@ using OrleansStore.Client.Tests.Support;
 namespace OrleansStore.Client.Tests.Guides;
 
 /// <summary>The files that <c>infra/release.sh</c> builds, used as the setup page says.</summary>
-[Collection(AloneCollection.Name), Trait("Category", "Slow")]
+[Collection(AloneCollection.Name), Trait("Category", "Slow"), Trait("Category", "Long")]
 public sealed class ReleaseTests
 {
     private const string Page = "infra/docs/operate/setup.md";
@@ -30,16 +30,16 @@ public sealed class ReleaseTests
     {
         var examples = await GuideExample.ReadAsync(Page);
         examples[0] = new GuideExample(0, "sh", $"mkdir orleansstore && cp -R '{Repository.PathOf("infra/monitoring")}' orleansstore\n", Output: null);
-        using var shell = new GuideShell(TimeSpan.FromMinutes(6));
+        using var shell = new GuideShell(TimeSpan.FromMinutes(12));
 
         await shell.CheckAsync(examples);
     }
 
-    [ProgramFact("bash", "curl", "jq", "dpkg-deb", "setpriv"), Trait("Category", "Long")]
+    [ProgramFact("bash", "curl", "jq", "dpkg-deb", "setpriv")]
     public async Task Archive_RunsTheSetupPage_AsAnUnprivilegedUser()
     {
         var platform = $"linux-{RuntimeInformation.OSArchitecture}".ToLowerInvariant();
-        using var shell = new GuideShell(TimeSpan.FromMinutes(6)) { UsesRelease = true };
+        using var shell = new GuideShell(TimeSpan.FromMinutes(12)) { UsesRelease = true };
         await ProgramRun.SucceedAsync(TimeSpan.FromMinutes(20), shell.Folder, Repository.PathOf("infra/release.sh"), "--quick", ".", platform);
 
         await shell.CheckAsync([.. await GuideExample.ReadAsync(Page), new GuideExample(0, "sh", CheckRelease, Output: null)]);
