@@ -111,7 +111,7 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
         ["getRole"] = new(Who.Admin, "/v1/access/roles/none"),
         ["putRole"] = new(Who.Admin, "/v1/access/roles/matrix"),
         ["deleteRole"] = new(Who.Admin, "/v1/access/roles/none"),
-        ["grantRights"] = new(Who.Admin, "/v1/access/roles/matrix/grant", """{"rights":["admin"]}"""),
+        ["grantRights"] = new(Who.Admin, "/v1/access/roles/granted/grant", """{"rights":["admin"]}"""),
         ["revokeRights"] = new(Who.Admin, "/v1/access/roles/none/revoke", """{"rights":["admin"]}"""),
         ["listCredentials"] = new(Who.Admin),
         ["createCredential"] = new(Who.Admin, Body: """{"user":"none"}"""),
