@@ -135,6 +135,29 @@ public abstract class StorageContract
         Assert.Equal(new LogIndex(queued + 1), (await process.OpenAsync(Bucket)).State.LastIndex);
     }
 
+    [ContractTheory, Trait("Category", "Integration")]
+    [InlineData(5, 1, 4)]
+    [InlineData(5, 2, 0)]
+    [InlineData(9, 1, 0)]
+    public async Task OpenRecent_SkipsTheRetainedLog_OrResetsOneThatDisagrees(ulong index, ulong term, int loaded)
+    {
+        await using var process = await StartAsync();
+        var (log, tables) = ((await process.OpenAsync(Bucket)).Log, process.Storage.Tables!);
+        await process.AppendAsync(log, Entries(1, 4));
+        await process.AppendAsync(log, Entries(5, 4));
+        var set = await tables.FlushAsync(Bucket, new(null, [], 0, 0, []), CancellationToken.None);
+        await using (var writer = await tables.CreateSnapshotAsync(Bucket, default, new SnapshotMetadata(new LogIndex(index), new Term(term), Config), set, 0))
+        {
+            await writer.CommitAsync();
+        }
+
+        var recent = (await process.Storage.OpenRecentAsync(Bucket, CancellationToken.None)).State;
+
+        Assert.Equal((loaded, loaded > 0 ? 0 : index), (recent.Entries.Count, recent.CompactedTo.Index.Value));
+        Assert.InRange(recent.SkippedBytes, 200, 1000);
+        Assert.Equal(2 * loaded, (await process.OpenAsync(Bucket)).State.Entries.Count);
+    }
+
     [ContractFact, Trait("Category", "Integration")]
     public async Task ReadEntries_GivesConsecutiveEntries_WhenBounded()
     {
