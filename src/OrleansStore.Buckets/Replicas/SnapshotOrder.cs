@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;

@@ -8,7 +8,6 @@ using OrleansStore.Buckets.Map;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.Snapshots;
 

@@ -11,7 +11,6 @@ using OrleansStore.Buckets.StateMachine.Deduplication;
 using OrleansStore.Buckets.StateMachine.Prepared;
 using OrleansStore.Buckets.StateMachine.Requests;
 using OrleansStore.Buckets.StateMachine.Transactions;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;

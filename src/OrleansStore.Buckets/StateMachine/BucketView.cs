@@ -3,7 +3,6 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 

@@ -5,7 +5,6 @@ using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Changes;
 using OrleansStore.Buckets.StateMachine.Prepared;
-using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 

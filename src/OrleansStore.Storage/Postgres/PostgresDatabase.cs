@@ -14,8 +14,6 @@ namespace OrleansStore.Storage.Postgres;
 /// </remarks>
 internal sealed partial class PostgresDatabase : IEncryptingDatabase
 {
-    private const int ScanSeconds = 900;
-
     private readonly NpgsqlDataSource _pool;
     private readonly NpgsqlDataSource _flushes;
     private readonly NpgsqlDataSource _claims;
@@ -60,6 +58,8 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
     }
 
     public string Name { get; }
+
+    public PostgresPool Pool => field ??= new PostgresPool(_pool, Name);
 
     public async ValueTask CheckAsync(CancellationToken cancellationToken)
     {
@@ -258,65 +258,5 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
         string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
         _claimLane.ExecuteAsync(text, parameters, async reader => await ReadAllAsync(reader, read, cancellationToken), cancellationToken);
 
-    internal async ValueTask<T> PoolAsync<T>(Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using var connection = await _pool.OpenConnectionAsync(cancellationToken);
-            var result = await call(connection);
-            RequireOpen(connection);
-            return result;
-        }
-        catch (Exception exception) when (PostgresErrors.IsKnown(exception))
-        {
-            throw TranslatePoolFailure(exception);
-        }
-    }
-
-    /// <summary>Runs a statement that may visit so many rows that it exceeds the usual timeout.</summary>
-    internal ValueTask<List<T>> ScanAsync<T>(string text, NpgsqlParameter[] parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
-        PoolAsync(
-            async connection =>
-            {
-                await using var command = new NpgsqlCommand(text, connection) { CommandTimeout = ScanSeconds };
-                command.Parameters.AddRange(parameters);
-                await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-                return await ReadAllAsync(reader, read, cancellationToken);
-            },
-            cancellationToken);
-
-    /// <summary>Runs a prepared query on a connection of the pool, and blocks the calling thread.</summary>
-    internal List<T> Query<T>(string text, NpgsqlParameter[] parameters, Func<NpgsqlDataReader, T> read)
-    {
-        try
-        {
-            using var connection = _pool.OpenConnection();
-            using var command = new NpgsqlCommand(text, connection);
-            command.Parameters.AddRange(parameters);
-            command.Prepare();
-            using var reader = command.ExecuteReader();
-            List<T> rows = [];
-            while (reader.Read())
-            {
-                rows.Add(read(reader));
-            }
-
-            return rows;
-        }
-        catch (Exception exception) when (PostgresErrors.IsKnown(exception))
-        {
-            throw TranslatePoolFailure(exception);
-        }
-    }
-
-    private StoreException TranslatePoolFailure(Exception exception)
-    {
-        if (exception.GetBaseException() is TimeoutException)
-        {
-            // The server may be gone, in which case every idle connection would cause the same timeout for its next user.
-            _pool.Clear();
-        }
-
-        return PostgresErrors.Translate(exception, Name);
-    }
+    internal ValueTask<T> PoolAsync<T>(Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken) => Pool.RunAsync(call, cancellationToken);
 }

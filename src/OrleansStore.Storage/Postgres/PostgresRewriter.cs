@@ -39,7 +39,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             GROUP BY id
             """;
         Dictionary<uint, long> bytes = [];
-        foreach (var (id, sum) in await database.ScanAsync(count, [], static row => (row.GetFieldValue<byte[]>(0), row.GetInt64(1)), cancellationToken))
+        foreach (var (id, sum) in await database.Pool.ScanAsync(count, [], static row => (row.GetFieldValue<byte[]>(0), row.GetInt64(1)), cancellationToken))
         {
             var keyId = id.Length == Envelope.KeyIdBytes ? Envelope.KeyIdOf(id) : DataKey.PlaintextId;
             bytes[keyId] = bytes.GetValueOrDefault(keyId) + sum;
@@ -49,7 +49,8 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
         const string countTables = "SELECT key_id, sum(octet_length(data))::bigint FROM orleansstore.sorted_table_chunk GROUP BY key_id";
         if (await database.HasSortedTablesAsync(cancellationToken))
         {
-            foreach (var (keyId, sum) in await database.ScanAsync(countTables, [], static row => ((uint)row.GetInt64(0), row.GetInt64(1)), cancellationToken))
+            foreach (var (keyId, sum) in await database.Pool.ScanAsync(
+                countTables, [], static row => ((uint)row.GetInt64(0), row.GetInt64(1)), cancellationToken))
             {
                 bytes[keyId] = bytes.GetValueOrDefault(keyId) + sum;
             }
@@ -111,7 +112,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             FROM unchanged u WHERE l.bucket = u.bucket AND l.index = u.index RETURNING 1
             """;
         using var decryptor = new Decryptor(keyring);
-        var rows = await database.ScanAsync(
+        var rows = await database.Pool.ScanAsync(
             read, After(last, key), static row => (Bucket: BucketAt(row, 5), Entry: ReadEntry(BucketAt(row, 5), row)), cancellationToken);
         if (rows.Count == 0)
         {
@@ -158,7 +159,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             UPDATE orleansstore.snapshot_chunk c SET data = $4 FROM unchanged u WHERE c.snapshot_id = u.snapshot_id AND c.number = u.number RETURNING 1
             """;
         using var decryptor = new Decryptor(keyring);
-        var rows = await database.ScanAsync(
+        var rows = await database.Pool.ScanAsync(
             read, After(_lastChunk, key), static row => (row.GetInt64(0), row.GetInt32(1), row.GetFieldValue<byte[]>(2), row.GetBoolean(3)), cancellationToken);
         var bytes = 0L;
         foreach (var (snapshot, number, stored, isEncrypted) in rows)
@@ -190,7 +191,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             UPDATE orleansstore.sorted_table_chunk SET key_id = $4, data = $5 FROM free WHERE (bucket, number, chunk) = ($1, $2, $3)
             """;
         var allowsPlaintext = keyring.State.AllowsPlaintext;
-        var rows = await database.ScanAsync(
+        var rows = await database.Pool.ScanAsync(
             read,
             At(_lastTableChunk ?? new TableChunk(long.MinValue, 0, 0)),
             static row => (new TableChunk(row.GetInt64(0), row.GetInt64(1), row.GetInt32(2)), (uint)row.GetInt64(3), Data: row.GetFieldValue<byte[]>(4)),

@@ -82,17 +82,17 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
             """;
         const string delete = $"DELETE FROM orleansstore.sorted_table WHERE {IsTable} AND size_bytes IS NULL";
         var isOwn = await ChangeAsync(retire, writer, name);
-        await database.ScanAsync(delete, KeyOf(name), static _ => true, CancellationToken.None);
+        await database.Pool.ScanAsync(delete, KeyOf(name), static _ => true, CancellationToken.None);
         return isOwn;
     }
 
-    public long GetLength(TableName name) => database
+    public long GetLength(TableName name) => database.Pool
         .Query($"SELECT coalesce(max(size_bytes), 0) FROM orleansstore.sorted_table WHERE {IsTable}", KeyOf(name), static row => row.GetInt64(0))[0];
 
     public int Read(TableName name, long offset, Span<byte> buffer)
     {
         var allowsPlaintext = keyring?.State.AllowsPlaintext ?? true;
-        var rows = database.Query(
+        var rows = database.Pool.Query(
             ReadFrames,
             [.. KeyOf(name), Number(offset / TableChunk.FrameBytes), Number(((offset + buffer.Length - 1) / TableChunk.FrameBytes) + 1)],
             row => (ChunkOf(name, row.GetInt32(0)), row.GetInt32(1), (uint)row.GetInt64(2), row.GetFieldValue<byte[]>(3)));
@@ -115,7 +115,7 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
         return read;
     }
 
-    public bool IsNewest(ReplicaWriter writer) => database.Query(
+    public bool IsNewest(ReplicaWriter writer) => database.Pool.Query(
         "SELECT 1 FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2",
         [Number(writer.Bucket.Packed), Number(writer.Epoch.Value)],
         static _ => true) is [_];
@@ -124,7 +124,8 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
 
     private static TableChunk ChunkOf(TableName name, int chunk) => new((long)name.Bucket.Packed, (long)name.Number, chunk);
 
-    private byte[]? ReadKeyring() => database.Query("SELECT data FROM orleansstore.keyring", [], static row => row.GetFieldValue<byte[]>(0)).FirstOrDefault();
+    private byte[]? ReadKeyring() =>
+        database.Pool.Query("SELECT data FROM orleansstore.keyring", [], static row => row.GetFieldValue<byte[]>(0)).FirstOrDefault();
 
     private async ValueTask<bool> ChangeAsync(string text, ReplicaWriter writer, TableName name, params NpgsqlParameter[] values) =>
         await database.QueryAsync(text, [.. KeyOf(name), Number(writer.Epoch.Value), .. values], static _ => true, CancellationToken.None) is [_];

@@ -4,7 +4,6 @@ using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Buckets.Tests.Ordered;
 using OrleansStore.Buckets.Tests.StateMachine;
 

@@ -16,9 +16,17 @@ internal sealed class OrleansProcesses : ProcessGroup
     public static async Task<OrleansProcesses> StartAsync(Func<string, string>? flags = null)
     {
         var cluster = new OrleansProcesses(flags);
-        cluster.StartAll();
-        await cluster.ReadyAsync();
-        return cluster;
+        try
+        {
+            cluster.StartAll();
+            await cluster.ReadyAsync();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
     }
 
     protected override string EngineFlags(int datacenter)

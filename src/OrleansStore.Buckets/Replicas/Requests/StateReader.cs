@@ -4,7 +4,6 @@ using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Requests;

@@ -3,7 +3,6 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Requests;

@@ -1,7 +1,6 @@
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Log;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Replicas.Tables;

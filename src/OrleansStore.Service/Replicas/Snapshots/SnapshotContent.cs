@@ -1,7 +1,6 @@
 using System.Buffers;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Snapshots;

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Tables;

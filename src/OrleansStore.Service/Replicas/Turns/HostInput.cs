@@ -1,7 +1,6 @@
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Consensus.Replication;

@@ -1,9 +1,8 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Restores;
-using OrleansStore.Buckets.StateMachine;
 
-namespace OrleansStore.Buckets.Tables;
+namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>Brings the blocks that a command needs into the cache, by applying it to a copy of the state that is then discarded.</summary>
 /// <remarks>The copy may lack earlier commands, so the real command can still miss the cache. That costs time, and never changes a result.</remarks>

@@ -5,7 +5,7 @@ using OrleansStore.Buckets.StateMachine.Deduplication;
 using OrleansStore.Diagnostics;
 using OrleansStore.Tables;
 
-namespace OrleansStore.Buckets.Tables;
+namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>Switches the records, idempotency keys and history of a state from one set of tables to the next. No switch changes their content.</summary>
 /// <remarks>A state owns one pin of its tables. Views and forks own none: whoever keeps one beyond the turn calls <see cref="Pin"/>.</remarks>
@@ -17,7 +17,7 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
     /// <inheritdoc cref="ITableSet.IsSlow"/>
     public bool IsSlow => Current is { IsSlow: true };
 
-    /// <inheritdoc cref="LayeredTree{TKey}.FlushableBytes"/>
+    /// <summary>An estimate of the memory that a flush would free.</summary>
     public long FlushableBytes => records.FlushableBytes + keys.FlushableBytes + History.FlushableBytes;
 
     public StoredTotals Totals => new(records.Totals, keys.Count, keys.Bytes, History.Count, History.Bytes, History.Compacted);

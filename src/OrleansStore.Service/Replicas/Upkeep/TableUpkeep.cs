@@ -1,10 +1,11 @@
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage.Tables;
 
-namespace OrleansStore.Service.Replicas.Tables;
+namespace OrleansStore.Service.Replicas.Upkeep;
 
 /// <summary>Keeps the tables of a silo within their budgets: it chooses the buckets to flush, sizes the cache, and starts merges. Only ticks use it.</summary>
 internal sealed class TableUpkeep(

@@ -1,9 +1,8 @@
 using System.Buffers;
 using OrleansStore.Buckets.History;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Tables;
 
-namespace OrleansStore.Buckets.Tables;
+namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>The changes of a state that are on their way to a table. Any thread may enumerate them.</summary>
 /// <param name="Source">The tables of the state.</param>

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Binary;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 
-namespace OrleansStore.Buckets.Tables;
+namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>The totals of everything that a flushed state has in its tables. With them, a state is loaded without reading any table.</summary>
 /// <remarks>
