@@ -302,7 +302,8 @@ internal sealed partial class SimChecks
             WatchLeader(datacenter.Replica, bucket, status, last);
         }
 
-        if (view is not null && (status.Applied != last.Applied || glance.Activation != last.Activation))
+        // A silo that has stopped has closed its tables.
+        if (view is not null && !silo.Stopping.IsCancellationRequested && (status.Applied != last.Applied || glance.Activation != last.Activation))
         {
             IsReadingState = true;
             var oneIn = _cluster.Faults.Uses(SimFeatures.Tables) ? ComparedOneInWithTables : ComparedOneIn;
