@@ -43,8 +43,11 @@ internal sealed class EvictedChanges
         _log.TrimWritten(_keptFrom, MaxBytes);
     }
 
-    public void Trim(WallTime now)
+    /// <param name="now">The time.</param>
+    /// <param name="maxTotalBytes">A limit that includes the previous records, for a bucket that loads them from tables.</param>
+    public void Trim(WallTime now, long maxTotalBytes = long.MaxValue)
     {
+        _log.Trim(int.MaxValue, maxTotalBytes);
         _keptFrom = now + -Lifetime;
         _log.TrimWritten(_keptFrom, MaxBytes);
     }

@@ -58,6 +58,8 @@ public sealed class FlushTests
         List<ChangeEvent> evicted = [];
         state.Evicted.Current.Read(Revision.None, int.MaxValue, evicted);
         Assert.Equal([Make.Key("0"), Make.Key("1")], evicted.Select(static change => change.StoreKey));
+        state.Evicted.Trim(Start, maxTotalBytes: evicted[1].SizeBytes);
+        Assert.Equal(evicted[0].Revision, state.Evicted.Current.Compacted);
     }
 
     [Fact, Trait("Category", "Unit")]

@@ -18,6 +18,9 @@ internal sealed class ReplicaTables(
     /// <summary>The most memory that the ranges of one transaction may load. See <see cref="RangeMemory"/>.</summary>
     public long MaxRangeBytes { get => conditions.MaxRangeBytes; set => conditions.MaxRangeBytes = value; }
 
+    /// <summary>The most memory for the changes that are kept only for watches. A deletion by prefix could otherwise load the whole bucket.</summary>
+    public long MaxEvictedBytes => !applied.State.HasTables ? long.MaxValue : conditions.IsMemoryShort ? 0 : MaxRangeBytes;
+
     /// <summary>Orders a snapshot with tables, unless one is being saved. All later snapshots then have tables too.</summary>
     public void RequestFlush()
     {
