@@ -249,7 +249,7 @@ internal sealed class FaultyCluster(VirtualTime time, PlacementMap map, SplitMix
             [.. page.Select(record => record.ToRecord(request.Scan.IncludeValues))],
             read.Next,
             read.Revision,
-            LogIndex.None) { Oldest = read.Oldest }));
+            LogIndex.None) { Oldest = read.Oldest, Totals = read.Totals }));
     }
 
     private static CallResult Refused(BucketRequest request, string status, DatacenterId leader) =>
