@@ -74,9 +74,12 @@ internal sealed partial class RecordRefill(BucketSilo silo, IDatacenterUplink up
     private async Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> QueryAsync(CancellationToken stopping)
     {
         var query = silo.QueryPositionsAsync(silo.Now);
-        await Task.WhenAny(query, Task.Delay(QueryTimeout, time, stopping));
+        await Task.WhenAny(query, TimeOutAsync());
         stopping.ThrowIfCancellationRequested();
         return query.IsCompleted ? await query : new Dictionary<DatacenterId, PositionAnswer>();
+
+        // WhenAny would observe a cancelled delay on the thread pool, which breaks the deterministic order of a simulation.
+        async Task TimeOutAsync() => await Task.Delay(QueryTimeout, time, stopping);
     }
 
     [LoggerMessage(6601, LogLevel.Error,
