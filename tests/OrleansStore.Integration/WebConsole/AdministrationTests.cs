@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -179,5 +180,22 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await tab.Page.Keyboard.PressAsync("Enter");
         await tab.Page.ReloadAsync();
         await Expect(tab.Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(14, 17, 22)");
+    }
+
+    [BrowserFact]
+    public async Task Datacenters_ShowTablesAndTheErrorOfAWorker_AlsoOnAPhone()
+    {
+        var error = $"<b>{new string('e', 490)}";
+        await using var tab = await console.OpenAsync("datacenters");
+        await tab.Page.SetViewportSizeAsync(360, 740);
+        var silos = JsonNode.Parse(await tab.Page.EvaluateAsync<string>("fetch('/v1/silos').then(response => response.text())"))!;
+        var (tables, worker) = (silos["silos"]![0]!["tables"]!, silos["silos"]![0]!["workers"]![0]!);
+        (tables["count"], tables["cacheHitRate"]) = (7, 0.875);
+        (worker["failures"], worker["lastFailure"], worker["lastError"]) = (1, "2026-01-01T00:00:00.000Z", error);
+        await tab.Page.RouteAsync("**/v1/silos", route => route.FulfillAsync(new() { ContentType = "application/json", Body = silos.ToJsonString() }));
+
+        await Expect(tab.Main).ToContainTextAsync(error);
+        await Expect(tab.Main).ToContainTextAsync("87.5 %");
+        Assert.Equal(360, await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
     }
 }

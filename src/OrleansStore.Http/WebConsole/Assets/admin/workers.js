@@ -1,7 +1,7 @@
 // Shows the background work of every process, with its last success and error.
 import { h } from '../ui/dom.js';
 import { count, number, time } from '../ui/format.js';
-import { badge, muted, table } from '../ui/widgets.js';
+import { badge, code, muted, table } from '../ui/widgets.js';
 
 const COLUMNS = [
   ['Datacenter', ({ datacenter, silo }) => [h('strong', {}, datacenter), silo !== datacenter && muted(` ${silo}`)]],
