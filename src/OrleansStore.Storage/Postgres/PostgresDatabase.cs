@@ -15,6 +15,7 @@ namespace OrleansStore.Storage.Postgres;
 internal sealed partial class PostgresDatabase : IEncryptingDatabase
 {
     private readonly NpgsqlDataSource _pool;
+    private readonly NpgsqlDataSource _reads;
     private readonly NpgsqlDataSource _flushes;
     private readonly NpgsqlDataSource _claims;
     private readonly PostgresLane _flushLane;
@@ -46,6 +47,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
 
         Name = PostgresConnectionText.Describe(builder);
         _pool = Build(builder, options.Database.ClaimDuration);
+        _reads = Build(builder, options.Database.ClaimDuration);
 
         // Disable pooling and keepalives for lanes, so that a connection can fail only during a call, where the caller can handle it.
         (builder.Pooling, builder.KeepAlive) = (false, 0);
@@ -59,7 +61,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
 
     public string Name { get; }
 
-    public PostgresPool Pool => field ??= new PostgresPool(_pool, Name);
+    public PostgresPool Pool => field ??= new PostgresPool(_pool, _reads, Name);
 
     public async ValueTask CheckAsync(CancellationToken cancellationToken)
     {
@@ -137,6 +139,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
         await _flushLane.DisposeAsync();
         await _claimLane.DisposeAsync();
         await _pool.DisposeAsync();
+        await _reads.DisposeAsync();
         await _flushes.DisposeAsync();
         await _claims.DisposeAsync();
     }

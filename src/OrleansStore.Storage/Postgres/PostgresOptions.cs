@@ -16,7 +16,7 @@ public sealed class PostgresOptions
 
     /// <summary>
     /// The size of the pool for opening replicas, snapshots and reads. Flushes and claims each use one additional connection. Default 8; at least 1. A burst of
-    /// opens waits for this pool instead of reaching the server, which forks a process for each connection.
+    /// opens waits for this pool instead of reaching the server, which forks a process for each connection. Reads of tables have a second pool of this size.
     /// </summary>
     public int MaxSharedConnections { get; init; } = 8;
 

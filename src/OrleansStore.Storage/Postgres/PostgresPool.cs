@@ -3,7 +3,8 @@ using Npgsql;
 namespace OrleansStore.Storage.Postgres;
 
 /// <summary>Runs calls on the shared connections to a database, and translates their failures. Safe for concurrent use.</summary>
-internal sealed class PostgresPool(NpgsqlDataSource source, string name)
+/// <remarks>Blocking queries have their own connections. An asynchronous call that holds a connection may need the thread that waits for one.</remarks>
+internal sealed class PostgresPool(NpgsqlDataSource source, NpgsqlDataSource blocking, string name)
 {
     private const int ScanSeconds = 900;
 
@@ -39,7 +40,7 @@ internal sealed class PostgresPool(NpgsqlDataSource source, string name)
     {
         try
         {
-            using var connection = source.OpenConnection();
+            using var connection = blocking.OpenConnection();
             using var command = new NpgsqlCommand(text, connection);
             command.Parameters.AddRange(parameters);
             command.Prepare();
@@ -64,6 +65,7 @@ internal sealed class PostgresPool(NpgsqlDataSource source, string name)
         {
             // The server may be gone, in which case every idle connection would cause the same timeout for its next user.
             source.Clear();
+            blocking.Clear();
         }
 
         return PostgresErrors.Translate(exception, name);

@@ -188,7 +188,7 @@ public sealed class AdministrationTests(ConsoleFixture console)
         var error = $"<b>{new string('e', 490)}";
         await using var tab = await console.OpenAsync("datacenters");
         await tab.Page.SetViewportSizeAsync(360, 740);
-        var silos = JsonNode.Parse(await tab.Page.EvaluateAsync<string>("fetch('/v1/silos').then(response => response.text())"))!;
+        var silos = JsonNode.Parse((await console.SendAsync("GET", "/v1/silos")).Body)!;
         var (tables, worker) = (silos["silos"]![0]!["tables"]!, silos["silos"]![0]!["workers"]![0]!);
         (tables["count"], tables["cacheHitRate"]) = (7, 0.875);
         (worker["failures"], worker["lastFailure"], worker["lastError"]) = (1, "2026-01-01T00:00:00.000Z", error);

@@ -21,6 +21,16 @@ public sealed class PostgresTableTests(PostgresFixture fixture)
     private string DatabaseName => new NpgsqlConnectionStringBuilder(_database).Database!;
 
     [PostgresFact]
+    public async Task BlockingRead_DoesNotWait_ForTheConnectionOfAnAsynchronousCall()
+    {
+        await using var host = await StartAsync();
+        await using var database = new PostgresDatabase(
+            new() { ConnectionString = _database!, Database = new() { Owner = "a test" }, MaxSharedConnections = 1 });
+        var rows = await database.PoolAsync(_ => Task.FromResult(database.Pool.Query("SELECT 7", [], static row => row.GetInt32(0))), CancellationToken.None);
+        Assert.Equal([7], rows);
+    }
+
+    [PostgresFact]
     public async Task Takeover_FencesTheFormerOwner_AndDeletesItsLeftovers()
     {
         await using var first = await StartAsync();
