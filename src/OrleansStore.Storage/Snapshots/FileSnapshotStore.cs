@@ -1,5 +1,4 @@
 using OrleansStore.Consensus;
-using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Tables.Format;
@@ -202,7 +201,6 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         SnapshotReceiver? receiver;
         lock (_gate)
         {
-            _snapshots.Remove(bucket);
             _receivers.Remove(bucket, out receiver);
         }
 
@@ -211,14 +209,28 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
             await receiver.DisposeAsync();
         }
 
-        if (_files is EncryptedFileSystem)
+        // A switch in the meantime would register a snapshot whose file is then deleted, and the scrub would report that as lost data.
+        await _switching.WaitAsync();
+        try
         {
-            // Wait for a rewritten copy that is being renamed, because it would bring the snapshot back.
-            await _switching.WaitAsync();
+            lock (_gate)
+            {
+                _snapshots.Remove(bucket);
+            }
+
+            await DeleteFilesAsync(bucket);
+            MarkCommitted?.Invoke(bucket, 0);
+        }
+        finally
+        {
             _switching.Release();
         }
+    }
 
-        await GuardWriteAsync(async () =>
+    public void Dispose() => _switching.Dispose();
+
+    private ValueTask<bool> DeleteFilesAsync(BucketId bucket) =>
+        GuardWriteAsync(async () =>
         {
             var directory = DirectoryOf(bucket);
             var names = await _files.ListAsync(directory);
@@ -236,19 +248,6 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
 
             return true;
         });
-
-        await _switching.WaitAsync();
-        try
-        {
-            MarkCommitted?.Invoke(bucket, Newest(bucket)?.TableMark ?? 0);
-        }
-        finally
-        {
-            _switching.Release();
-        }
-    }
-
-    public void Dispose() => _switching.Dispose();
 
     private static StoreException Deleted(SnapshotDescriptor snapshot, Exception? inner) => new(
         ErrorCode.NotFound, $"The snapshot of bucket {snapshot.Bucket} at revision {snapshot.Revision} was deleted.", isTransient: true, inner);

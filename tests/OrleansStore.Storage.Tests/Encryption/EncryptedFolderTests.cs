@@ -172,13 +172,31 @@ public sealed class EncryptedFolderTests
             Assert.DoesNotContain(disk.Files(), file => file.Path.Contains("snapshots", StringComparison.Ordinal));
             Assert.True(host.Pump.Run(host.Storage.Encryption!.RunAsync).IsComplete, $"step {step}");
         }
+    }
 
-        static Task Start(StorageHost host, Func<Task> action)
+    [Fact]
+    public void Snapshot_IsNotListed_WhenItsBucketIsRemovedDuringItsCommit()
+    {
+        var host = StorageHost.Open(Fill(keys: null));
+        var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        host.Disk.Latency = operation => operation.Kind == DiskOperationKind.SyncDirectory ? new ValueTask(paused.Task) : ValueTask.CompletedTask;
+        var commit = Start(host, async () =>
         {
-            var task = Task.Factory.StartNew(action, CancellationToken.None, TaskCreationOptions.None, host.Pump).Unwrap();
-            host.Pump.RunAll();
-            return task;
-        }
+            await using var writer = await host.Storage.Snapshots.CreateAsync(Bucket, new Revision(9), At(900, term: 1), CancellationToken.None);
+            await writer.CommitAsync();
+        });
+        var removal = Start(host, async () => await host.Storage.Snapshots.RemoveAsync(Bucket));
+        paused.SetResult();
+
+        Assert.True(SpinWait.SpinUntil(() => !host.Pump.RunOne() && commit.IsCompleted && removal.IsCompleted, TimeSpan.FromMinutes(1)));
+        Assert.Equal((null, null, null), (commit.Exception, removal.Exception, host.Storage.Snapshots.Newest(Bucket)));
+    }
+
+    private static Task Start(StorageHost host, Func<Task> action)
+    {
+        var task = Task.Factory.StartNew(action, CancellationToken.None, TaskCreationOptions.None, host.Pump).Unwrap();
+        host.Pump.RunAll();
+        return task;
     }
 
     private static MemoryDisk Fill(MasterKeys? keys)
