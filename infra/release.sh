@@ -19,7 +19,7 @@ refuse() { echo "release.sh: $1" >&2; exit 2; }
 
 publish() { # project, platform, output
   dotnet publish "$root/$1" --configuration Release --runtime "$2" --self-contained --output "$3" --artifacts-path "$work/build" \
-    -nodeReuse:false -p:PublishReadyToRun="$ready_to_run" -p:GenerateDocumentationFile=false >"$work/log" 2>&1 ||
+    -nodeReuse:false -p:PublishReadyToRun="$ready_to_run" -p:PublishReferencesDocumentationFiles=false >"$work/log" 2>&1 ||
     { cat "$work/log" >&2; echo "release.sh: $1 could not be built for $2." >&2; exit 1; }
 }
 
