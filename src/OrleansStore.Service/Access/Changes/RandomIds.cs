@@ -7,7 +7,8 @@ namespace OrleansStore.Service.Access.Changes;
 internal static class RandomIds
 {
     /// <summary>Returns an id that is neither that of the anonymous user nor that of the root token.</summary>
-    public static ulong NewUserId() => (Next() % (Caller.RootId - 1)) + 1;
+    /// <remarks>It always has 19 digits. If the size of its record varied, a simulated run could not be repeated.</remarks>
+    public static ulong NewUserId() => 1_000_000_000_000_000_000 + (Next() % 9_000_000_000_000_000_000);
 
     public static string NewCredentialId() => Next().ToString("x16", CultureInfo.InvariantCulture);
 
