@@ -79,7 +79,7 @@ public readonly struct RecordReader
         return _records.From(key is { } last ? [.. MapKeyOf(last), 0] : []).Select(static item => new PackedRecord(item));
     }
 
-    /// <summary>Returns a cursor over the system records, which are all in memory. What follows them is incomplete.</summary>
+    /// <summary>Returns a cursor over the system records, which are all in memory. In other namespaces it misses the stored records.</summary>
     internal TreeCursor<ByKey> SeekSystem(ReadOnlySpan<byte> mapKey) => _records.Resident.Seek(mapKey);
 
     /// <summary>Whether <see cref="TryGet"/> needs no read from storage.</summary>

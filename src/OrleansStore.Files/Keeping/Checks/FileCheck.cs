@@ -7,7 +7,7 @@ namespace OrleansStore.Files.Keeping.Checks;
 /// <summary>Checks in one keyspace that every content has exactly one owner and all its blocks, and that every block can be read.</summary>
 /// <remarks>
 /// Each pass covers a range of content ids that has at most <paramref name="maxContents"/> owners, which must be 2 or more. The store keeps running, so the
-/// lists are not of one moment. Whatever looks wrong in them is read again before it is reported.
+/// lists are not of one moment. Each suspect entry is read again before it is reported.
 /// </remarks>
 internal sealed class FileCheck(FileRecords records, BlockInspector inspector, FileCheckProgress progress, int maxContents)
 {
