@@ -90,6 +90,14 @@ public readonly struct RecordReader
         return In(key.Namespace).IsCached(mapKey);
     }
 
+    /// <inheritdoc cref="LayeredView{TKey}.Prefetch"/>
+    internal void Prefetch(StoreKey key)
+    {
+        Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
+        PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
+        _records.Prefetch(mapKey);
+    }
+
     /// <summary>Returns the records with a key prefix, in key order. Enumerate them before the state's next command.</summary>
     internal IEnumerable<PackedRecord> Range(StoreKey prefix) => Range(prefix, prefix);
 

@@ -9,10 +9,7 @@ namespace OrleansStore.Buckets.StateMachine;
 internal static class Rehearsal
 {
     /// <summary>Whether a transaction touches only single keys, and all of them are in memory.</summary>
-    public static bool IsCached(RecordReader records, Transaction transaction) =>
-        transaction is { Ordered: null, UsesRanges: false, UsesLeases: false } && !RestoreStep.IsStep(transaction)
-        && transaction.Guards.All(guard => guard.Kind == GuardKind.Before || (guard.Kind != GuardKind.CompareRange && records.IsCached(guard.Key)))
-        && transaction.AllOperations.All(step => step.Keys.IsOneKey && records.IsCached(step.Key));
+    public static bool IsCached(RecordReader records, Transaction transaction) => ListSingleKeys(transaction)?.All(records.IsCached) == true;
 
     /// <summary>Returns the rehearsal of a command, which any thread may run, or null if the command seems to need no read from storage.</summary>
     public static Action? Prepare(StateParts state, BucketCommand command)
@@ -25,9 +22,9 @@ internal static class Rehearsal
         };
         var key = id.Form == RequestIdForm.Opaque ? id.Key : null;
         if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, command.Stamp)
-            && (transaction is null || IsCached(state.Records.Reader, transaction)))
+            && (transaction is null ? [] : ListSingleKeys(transaction)) is { } keys)
         {
-            return null;
+            return PrepareLookups(state.Records.Reader, keys);
         }
 
         var copy = state.ForkRecords(withHistory: false);
@@ -37,5 +34,20 @@ internal static class Rehearsal
             new BucketState(copy).Run(
                 transaction is null ? new AdvanceTimeCommand(command.Stamp) : new TransactionCommand(command.Stamp, default, transaction));
         };
+    }
+
+    /// <summary>Returns null if the transaction may touch other keys than those that it names.</summary>
+    private static IEnumerable<StoreKey>? ListSingleKeys(Transaction transaction) =>
+        transaction is { Ordered: null, UsesRanges: false, UsesLeases: false } && !RestoreStep.IsStep(transaction)
+        && transaction.Guards.All(static guard => guard.Kind != GuardKind.CompareRange) && transaction.AllOperations.All(static step => step.Keys.IsOneKey)
+            ? transaction.Guards.Where(static guard => guard.Kind != GuardKind.Before).Select(static guard => guard.Key)
+                .Concat(transaction.AllOperations.Select(static step => step.Key))
+            : null;
+
+    // Lookups need no copy of the state. A copy would make the next write clone a path in each tree.
+    private static Action? PrepareLookups(RecordReader records, IEnumerable<StoreKey> keys)
+    {
+        var missing = keys.Where(key => !records.IsCached(key)).ToList();
+        return missing.Count == 0 ? null : () => missing.ForEach(records.Prefetch);
     }
 }

@@ -30,6 +30,9 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     /// <summary>Whether <see cref="Find"/> needs no read from storage.</summary>
     public bool IsCached(ReadOnlySpan<byte> key) => stored is null || resident.Find(key) is not null || Hides(key) || stored.IsCached(key);
 
+    /// <summary>Brings the blocks of a key into the cache. It touches only the tables, so any thread may call it while the tree changes.</summary>
+    public void Prefetch(ReadOnlySpan<byte> key) => stored?.Find(key);
+
     /// <summary>Counts the items whose key is below <paramref name="key"/>, with one search in each table.</summary>
     public int CountBelow(ReadOnlySpan<byte> key) => resident.CountBelow(key) + (stored is null ? 0 : stored.CountBelow(key) - hidden.CountBelow(key));
 

@@ -21,7 +21,7 @@ public sealed class MemoryGauge
     /// <summary>The share of the limit at which replicas stop accepting data that makes them larger, and writes wait for a collection.</summary>
     public const double CriticalShare = 0.85;
 
-    // A collection is worthwhile only if the garbage reaches both this size and a quarter of the live size.
+    // A collection is worthwhile only if the garbage reaches both this size and a quarter of the live size. A small limit lowers this size.
     private const long MinGarbageBytes = 64L << 20;
     private const int GarbageDivisor = 4;
 
@@ -65,10 +65,11 @@ public sealed class MemoryGauge
             : _live >= limitBytes * ScarceShare ? MemoryState.Scarce
             : MemoryState.Ample;
         var garbage = heapBytes - _live;
+        var usualGarbage = Math.Max(Math.Min(MinGarbageBytes, limitBytes / 6), _live / GarbageDivisor);
         var isNearLimit = heapBytes >= limitBytes * FullShare;
         IsCollectionDue = _requestedAt is null && (state >= MemoryState.Full
             ? now - _collectedAt >= Longer(RestWhileFull, HurriedRestFactor * _duration)
-            : garbage >= (isNearLimit ? Math.Min(MinGarbageBytes, limitBytes / 64) : Math.Max(MinGarbageBytes, _live / GarbageDivisor))
+            : garbage >= (isNearLimit ? Math.Min(MinGarbageBytes, limitBytes / 64) : usualGarbage)
                 && now - _collectedAt >= Rest(isNearLimit ? HurriedRestFactor : RestFactor));
         var isCollecting = heapBytes >= limitBytes * CriticalShare && state < MemoryState.Critical;
         return new MemoryReading(state, isCollecting, new MemoryUsage(_live, limitBytes));

@@ -2,7 +2,7 @@ namespace OrleansStore.Files.Keeping.Keepers;
 
 /// <summary>A limited number of the trash entries and leftovers of one bucket, in the order in which they fall due. Safe for concurrent use.</summary>
 /// <remarks>
-/// Of the records that do not fit, it keeps only the earliest time. When that is due, it has the caller search all records, as it does at the start. A key
+/// For the records that do not fit, the queue remembers only the earliest due time. At that time, and at the start, the caller scans all records. A key
 /// stays in the queue after its record has gone. The collector reads the record before it acts.
 /// </remarks>
 /// <param name="length">The limit for the records that age, and for those with a due time.</param>
