@@ -75,6 +75,9 @@ public sealed class DatacenterOptions
     /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; init; } = new();
 
+    /// <summary>The name of this silo. Null means the one in the data folder, or else the founding silo of the datacenter.</summary>
+    internal string? Silo { get; set; }
+
     /// <summary>Decides what callers may do. By default, everything is allowed.</summary>
     internal IAuthorizer Authorizer { get; init; } = new AllowAllAuthorizer();
 

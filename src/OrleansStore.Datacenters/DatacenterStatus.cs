@@ -7,11 +7,13 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Health;
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 
@@ -38,6 +40,11 @@ internal sealed class DatacenterStatus(
 
     /// <summary>The warnings about the disks of this process. It is set together with <see cref="Files"/>.</summary>
     public DiskWatch? Disks { get; set; }
+
+    /// <summary>The silos of the store. It is set together with <see cref="Files"/>.</summary>
+    public ISiloControl? Silos { get; set; }
+
+    ISiloControl IStoreStatusSource.Silos => Silos!;
 
     public StoreId StoreId => uplink.StoreId;
 
@@ -129,7 +136,10 @@ internal sealed class DatacenterStatus(
         {
             // The refusals for the buckets come first, because they tell the caller to drain the datacenter or to ask another one.
             await _changes.ChangeAsync(change with { IsDryRun = true }, cancellationToken);
-            await Files!.RequireEmptyAsync(removed.Id, cancellationToken);
+            foreach (var member in uplink.Topology.SilosIn(removed.Id))
+            {
+                await Files!.RequireEmptyAsync(member.Id, cancellationToken);
+            }
         }
 
         return await _changes.ChangeAsync(change, cancellationToken);
@@ -203,5 +213,5 @@ internal sealed class DatacenterStatus(
     // Include why a peer is silent, such as a closed port or a rejected certificate, because the operator needs that next.
     private string WhyLinksAreDown() =>
         string.Concat(Links().Where(link => link.Reason is { Length: > 0 })
-            .Select(link => $"; {uplink.Topology.Find(link.Peer)?.Name}: {link.Reason!.TrimEnd('.')}"));
+            .Select(link => $"; {uplink.Topology.NameOf(link.Peer)}: {link.Reason!.TrimEnd('.')}"));
 }

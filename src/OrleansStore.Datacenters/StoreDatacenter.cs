@@ -4,6 +4,7 @@ using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Damage;
 using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Datacenters.Growth;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
@@ -46,6 +47,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly DatacenterEncryption _encryption;
     private readonly DamageResponse _damage;
     private readonly WorkGroup _work;
+    private volatile Worker? _balancing;
     private Task _serving = Task.CompletedTask;
 
     private StoreDatacenter(
@@ -100,6 +102,10 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo, Files.Runtime.EntriesPerJob / 2);
         status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
         status.Protection.Start();
+        var agreement = new TopologyAgreement(_silo, uplink, _topology, _time);
+        Balancer = new Balancer(_silo, agreement, _logger);
+        status.Silos = Silos = new SiloControl(_silo, agreement, status, status.Files, options);
+        Silos.Serve();
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -122,6 +128,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     /// <summary>The backup targets and long operations of this process.</summary>
     internal DatacenterBackups Backups { get; }
+
+    /// <summary>The silos of the store.</summary>
+    internal SiloControl Silos { get; }
+
+    internal Balancer Balancer { get; }
 
     /// <summary>The links to other datacenters.</summary>
     internal IDatacenterUplink Uplink => _uplink;
@@ -274,14 +285,15 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     private static async Task<StoreDatacenter> StartAsync(
         DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDataDirectory home, InitialKeys? keys,
-        Func<Topology, Datacenter, Task<IDatacenterUplink>> open)
+        Func<Topology, StoreSilo, Task<IDatacenterUplink>> open)
     {
         try
         {
             await AccessStartup.CheckAsync(options, home.Formation, environment);
             var topology = await ProposeTopologyAsync(options, home.Formation);
+            var local = FindLocal(options, topology, await home.Formation.ReadAsync());
             await EncryptionStartup.UnlockAsync(home, keys?.Keys, options.Datacenter, environment);
-            var uplink = await open(topology, topology.Datacenters.Single(datacenter => datacenter.Name == options.Datacenter));
+            var uplink = await open(topology, local);
             var datacenter = new StoreDatacenter(options, environment, home, uplink, gate, callTag, keys);
             datacenter.Start();
             return datacenter;
@@ -316,6 +328,18 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         });
     }
 
+    private static StoreSilo FindLocal(DatacenterOptions options, Topology topology, FormationRecord? record)
+    {
+        var stored = record is { IsTopologyOfStore: true } && (topology.HasSilos || options.Silo is not null) ? record.ToIdentity().Name : null;
+        var name = options.Silo ?? stored ?? options.Datacenter;
+        var silo = topology.FindSilo(name);
+        var error = (stored ?? name) != name ? $"The data folder belongs to silo {stored}, not to {name}. A new silo needs an empty folder, not a copy."
+            : silo is null ? $"The store has no silo {name}. Start a new silo with --seed."
+            : topology.HomeNameOf(silo.Id) is var home && home != options.Datacenter ? $"Silo {name} belongs to {home}, not to {options.Datacenter}."
+            : null;
+        return error is null ? silo! : throw new StoreException(ErrorCode.IdentityMismatch, error);
+    }
+
     private static Topology RequireFitting(DatacenterOptions options, Topology known)
     {
         if (known.Datacenters.All(datacenter => datacenter.Name != options.Datacenter))
@@ -340,6 +364,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var topology = _uplink.Topology;
         _silo.ChangeTopology(PlacementMap.Create(topology));
         _topology.Change(topology);
+        _balancing?.Wake();
         return Task.FromResult(Worker.UntilWoken);
     }
 
@@ -415,6 +440,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Backups.OnServing(own.StoreId);
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _damage.StartScrub();
+        _balancing = Balancer.Start(_work);
         new StorageUpkeep(storage, _home, _uplink, Files.Watch).Start(_work);
         new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }

@@ -24,7 +24,8 @@ internal static class GoalHistory
         var pastGoals = topology.PastGoals[..Math.Min(needed, topology.PastGoals.Length)];
         var keyspaceSet = topology.KeyspaceSet with { All = keyspaces };
         return new Topology(
-            topology.Epoch, topology.BucketCount, topology.LastDatacenter, topology.Datacenters, topology.Goal, pastGoals, keyspaceSet, topology.AccessMode);
+            topology.Epoch, topology.BucketCount, topology.LastDatacenter, topology.Datacenters, topology.Goal, pastGoals, keyspaceSet, topology.AccessMode,
+            topology.SiloTable);
     }
 
     /// <summary>Makes the founders of a keyspace independent of the goals, if that is possible.</summary>

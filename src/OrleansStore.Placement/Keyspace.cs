@@ -60,6 +60,9 @@ public sealed record Keyspace(KeyspaceId Id, string Name, BucketCount BucketCoun
     /// </summary>
     internal ImmutableArray<byte> FounderTable { get; init; } = [];
 
+    /// <summary>The datacenters of the <see cref="Founders"/>, whose silos may have been removed since. It may be empty if they are founding silos.</summary>
+    internal ImmutableArray<DatacenterId> FounderHomes { private get; init; } = [];
+
     /// <summary>Returns a datacenter's founding replica for this keyspace, or <see cref="ReplicaId.None"/> if the datacenter joined later.</summary>
     public ReplicaId FounderOf(DatacenterId datacenter) => Founders.FirstOrDefault(founder => founder.Datacenter == datacenter.Value);
 
@@ -68,4 +71,11 @@ public sealed record Keyspace(KeyspaceId Id, string Name, BucketCount BucketCoun
         name is { Length: >= 1 and <= MaxNameLength } &&
         char.IsAsciiLetterOrDigit(name[0]) &&
         name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_');
+
+    internal ImmutableArray<DatacenterId> ListFounderHomes() =>
+        FounderHomes.IsEmpty ? [.. Founders.Select(static founder => new DatacenterId(founder.Datacenter))] : FounderHomes;
+
+    /// <summary>Returns the silo on which the keyspace was founded in a datacenter.</summary>
+    internal SiloId FoundingSiloIn(DatacenterId datacenter) =>
+        FounderHomes.IndexOf(datacenter) is >= 0 and var index ? new SiloId(Founders[index].Datacenter) : datacenter;
 }

@@ -23,6 +23,9 @@ public sealed class PlacementMap
     // The active keyspaces other than the default one.
     private readonly Dictionary<KeyspaceId, KeyspacePlacement> _keyspaces = [];
 
+    // The voters and learners of each bucket. It is empty if each datacenter has only its founding silo.
+    private readonly Dictionary<BucketId, (SiloId[] Voters, SiloId[] Learners)> _silos = [];
+
     private PlacementMap(Topology topology)
     {
         Topology = topology;
@@ -38,13 +41,17 @@ public sealed class PlacementMap
         }
 
         AllBuckets = ListBuckets(topology.BucketCount, active);
+        foreach (var bucket in topology.HasSilos ? AllBuckets : [])
+        {
+            _silos.Add(bucket, (ToSilos(bucket, DatacentersOf(bucket)), ToSilos(bucket, LayoutOf(bucket).Asynchronous.AsSpan())));
+        }
     }
 
     private PlacementMap(PlacementMap whole, Keyspace keyspace)
     {
         (Topology, ReplicasPerBucket, _datacenters, _founders, _keyspaces, AllBuckets) =
             (whole.Topology, whole.ReplicasPerBucket, whole._datacenters, whole._founders, whole._keyspaces, whole.AllBuckets);
-        (Keyspace, BucketCount) = (keyspace.Id, keyspace.BucketCount);
+        (Keyspace, BucketCount, _silos) = (keyspace.Id, keyspace.BucketCount, whole._silos);
     }
 
     /// <summary>The topology this map is a function of.</summary>
@@ -110,17 +117,18 @@ public sealed class PlacementMap
             ? keyspace.DatacentersOf(bucket.Number)
             : Slice(_datacenters, bucket, ReplicasPerBucket);
 
-    /// <summary>The datacenters that are to hold a bucket without a vote: the asynchronous ones of its keyspace.</summary>
-    public ReadOnlySpan<DatacenterId> LearnersOf(BucketId bucket) => LayoutOf(bucket).Asynchronous.AsSpan();
+    /// <summary>The silos that are to hold a bucket without a vote: one in each asynchronous datacenter of its keyspace.</summary>
+    public ReadOnlySpan<DatacenterId> LearnersOf(BucketId bucket) =>
+        _silos.TryGetValue(bucket, out var silos) ? silos.Learners : LayoutOf(bucket).Asynchronous.AsSpan();
 
     /// <summary>The datacenters that the keyspace of a bucket names.</summary>
     public KeyspaceLayout LayoutOf(BucketId bucket) => KeyspaceOf(bucket)?.Layout ?? KeyspaceLayout.Ring;
 
-    /// <summary>Whether a datacenter is to have a replica of a bucket, with a vote or without.</summary>
-    public bool IsHeldBy(BucketId bucket, DatacenterId datacenter) => DatacentersOf(bucket).Contains(datacenter) || LearnersOf(bucket).Contains(datacenter);
+    /// <summary>Whether a silo is to have a replica of a bucket, with a vote or without.</summary>
+    public bool IsHeldBy(BucketId bucket, DatacenterId datacenter) => SilosOf(bucket).Contains(datacenter) || LearnersOf(bucket).Contains(datacenter);
 
     /// <summary>
-    /// Returns the datacenters that held a bucket when its keyspace was created (for the default keyspace, when the store was). They are its initial members
+    /// Returns the silos that held a bucket when its keyspace was created (for the default keyspace, when the store was). They are its initial members
     /// regardless of the current ring, and some may have been removed.
     /// </summary>
     /// <param name="bucket">A bucket of this store.</param>
@@ -131,23 +139,23 @@ public sealed class PlacementMap
             : Slice(_founders, bucket, Topology.FoundingGoal.ReplicasPerBucket);
 
     /// <summary>
-    /// Returns the order in which to search for a bucket. Its target datacenters come first. If the topology has changed, all others follow, because the bucket
+    /// Returns the order in which to search for a bucket. Its target silos come first. If the topology has changed, all others follow, because the bucket
     /// may not have moved yet.
     /// </summary>
     /// <param name="bucket">A bucket of this store.</param>
-    /// <returns>Distinct datacenters, at least those of <see cref="DatacentersOf"/>.</returns>
+    /// <returns>Distinct silos, at least one in each of <see cref="DatacentersOf"/>.</returns>
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
     public ReadOnlySpan<DatacenterId> SearchOrderOf(BucketId bucket)
     {
-        var ring = DatacentersOf(bucket);
-        if (!HasChanged)
+        var ring = SilosOf(bucket);
+        if (!HasChanged || (Topology.HasSilos && !Contains(bucket)))
         {
             return ring;
         }
 
-        var (order, count) = (new DatacenterId[Topology.Datacenters.Length], ring.Length);
+        var (order, count) = (new DatacenterId[Topology.Silos.Length], ring.Length);
         ring.CopyTo(order);
-        foreach (var datacenter in Topology.Datacenters)
+        foreach (var datacenter in Topology.Silos)
         {
             if (!ring.Contains(datacenter.Id))
             {
@@ -158,10 +166,19 @@ public sealed class PlacementMap
         return order;
     }
 
-    /// <summary>The datacenter where a bucket's leader is to live.</summary>
+    /// <summary>The silo where a bucket's leader is to live.</summary>
     /// <param name="bucket">A bucket of this store.</param>
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
-    public DatacenterId PrimaryOf(BucketId bucket) => DatacentersOf(bucket)[0];
+    public DatacenterId PrimaryOf(BucketId bucket) => SilosOf(bucket)[0];
+
+    /// <summary>The silos that are to vote in a bucket: one in each of <see cref="DatacentersOf"/>, in the same order.</summary>
+    internal ReadOnlySpan<SiloId> SilosOf(BucketId bucket) => _silos.TryGetValue(bucket, out var silos) ? silos.Voters : DatacentersOf(bucket);
+
+    /// <summary>The silo that is to hold a bucket in a datacenter, if that datacenter has a replica.</summary>
+    internal SiloId SiloOf(BucketId bucket, DatacenterId datacenter) => Topology.SiloTable.SiloOf(bucket, datacenter);
+
+    /// <summary>The silo that is to vote in a bucket without its records, or <see cref="SiloId.None"/>.</summary>
+    internal SiloId WitnessOf(BucketId bucket) => LayoutOf(bucket).Witness == DatacenterId.None ? SiloId.None : SilosOf(bucket)[^1];
 
     /// <summary>Computes the placement under the goals that are needed: the first, the last, and those under which keyspaces were created.</summary>
     private static Dictionary<int, BucketAssignments> Replay(Topology topology, HashSet<int> needed)
@@ -213,4 +230,6 @@ public sealed class PlacementMap
             : throw new ArgumentOutOfRangeException(
                 nameof(bucket), bucket, $"The store has buckets 0 to {Topology.BucketCount.Value - 1}, none of them split.");
     }
+
+    private SiloId[] ToSilos(BucketId bucket, ReadOnlySpan<DatacenterId> datacenters) => Array.ConvertAll(datacenters.ToArray(), each => SiloOf(bucket, each));
 }

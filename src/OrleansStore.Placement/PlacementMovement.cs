@@ -25,7 +25,7 @@ public readonly record struct PlacementMovement(int Primaries, int Replicas)
         foreach (var bucket in before.AllBuckets.Where(after.Contains))
         {
             primaries += before.PrimaryOf(bucket) != after.PrimaryOf(bucket) ? 1 : 0;
-            replicas += CountNew(before, bucket, after.DatacentersOf(bucket)) + CountNew(before, bucket, after.LearnersOf(bucket));
+            replicas += CountNew(before, bucket, after.SilosOf(bucket)) + CountNew(before, bucket, after.LearnersOf(bucket));
         }
 
         return new PlacementMovement(primaries, replicas);

@@ -47,6 +47,8 @@ public sealed partial class Topology
                 $"Datacenter {absent.Name} has not joined yet. Start it, or remove it, before you create a keyspace.", nameof(replicaOf));
         }
 
+        var founders = Goal.Datacenters.Select(datacenter => replicaOf(datacenter.Id)).Order().ToImmutableArray();
+        var silos = founders.Select(static founder => new SiloId(founder.Datacenter)).ToArray();
         var added = new Keyspace(new KeyspaceId(LastKeyspace.Value + 1), name, bucketCount)
         {
             Changed = Epoch.Next,
@@ -57,9 +59,11 @@ public sealed partial class Topology
             FewestVoters = layout.VoterCount,
             Rules = rules ?? KeyspaceRules.None,
             FoundingGoal = PastGoals.Length,
-            Founders = [.. Goal.Datacenters.Select(datacenter => replicaOf(datacenter.Id))],
+            Founders = founders,
+            FounderHomes = HasSilos ? [.. silos.Select(this.HomeOf)] : [],
         };
-        return With(KeyspaceSet with { Last = added.Id, All = Keyspaces.Add(added) }, movesBuckets: !layout.IsRing);
+        var table = silos.Aggregate(SiloTable, (table, silo) => table.WithRow(added.Id, this.HomeOf(silo), [silo]));
+        return With(KeyspaceSet with { Last = added.Id, All = Keyspaces.Add(added) }, movesBuckets: !layout.IsRing, table);
     }
 
     /// <summary>Makes the topology of the next epoch with another primary datacenter for a keyspace.</summary>
@@ -112,18 +116,19 @@ public sealed partial class Topology
     /// <summary>Adds a mark to a topology that has not been proposed yet, and keeps its epoch. The result needs feature level 3.</summary>
     internal Topology AmendWithRestore(RestoreMark mark) => new(
         Epoch, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals,
-        KeyspaceSet with { Restores = [.. Restores.Add(mark).OrderBy(static each => each.Keyspace.Value)] }, AccessMode);
+        KeyspaceSet with { Restores = [.. Restores.Add(mark).OrderBy(static each => each.Keyspace.Value)] }, AccessMode, SiloTable);
 
     /// <summary>Makes the topology of the next epoch without some marks, or returns this one if it has none of them.</summary>
     internal Topology WithoutRestores(IReadOnlyList<RestoreMark> marks) =>
         Restores.Any(marks.Contains) ? With(KeyspaceSet with { Restores = Restores.RemoveRange(marks) }) : this;
 
-    private Topology With(KeyspaceSet keyspaces, bool movesBuckets = false)
+    private Topology With(KeyspaceSet keyspaces, bool movesBuckets = false, SiloTable? silos = null)
     {
         ThrowIfAny([.. keyspaces.Check(PastGoals.Length + 1), .. keyspaces.CheckHolders(Datacenters)], nameof(keyspaces));
 
         // Once buckets move, only their Raft groups know their members, as after a change of the goal. Adding a past goal records that.
-        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, movesBuckets && !HasChanged ? [Goal] : PastGoals, keyspaces, AccessMode);
+        var pastGoals = movesBuckets && !HasChanged ? [Goal] : PastGoals;
+        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, pastGoals, keyspaces, AccessMode, silos ?? SiloTable);
     }
 
     private KeyspaceSet Change(string name, Func<Keyspace, Keyspace> change) => FindKeyspace(name) is { } found

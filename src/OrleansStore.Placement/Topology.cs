@@ -29,7 +29,8 @@ public sealed partial class Topology : IEquatable<Topology>
         PlacementGoal goal,
         ImmutableArray<PlacementGoal> pastGoals,
         KeyspaceSet keyspaces,
-        AccessMode accessMode)
+        AccessMode accessMode,
+        SiloTable silos)
     {
         Epoch = epoch;
         BucketCount = bucketCount;
@@ -39,6 +40,8 @@ public sealed partial class Topology : IEquatable<Topology>
         PastGoals = pastGoals;
         KeyspaceSet = keyspaces;
         AccessMode = accessMode;
+        SiloTable = silos.Follow(datacenters, keyspaces.All);
+        Silos = HasSilos ? SiloTable.All : [.. datacenters.Select(StoreSilo.FounderOf)];
         Hash = TopologyCodec.Hash(this);
     }
 
@@ -77,6 +80,14 @@ public sealed partial class Topology : IEquatable<Topology>
     /// <summary>A hash of the whole value that is the same on every machine. The link handshake compares it.</summary>
     public ulong Hash { get; }
 
+    /// <summary>The silos of all datacenters, by ascending number.</summary>
+    internal ImmutableArray<StoreSilo> Silos { get; }
+
+    /// <summary>Whether a silo was ever added to a datacenter.</summary>
+    internal bool HasSilos => !SiloTable.All.IsEmpty;
+
+    internal SiloTable SiloTable { get; }
+
     /// <summary>Validates a draft.</summary>
     /// <returns>One sentence with values for each rule that is broken; empty if <see cref="Create"/> accepts the draft.</returns>
     public static ImmutableArray<string> Validate(TopologyDraft draft)
@@ -93,7 +104,8 @@ public sealed partial class Topology : IEquatable<Topology>
         var datacenters = Sort(draft);
         return new Topology(
             Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], KeyspaceSet.Empty,
-            AccessMode.Off);
+            AccessMode.Off,
+            SiloTable.Empty);
     }
 
     /// <summary>Decodes the output of <see cref="Encode"/>.</summary>
@@ -124,7 +136,8 @@ public sealed partial class Topology : IEquatable<Topology>
         var goal = GoalOf(draft, datacenters);
         var last = datacenters[^1].Id > LastDatacenter ? datacenters[^1].Id : LastDatacenter;
         return new Topology(
-            Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), KeyspacesUnder(draft), AccessMode);
+            Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), KeyspacesUnder(draft), AccessMode,
+            SiloTable);
     }
 
     /// <summary>
@@ -139,7 +152,15 @@ public sealed partial class Topology : IEquatable<Topology>
     /// <summary>Makes the topology of the next epoch with another access mode, or returns this one if it has that mode.</summary>
     /// <remarks>Releases before feature level 3 can read only a topology with the mode off.</remarks>
     internal Topology WithAccessMode(AccessMode mode) =>
-        mode == AccessMode ? this : new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals, KeyspaceSet, mode);
+        mode == AccessMode ? this : new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals, KeyspaceSet, mode, SiloTable);
+
+    /// <summary>Makes the topology of the next epoch with other silos. A past goal records that buckets may move from now on.</summary>
+    internal Topology With(SiloTable silos)
+    {
+        var last = silos.All.Select(static silo => silo.Id).Append(LastDatacenter).Max();
+        ThrowIfAny(TopologyRules.CheckSilos(silos.All, Datacenters, last), nameof(silos));
+        return new(Epoch.Next, BucketCount, last, Datacenters, Goal, HasChanged ? PastGoals : [Goal], KeyspaceSet, AccessMode, silos);
+    }
 
     /// <summary>This topology as a draft to change.</summary>
     public TopologyDraft ToDraft() => new()

@@ -32,6 +32,7 @@ namespace OrleansStore.Placement;
 ///              7  access mode unless it is off, from feature level 3 on: 2 for audit or 3 for on (1)
 ///              8  settings of keyspaces for files, from feature level 3 on: as FilePolicyCodec draws it
 ///              9  restores in progress, from feature level 3 on: as RestoreCodec draws it
+///             10  silos, once one was added, from feature level 4 on: as SiloTableCodec draws it
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -58,6 +59,7 @@ internal static class TopologyCodec
     private const ushort AccessModeSection = 7;
     private const ushort FilePolicySection = 8;
     private const ushort RestoreSection = 9;
+    private const ushort SiloSection = 10;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -93,7 +95,7 @@ internal static class TopologyCodec
             WriteGoal(writer, goal);
         }
 
-        WriteSections(writer, topology.Datacenters, topology.KeyspaceSet, topology.AccessMode);
+        WriteSections(writer, topology);
         writer.Write(0); // The checksum is filled in below.
         writer.Flush();
 
@@ -166,10 +168,12 @@ internal static class TopologyCodec
             pastGoals.Add(ReadGoal(reader));
         }
 
-        datacenters = ReadSections(reader, datacenters, out var keyspaces, out var mode);
+        datacenters = ReadSections(reader, datacenters, out var keyspaces, out var mode, out var silos);
         Expect(0, (int)(stream.Length - stream.Position), "number of bytes after the last section");
         Check(epoch, bucketCountLog2, lastDatacenter, datacenters, goal, pastGoals, keyspaces);
-        return new Topology(epoch, new BucketCount(1 << bucketCountLog2), lastDatacenter, datacenters, goal, pastGoals.ToImmutable(), keyspaces, mode);
+        return TopologyRules.CheckSilos(silos.All, datacenters, lastDatacenter) is [var error, ..]
+            ? throw Damage(error)
+            : new Topology(epoch, new BucketCount(1 << bucketCountLog2), lastDatacenter, datacenters, goal, pastGoals.ToImmutable(), keyspaces, mode, silos);
     }
 
     private static void Check(
@@ -253,8 +257,9 @@ internal static class TopologyCodec
         return new PlacementGoal(replicationFactor, primary, datacenters.ToImmutable());
     }
 
-    private static void WriteSections(BinaryWriter writer, ImmutableArray<Datacenter> datacenters, KeyspaceSet keyspaces, AccessMode mode)
+    private static void WriteSections(BinaryWriter writer, Topology topology)
     {
+        var (datacenters, keyspaces, mode) = (topology.Datacenters, topology.KeyspaceSet, topology.AccessMode);
         var draining = datacenters.Where(static datacenter => datacenter.IsDraining).ToArray();
         var (addresses, regions) = (ListTexts(datacenters, static each => each.Address), ListTexts(datacenters, static each => each.Region));
         var hasPolicies = keyspaces.All.Any(PolicyCodec.HasPolicy);
@@ -262,8 +267,11 @@ internal static class TopologyCodec
         var hasMode = mode != AccessMode.Off;
         var hasFiles = keyspaces.All.Any(FilePolicyCodec.HasPolicy);
         ReadOnlySpan<bool> sections =
-            [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles];
-        writer.Write((ushort)(sections.Count(true) + (keyspaces.Restores.IsEmpty ? 0 : 1)));
+        [
+            draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles,
+            !keyspaces.Restores.IsEmpty, topology.HasSilos,
+        ];
+        writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
         {
             writer.Write(DrainingSection);
@@ -314,6 +322,21 @@ internal static class TopologyCodec
             writer.Write(RestoreSection);
             RestoreCodec.Write(writer, keyspaces);
         }
+
+        WriteSection(writer, SiloSection, topology.HasSilos, () => SiloTableCodec.Write(writer, topology));
+    }
+
+    private static void WriteSection(BinaryWriter writer, ushort kind, bool isNeeded, Action writeContent)
+    {
+        if (isNeeded)
+        {
+            writer.Write(kind);
+            var start = (int)writer.Seek(sizeof(int), SeekOrigin.Current);
+            writeContent();
+            writer.Seek(start - sizeof(int), SeekOrigin.Begin);
+            writer.Write((int)writer.BaseStream.Length - start);
+            writer.Seek(0, SeekOrigin.End);
+        }
     }
 
     private static (DatacenterId Id, string Text)[] ListTexts(ImmutableArray<Datacenter> datacenters, Func<Datacenter, string?> textOf) =>
@@ -334,12 +357,18 @@ internal static class TopologyCodec
     }
 
     private static ImmutableArray<Datacenter> ReadSections(
-        BinaryReader reader, ImmutableArray<Datacenter> datacenters, out KeyspaceSet keyspaces, out AccessMode mode)
+        BinaryReader reader, ImmutableArray<Datacenter> datacenters, out KeyspaceSet keyspaces, out AccessMode mode, out SiloTable silos)
     {
-        (keyspaces, mode) = (KeyspaceSet.Empty, AccessMode.Off);
+        (keyspaces, mode, silos) = (KeyspaceSet.Empty, AccessMode.Off, SiloTable.Empty);
         for (var count = reader.ReadUInt16(); count > 0; count--)
         {
             var (kind, length) = (reader.ReadUInt16(), reader.ReadInt32());
+            if (kind == SiloSection)
+            {
+                silos = SiloTableCodec.Read(reader, ref keyspaces);
+                continue;
+            }
+
             if (kind == AccessModeSection)
             {
                 mode = (AccessMode)reader.ReadByte();

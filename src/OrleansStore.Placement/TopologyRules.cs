@@ -6,6 +6,8 @@ namespace OrleansStore.Placement;
 /// <summary>The validation rules for a topology. Every broken rule is reported with the offending value.</summary>
 internal static class TopologyRules
 {
+    public static readonly StringComparer NameComparer = StringComparer.OrdinalIgnoreCase;
+
     /// <summary>Checks a draft by itself.</summary>
     public static ImmutableArray<string> Check(TopologyDraft draft)
     {
@@ -50,6 +52,10 @@ internal static class TopologyRules
                 errors.Add(
                     $"Datacenter {datacenter.Id} ({datacenter.Name}) needs a number above {current.LastDatacenter}, because lower numbers have been used.");
             }
+            else if (known is null && current.Silos.Any(silo => silo.Id != silo.Datacenter && NameComparer.Equals(silo.Name, datacenter.Name)))
+            {
+                errors.Add($"The name {datacenter.Name} belongs to a silo.");
+            }
             else if (known is not null && known.Name != datacenter.Name)
             {
                 errors.Add(
@@ -61,10 +67,21 @@ internal static class TopologyRules
         return errors.ToImmutable();
     }
 
+    /// <summary>Checks silos by the rules of datacenters, with which they share numbers and names.</summary>
+    public static ImmutableArray<string> CheckSilos(ImmutableArray<StoreSilo> silos, ImmutableArray<Datacenter> datacenters, SiloId last)
+    {
+        var errors = ImmutableArray.CreateBuilder<string>();
+        var unfounded = datacenters.Where(each => !silos.Any(silo => silo.Id == each.Id && silo.Datacenter == each.Id));
+        CheckDatacenters([.. silos.Select(static silo => new Datacenter(silo.Id, silo.Name) { Address = silo.Address }), .. unfounded], errors);
+        errors.Require(silos.Length <= TopologySilos.MaxSilos, $"There are {silos.Length} silos, but at most {TopologySilos.MaxSilos} are allowed.");
+        errors.Require(silos.All(silo => silo.Id <= last), $"A silo has a number above {last}, the highest one ever assigned.");
+        return errors.ToImmutable();
+    }
+
     private static void CheckDatacenters(ImmutableArray<Datacenter> datacenters, ImmutableArray<string>.Builder errors)
     {
         var ids = new HashSet<DatacenterId>();
-        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        var names = new HashSet<string>(NameComparer);
         foreach (var datacenter in datacenters)
         {
             var (id, name, weight) = datacenter;
@@ -109,7 +126,7 @@ internal static class TopologyRules
         }
     }
 
-    private static bool IsName(string? name) =>
+    public static bool IsName(string? name) =>
         name is { Length: >= 1 and <= Datacenter.MaxNameLength } &&
         char.IsAsciiLetterOrDigit(name[0]) &&
         name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_');

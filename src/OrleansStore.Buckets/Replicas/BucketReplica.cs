@@ -78,6 +78,7 @@ public sealed class BucketReplica : ISnapshotSource
         Stateless = State.Stateless,
         IsHollow = State.IsHollow,
         RepairIndex = Repair.WantedIndex,
+        RecordBytes = State.RecordBytes,
         NeedsKeeper = State.NeedsKeeper,
     };
 

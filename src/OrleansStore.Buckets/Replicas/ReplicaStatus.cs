@@ -36,4 +36,7 @@ public readonly record struct ReplicaStatus(
 
     /// <inheritdoc cref="BucketState.NeedsKeeper"/>
     internal bool NeedsKeeper { get; init; }
+
+    /// <inheritdoc cref="BucketState.RecordBytes"/>
+    internal long RecordBytes { get; init; }
 }

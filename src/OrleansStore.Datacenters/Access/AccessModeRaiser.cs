@@ -43,7 +43,7 @@ internal sealed class AccessModeRaiser(
         }
 
         _waitsForUpgrade = false;
-        work.Start("access-mode", new Pacing(Stagger * uplink.Topology.Datacenters.Count(each => each.Id < uplink.Local.Id), RetryInterval), RaiseAsync);
+        work.Start("access-mode", new Pacing(Stagger * uplink.Topology.Silos.Count(each => each.Id < uplink.Local.Id), RetryInterval), RaiseAsync);
         for (var since = time.GetTimestamp(); stored.Current < setting && !_isDone && !uplink.IsRemoved && !uplink.IsJoining;)
         {
             if (time.GetElapsedTime(since) >= StartTimeout)

@@ -44,7 +44,7 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
     }
 
     /// <summary>Lists the datacenters that are not known to have stored the current mode.</summary>
-    public async ValueTask<ImmutableArray<Datacenter>> ListPendingAsync()
+    public async ValueTask<ImmutableArray<StoreSilo>> ListPendingAsync()
     {
         var answers = await silo.AskEpochsAsync();
         lock (_lock)
@@ -54,7 +54,7 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
                 _epochs[datacenter] = epoch;
             }
 
-            var others = uplink.Topology.Datacenters.Where(each => each.Id != uplink.Local.Id);
+            var others = uplink.Topology.LivingSilos().Where(each => each.Id != uplink.Local.Id);
             return [.. others.Where(each => _epochs.GetValueOrDefault(each.Id) < _since)];
         }
     }

@@ -27,7 +27,7 @@ internal sealed partial class RecordRefill(BucketSilo silo, IDatacenterUplink up
 
     /// <summary>Whether every bucket of this datacenter has enough other voters to readmit it.</summary>
     public bool IsPossible => silo.Placement is var map
-        && !map.AllBuckets.Any(bucket => map.DatacentersOf(bucket) is { Length: <= 2 } voters && voters.Contains(silo.Local));
+        && !map.AllBuckets.Any(bucket => map.SilosOf(bucket) is { Length: <= 2 } voters && voters.Contains(silo.Local));
 
     public void Observe(Meter meter) => meter.CreateObservableGauge(
         "orleansstore.scrub.damaged",

@@ -16,7 +16,7 @@ internal static class DataDirectoryChecks
             return;
         }
 
-        var (stored, wanted) = (record.Topology.Find(record.Datacenter)!, configured.Find(datacenter)!);
+        var (stored, wanted) = (record.Topology.FindSilo(record.Datacenter)!, configured.FindSilo(datacenter)!);
 
         // Datacenter numbers are derived from the configured list, which may still be corrected until a store exists.
         if ((record.Datacenter != datacenter && record.Phase != FormationPhase.Empty) || stored.Name != wanted.Name)

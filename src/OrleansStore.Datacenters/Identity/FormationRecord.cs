@@ -15,7 +15,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// <code>
 /// offset size
 ///      0    4  "OSFM"
-///      4    2  format version, 1 to 3
+///      4    2  format version, 1 to 4
 ///      6    1  phase
 ///      7    1  flags: bit 0: store.json and the log were set up; in version 1 it is 0 while bit 15 at offset 42 says so
 ///                     bit 1: the datacenter was removed from the store; releases that do not know this bit refuse the record
@@ -38,7 +38,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// </code>
 /// Version 1 is written until the floor rises: from then on, a release that does not know floors must refuse the data. Later versions keep the first 80 bytes,
 /// so that a release that is too old can name the one that is needed. Version 3 equals version 2, and is written while the topology has an access mode. Release
-/// 0.2 then asks for a newer release. Otherwise it would take the topology for damage.
+/// 0.2 then asks for a newer release. Otherwise it would take the topology for damage. Version 4 does the same for release 0.3.
 /// </remarks>
 internal sealed record FormationRecord
 {
@@ -49,7 +49,8 @@ internal sealed record FormationRecord
 
     private const ushort FirstVersion = 1;
     private const ushort LevelsVersion = 2;
-    private const ushort FormatVersion = 3;
+    private const ushort AccessVersion = 3;
+    private const ushort FormatVersion = 4;
     private const int FirstHeaderBytes = 48;
     private const int HeaderBytes = FirstHeaderBytes + 4 + ProgramRelease.MaxNameBytes;
     private const int PairBytes = 10;
@@ -101,7 +102,7 @@ internal sealed record FormationRecord
     public PeerIdentity ToIdentity() => new PeerIdentity
     {
         Datacenter = Datacenter,
-        Name = Topology.Find(Datacenter)?.Name ?? string.Empty,
+        Name = Topology.FindSilo(Datacenter)?.Name ?? string.Empty,
         Incarnation = Incarnation,
         Phase = Phase,
         StoreId = StoreId,
@@ -116,7 +117,10 @@ internal sealed record FormationRecord
     public byte[] Encode(bool isReadByOne = false)
     {
         var topology = Topology.Encode();
-        var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion : Topology.AccessMode == AccessMode.Off ? LevelsVersion : FormatVersion;
+        var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion
+            : Topology.HasSilos ? FormatVersion
+            : Topology.AccessMode == AccessMode.Off ? LevelsVersion
+            : AccessVersion;
         Invariant.Check(version != FirstVersion || Register is null, "a release that does not know the register could open the data");
         var register = Register?.Encode() ?? [];
         var bytes = new byte[

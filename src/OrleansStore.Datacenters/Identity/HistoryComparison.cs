@@ -1,4 +1,3 @@
-using System.Numerics;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
@@ -74,7 +73,7 @@ internal static class HistoryComparison
             return false;
         }
 
-        return HasMajorityWithout(topology, topology.Datacenters.Count(datacenter => datacenter.Id != own) - BitOperations.PopCount(all));
+        return HasMajorityWithout(topology, topology.DatacentersBeyond(intact.Select(static each => each.Key)).Count(each => each != topology.HomeOf(own)));
     }
 
     /// <summary>Whether every bucket keeps a majority without this datacenter and the given number of its peers.</summary>

@@ -17,7 +17,7 @@ internal static class JoinedTopology
     /// <summary>Returns the latest topology of the peers if it has access control and must be stored first; otherwise null.</summary>
     public static Topology? Find(Topology own, DatacenterId datacenter, IEnumerable<RegisterState> registers) =>
         registers.MaxBy(static state => state.Epoch) is { } latest && latest.Epoch > own.Epoch
-        && Topology.Decode(latest.Value.Content.Span) is { AccessMode: not AccessMode.Off } topology && topology.Find(datacenter) is not null
+        && Topology.Decode(latest.Value.Content.Span) is { AccessMode: not AccessMode.Off } topology && topology.FindSilo(datacenter) is not null
             ? topology
             : null;
 }

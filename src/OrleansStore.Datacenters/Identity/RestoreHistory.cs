@@ -102,7 +102,8 @@ internal sealed class RestoreHistory
 
     /// <summary>Drops the marks of datacenters that have left the store. Without this, the history would grow without limit.</summary>
     public RestoreHistory WithoutRemoved(Topology topology) =>
-        new(Incarnation, _starts, Remembered.RemoveAll(mark => mark.Datacenter <= topology.LastDatacenter && topology.Find(mark.Datacenter) is null), _flags);
+        new(Incarnation, _starts, Remembered.RemoveAll(mark => mark.Datacenter <= topology.LastDatacenter && topology.FindSilo(mark.Datacenter) is null),
+            _flags);
 
     /// <summary>Returns the remembered marker of an incarnation, or <see cref="HistoryMark.None"/>.</summary>
     public HistoryMark MarkerOf(DatacenterId datacenter, ulong incarnation) =>

@@ -31,7 +31,7 @@ internal sealed record Roster(StoreId StoreId, Epoch Epoch, RosterEntry Sender, 
 
     public static Roster Of(StoreId store, Topology topology, DatacenterId sender)
     {
-        ImmutableArray<RosterEntry> datacenters = [.. topology.Datacenters.Select(static datacenter => new RosterEntry(datacenter.Id, datacenter.Name))];
+        ImmutableArray<RosterEntry> datacenters = [.. topology.Silos.Select(static datacenter => new RosterEntry(datacenter.Id, datacenter.Name))];
         return new Roster(store, topology.Epoch, datacenters.Single(datacenter => datacenter.Datacenter == sender), datacenters);
     }
 

@@ -103,6 +103,12 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     /// <summary>Whether this datacenter knows that it was removed from the store.</summary>
     internal bool IsRemoved => _register.IsRemoved;
 
+    /// <summary>The silos that choose the next topology; empty if this one is among them, or no change has been attempted.</summary>
+    internal IEnumerable<SiloId> OtherAcceptors =>
+        _state.Record.Register?.Value is { } value && !value.IsAcceptor(ReplicaId.Create(Own.Datacenter.Value, Own.Incarnation))
+            ? value.Acceptors.Select(static acceptor => new SiloId(acceptor.Datacenter))
+            : [];
+
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.PendingUpgrade"/>.</summary>
     internal string? PendingUpgrade => _upgrader.DescribePending();
 
@@ -147,7 +153,7 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         ArgumentNullException.ThrowIfNull(configured);
         ArgumentNullException.ThrowIfNull(random);
         ArgumentNullException.ThrowIfNull(logger);
-        if (configured.Find(datacenter) is null)
+        if (configured.FindSilo(datacenter) is null)
         {
             throw new ArgumentException($"The topology has no datacenter {datacenter}.", nameof(datacenter));
         }

@@ -21,7 +21,7 @@ internal static class SuspectDatabaseDecider
         int silentPeers)
     {
         // Any peer may be the only one that remembers a later state, so the data are used only after all of them have answered.
-        var haveAllAnswered = topology.Datacenters.All(datacenter => datacenter.Id == own || reported.ContainsKey(datacenter.Id));
+        var haveAllAnswered = topology.LivingSilos().All(datacenter => datacenter.Id == own || reported.ContainsKey(datacenter.Id));
         if (isClosed)
         {
             return haveAllAnswered ? SuspectDatabaseVerdict.Continue : SuspectDatabaseVerdict.Wait;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansStore.Placement;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Identity;
@@ -16,8 +17,8 @@ internal static class VersionReport
         FormationRecord record, ProgramRelease program, ushort supported, Func<DatacenterId, PeerRelease?> find, DateTimeOffset now)
     {
         var own = new PeerRelease(supported, record.MinimumLevels.Own, record.MinimumLevels.Store, 0, program.Name);
-        return new StoreVersion(record.Topology.Find(record.Datacenter)!.Name, record.MinimumLevels.Store, program.Supported, [
-            .. record.Topology.Datacenters.Select(datacenter => Describe(datacenter.Name, datacenter.Id == record.Datacenter ? own : find(datacenter.Id))),
+        return new StoreVersion(record.Topology.FindSilo(record.Datacenter)!.Name, record.MinimumLevels.Store, program.Supported, [
+            .. record.Topology.LivingSilos().Select(datacenter => Describe(datacenter.Name, datacenter.Id == record.Datacenter ? own : find(datacenter.Id))),
         ])
         {
             RisesAt = IsWaiting(record, program, now) && record.Upgrade.Level != 0 ? record.Upgrade.DueAt(now) : null,

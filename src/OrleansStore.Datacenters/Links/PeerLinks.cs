@@ -78,13 +78,14 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     {
         get
         {
-            var estimates = _links.Select(link => link.Estimate).ToArray();
+            var links = ListClockPeers();
+            var estimates = links.Select(link => link.Estimate).ToArray();
             if (!ClockAgreement.IsOwnClockOff(estimates, _options.MaxClockSkew))
             {
                 return null;
             }
 
-            var measured = _links.Zip(estimates)
+            var measured = links.Zip(estimates)
                 .Where(pair => pair.Second is not null)
                 .Select(pair => $"{pair.First.Peer.Name} is {pair.Second!.Value.Skew.TotalMilliseconds:+0;-0;0} ms away");
             return $"the clock of {_name} is off by more than {_options.MaxClockSkew.TotalMilliseconds:0} ms: {string.Join(", ", measured)}";
@@ -93,6 +94,9 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
     /// <summary>As <see cref="IPeerTransport.CanLearn"/>.</summary>
     internal bool CanLearn => _transport.CanLearn;
+
+    /// <summary>The name of this silo's datacenter.</summary>
+    internal string Home { get => field ?? _name; init; }
 
     internal LinkMetrics Metrics => _metrics;
 
@@ -256,6 +260,23 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         _exchange.OwnChanged -= OnOwnChanged;
     }
 
+    /// <summary>Returns the median silo of each other datacenter, because siblings often share a source of time. A sole datacenter compares siblings.</summary>
+    private PeerLink[] ListClockPeers()
+    {
+        var links = _links;
+        if (Array.TrueForAll(links, static link => link.Peer.Home == link.Peer.Name) && Home == _name)
+        {
+            return links;
+        }
+
+        PeerLink[] medians =
+        [
+            .. links.Where(link => link.Estimate is not null && link.Peer.Home != Home).GroupBy(static link => link.Peer.Home)
+                .Select(static home => home.OrderBy(static link => link.Estimate?.Skew.Duration()).ElementAt((home.Count() - 1) / 2)),
+        ];
+        return medians.Length > 0 ? medians : links;
+    }
+
     private bool AcceptsBlocks(BlockConnection connection) => TryAcceptBlocks?.Invoke(connection) == true;
 
     private void Dial(PeerLink link)
@@ -322,7 +343,8 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
             return;
         }
 
-        var estimates = _links.Select(link => link.Estimate is { } estimate ? estimate with { Skew = estimate.Skew - lead } : (ClockEstimate?)null).ToArray();
+        var estimates = ListClockPeers()
+            .Select(link => link.Estimate is { } estimate ? estimate with { Skew = estimate.Skew - lead } : (ClockEstimate?)null).ToArray();
         if (!ClockAgreement.IsOwnClockOff(estimates, _options.MaxClockSkew))
         {
             clock.Adopt();

@@ -18,9 +18,11 @@ public sealed partial class SiloSwitch
             {
                 WireKind.Reply => RouteReply(ForwardedReplyCodec.ReadCorrelationId(payload), from, linkClass, hops, payload),
                 WireKind.Positions => RouteReply(PositionsCodec.ReadCorrelationId(payload), from, linkClass, hops, payload),
+                WireKind.SiloCall when SiloMessage.Decode(payload) is { IsReply: true } reply =>
+                    RouteReply(reply.CorrelationId, from, linkClass, hops, payload),
 
                 // Any silo can collect the positions from all silos.
-                WireKind.PositionsQuestion => Deliver(from, linkClass, payload),
+                WireKind.PositionsQuestion or WireKind.SiloCall => Deliver(from, linkClass, payload),
                 WireKind.Cut => RouteToAll(from, linkClass, hops, header.Epoch, payload),
                 WireKind.Heartbeats => RouteHeartbeats(from, linkClass, hops, header.Epoch, payload),
                 _ => RouteTo(header.Bucket, from, linkClass, hops, payload),
@@ -172,7 +174,7 @@ public sealed partial class SiloSwitch
         try
         {
             var header = PayloadHeader.Read(payload);
-            return header.Kind is WireKind.Reply or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions or WireKind.Cut
+            return header.Kind is WireKind.Reply or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions or WireKind.Cut or WireKind.SiloCall
                 ? null
                 : header.Bucket;
         }

@@ -210,7 +210,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     }
 
     private DatacenterId[] PeersOf(PlacementMap placement) =>
-        [.. placement.Topology.Datacenters.Select(static datacenter => datacenter.Id).Where(id => id != _local)];
+        [.. placement.Topology.Silos.Select(static datacenter => datacenter.Id).Where(id => id != _local)];
 
     private bool TrySend(SiloName to, in SiloFrame frame) =>
         _outboxes.GetOrAdd(new OutboxKey(to, frame.Class), static (key, self) => new SiloOutbox(key.Silo, self._cluster, self._logger, self.Forget), this)

@@ -12,6 +12,9 @@ internal sealed class DatacenterAddresses(DatacenterOptions options, Topology at
     /// <summary>Returns the addresses of a datacenter, separated by commas, or null if none is known.</summary>
     public string? Describe(Datacenter datacenter) => Find(datacenter) is { Count: > 0 } addresses ? string.Join(',', addresses) : null;
 
+    /// <summary>Returns the address of a silo. That of a founding silo may be known only from the settings.</summary>
+    public string? Describe(StoreSilo silo) => silo.Address ?? Describe(new Datacenter(silo.Id, silo.Name));
+
     /// <summary>Checks the address in a change, if it has one.</summary>
     /// <exception cref="StoreException">The address is malformed, insecure, in use, or differs from that of the existing datacenter.</exception>
     public void Check(Topology topology, DatacenterChange change)

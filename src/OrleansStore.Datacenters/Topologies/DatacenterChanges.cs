@@ -87,7 +87,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
     /// <summary>Refuses to remove a datacenter that a bucket may still need.</summary>
     private void RequireEmpty(PlacementMap map, string name, IReadOnlyDictionary<DatacenterId, Epoch> epochs)
     {
-        if (name == uplink.Local.Name)
+        if (name == map.Topology.HomeNameOf(uplink.Local.Id))
         {
             // Clients recognize this refusal by the words "cannot remove itself", and repeat the request at another address.
             throw new StoreException(ErrorCode.Unsafe, $"{name} cannot remove itself. Send the request to another datacenter.");
@@ -97,8 +97,8 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
 
         // A leader that does not know about the drain could add the datacenter to its group again after this check. Other draining datacenters are exempt,
         // because they lead nothing once all buckets have moved. This allows several lost datacenters to be removed.
-        var behind = topology.Datacenters
-            .Where(datacenter => datacenter.Name != name && !datacenter.IsDraining && epochs.GetValueOrDefault(datacenter.Id) != topology.Epoch)
+        var behind = topology.LivingSilos()
+            .Where(each => !topology.Find(each.Datacenter)!.IsDraining && epochs.GetValueOrDefault(each.Id) != topology.Epoch)
             .Select(static datacenter => datacenter.Name)
             .ToArray();
         if (behind.Length > 0)
@@ -121,7 +121,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         var (topology, held) = (map.Topology, new Dictionary<DatacenterId, int>());
         foreach (var bucket in map.AllBuckets)
         {
-            foreach (var datacenter in (ReadOnlySpan<DatacenterId>)[.. map.DatacentersOf(bucket), .. map.LearnersOf(bucket)])
+            foreach (var datacenter in (ReadOnlySpan<DatacenterId>)[.. map.DatacentersOf(bucket), .. map.LayoutOf(bucket).Asynchronous])
             {
                 held[datacenter] = held.GetValueOrDefault(datacenter) + 1;
             }
@@ -131,7 +131,8 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         ImmutableArray<TopologyDatacenter> datacenters =
         [
             .. topology.Datacenters.Select(each => new TopologyDatacenter(
-                each.Id, each.Name, each.Weight, each.IsDraining, held.GetValueOrDefault(each.Id), epochs.TryGetValue(each.Id, out var epoch) ? epoch : null)
+                each.Id, each.Name, each.Weight, each.IsDraining, held.GetValueOrDefault(each.Id),
+                topology.SilosIn(each.Id).Min(member => epochs.TryGetValue(member.Id, out var epoch) ? epoch : (Epoch?)null))
             {
                 Region = each.Region,
                 Address = addresses.Describe(each),

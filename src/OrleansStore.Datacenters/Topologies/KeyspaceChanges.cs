@@ -34,7 +34,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
                 return topology;
             }
 
-            var granted = KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
+            var granted = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
             if (granted.FindKeyspace(spec.Name) is { Rules.HasFileSettings: true } && uplink.FeatureFloor < FeatureLevels.Restore)
             {
                 throw new StoreException(
@@ -57,7 +57,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         var closed = await _agreement.ChangeAsync(topology => KeyspacePlan.Close(topology, name), token);
         var keyspace = KeyspacePlan.Find(closed, name);
         var others = await _agreement.UntilAsync(
-            closed.Epoch, holders => closed.Datacenters.Length - holders <= FewestReplicas(closed, keyspace) / 2, token);
+            closed.Epoch, holders => closed.DatacentersBeyond(holders).Count() <= FewestReplicas(closed, keyspace) / 2, token);
         if (others > 0)
         {
             // One of the other datacenters may be a leader, and can serve reads without a quorum round until its lease expires.
@@ -73,7 +73,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     public async ValueTask<Epoch> FindLatestEpochAsync()
     {
         var epochs = await silo.AskEpochsAsync();
-        return IsMajority(uplink.Topology, epochs.Count)
+        return uplink.Topology.IsMajority(epochs.Keys)
             ? epochs.Values.Max()
             : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters answered, so the list of keyspaces may be incomplete. Try again.",
                 isTransient: true);
@@ -82,15 +82,13 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     /// <summary>Waits until the caller's next request will see a chosen topology. The buckets and the routers adopt it in the background.</summary>
     private async Task AwaitAdoptionAsync(Topology chosen, CancellationToken cancellationToken)
     {
-        await _agreement.UntilAsync(chosen.Epoch, holders => IsMajority(chosen, holders), cancellationToken);
+        await _agreement.UntilAsync(chosen.Epoch, chosen.IsMajority, cancellationToken);
         await _agreement.AwaitReachableAsync(chosen.Epoch, cancellationToken);
     }
 
     private static bool IsSameChange(Keyspace proposed, Keyspace? chosen) => chosen is { State: KeyspaceState.Active }
         && (chosen.Id, chosen.Changed, chosen.BucketCount, chosen.Primary, chosen.Layout, chosen.Rules)
         == (proposed.Id, proposed.Changed, proposed.BucketCount, proposed.Primary, proposed.Layout, proposed.Rules);
-
-    private static bool IsMajority(Topology topology, int datacenters) => datacenters > topology.Datacenters.Length / 2;
 
     /// <summary>The smallest number of voters that a group can have, including groups that still follow an earlier topology.</summary>
     private static int FewestReplicas(Topology topology, Keyspace keyspace) =>

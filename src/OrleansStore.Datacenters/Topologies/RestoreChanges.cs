@@ -23,7 +23,7 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
         {
             try
             {
-                topology = KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
+                topology = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
             }
             catch (StoreException refusal)
             {
@@ -62,14 +62,14 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
 
         var next = spec.Name == Keyspace.DefaultName || spec.MustExist
             ? topology.Renew()
-            : KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
+            : KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
         return next.AmendWithRestore(new RestoreMark(next.FindKeyspace(spec.Name)?.Id ?? KeyspaceId.Default, next.Epoch, backup, source));
     }
 
     private Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         var next = await _agreement.ChangeAsync(apply, token);
-        await _agreement.UntilAsync(next.Epoch, holders => holders > next.Datacenters.Length / 2, token);
+        await _agreement.UntilAsync(next.Epoch, next.IsMajority, token);
         await _agreement.AwaitReachableAsync(next.Epoch, token);
         return next;
     }, cancellationToken);

@@ -28,17 +28,21 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
         }
     }
 
+    /// <summary>Proposes a topology unless its predecessor has been replaced, and returns the topology that is in force afterwards.</summary>
+    public Task<Topology> ProposeAsync(Topology next, CancellationToken cancellationToken) =>
+        InTimeAsync(token => ChangeAsync(present => present.Epoch.Next == next.Epoch ? next : present, token), cancellationToken);
+
     /// <summary>Waits until this process and enough datacenters have adopted an epoch. Other datacenters can only be polled.</summary>
     /// <returns>The number of datacenters that have not adopted it or have not answered.</returns>
-    public async Task<int> UntilAsync(Epoch epoch, Func<int, bool> areEnough, CancellationToken cancellationToken)
+    public async Task<int> UntilAsync(Epoch epoch, Func<IEnumerable<SiloId>, bool> areEnough, CancellationToken cancellationToken)
     {
         await followed.WhenAdoptedAsync(epoch, cancellationToken);
         while (true)
         {
-            var holders = (await silo.AskEpochsAsync()).Count(answer => answer.Value >= epoch);
+            var holders = (await silo.AskEpochsAsync()).Where(answer => answer.Value >= epoch).Select(static answer => answer.Key).ToList();
             if (areEnough(holders))
             {
-                return Math.Max(0, uplink.Topology.Datacenters.Length - holders);
+                return uplink.Topology.DatacentersBeyond(holders).Count();
             }
 
             await Task.Delay(PollInterval, time, cancellationToken);

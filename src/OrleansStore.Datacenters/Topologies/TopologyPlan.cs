@@ -26,7 +26,7 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
             return change.Kind switch
             {
                 DatacenterChangeKind.Add => Add(change),
-                DatacenterChangeKind.Remove when topology.LastDatacenter.Value > topology.Datacenters.Length => topology,
+                DatacenterChangeKind.Remove when topology.LastDatacenter.Value > topology.Silos.Length => topology,
                 _ => throw Refuse($"The store has no datacenter {change.Name}. Its datacenters are {Names}."),
             };
         }
@@ -75,7 +75,7 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
         var old = change.InsteadOf is { } name
             ? Find(name) ?? throw Refuse($"The store has no datacenter {name} that {change.Name} could replace. Its datacenters are {Names}.")
             : null;
-        var added = new Datacenter(NextNumber(), change.Name, WeightOf(change, null)) { Address = change.Address, Region = RegionOf(change, old) };
+        var added = new Datacenter(NextNumber(topology), change.Name, WeightOf(change, null)) { Address = change.Address, Region = RegionOf(change, old) };
         var draft = topology.ToDraft();
         return Replace(old is null ? draft with { Datacenters = topology.Datacenters.Add(added) } : draft with
         {
@@ -101,15 +101,15 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
     /// Chooses an unused number. Datacenters exchange sets of datacenters as 64 bits, indexed by number modulo 64, so a number that would share its bit
     /// with a present datacenter is skipped.
     /// </summary>
-    private DatacenterId NextNumber()
+    public static DatacenterId NextNumber(Topology topology)
     {
-        if (topology.Datacenters.Length == Topology.MaxDatacenters)
+        if (topology.Silos.Length == TopologySilos.MaxSilos)
         {
-            throw Refuse($"The store has {Topology.MaxDatacenters} datacenters, which is the maximum. Remove one first.");
+            throw Refuse($"The store has {TopologySilos.MaxSilos} {(topology.HasSilos ? "silos" : "datacenters")}, which is the maximum. Remove one first.");
         }
 
         var number = topology.LastDatacenter.Value + 1;
-        while (topology.Datacenters.Any(datacenter => (number - datacenter.Id.Value) % Topology.MaxDatacenters == 0))
+        while (topology.Silos.Any(silo => (number - silo.Id.Value) % Topology.MaxDatacenters == 0))
         {
             number++;
         }

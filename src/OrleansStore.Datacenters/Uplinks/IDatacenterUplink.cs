@@ -14,7 +14,7 @@ namespace OrleansStore.Datacenters.Uplinks;
 internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
 {
     /// <summary>The datacenter of this process.</summary>
-    Datacenter Local { get; }
+    StoreSilo Local { get; }
 
     /// <summary>The topology of the store; before it is formed, the one that the settings propose.</summary>
     Topology Topology { get; }

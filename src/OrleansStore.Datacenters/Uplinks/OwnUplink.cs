@@ -16,14 +16,15 @@ internal sealed class OwnUplink : IDatacenterUplink
     private readonly StoreFormation _formation;
     private readonly PeerLinks _links;
     private readonly TaskScheduler _scheduler;
+    private ProposalForwarder? _forwarder;
 
-    private OwnUplink(StoreFormation formation, Datacenter local, IPeerTransport transport, LinkOptions options, LinkEnvironment environment)
+    private OwnUplink(StoreFormation formation, StoreSilo local, IPeerTransport transport, LinkOptions options, LinkEnvironment environment)
     {
         _formation = formation;
         _scheduler = environment.Scheduler;
         Local = local;
-        var peers = formation.Topology.Datacenters.Where(peer => peer.Id != local.Id).Select(peer => new PeerName(peer.Id, peer.Name)).ToArray();
-        _links = new PeerLinks(peers, transport, formation, options, environment);
+        var peers = formation.Topology.Silos.Where(peer => peer.Id != local.Id).Select(NameOf).ToArray();
+        _links = new PeerLinks(peers, transport, formation, options, environment) { Home = Topology.HomeNameOf(local.Id) };
         formation.Failed += _links.Abort;
         formation.TopologyChanged += OnTopologyChanged;
     }
@@ -36,7 +37,7 @@ internal sealed class OwnUplink : IDatacenterUplink
         remove => _formation.MembersChanged -= value;
     }
 
-    public Datacenter Local { get; }
+    public StoreSilo Local { get; }
 
     public Topology Topology => _formation.Topology;
 
@@ -84,15 +85,19 @@ internal sealed class OwnUplink : IDatacenterUplink
     /// <exception cref="CorruptionException">The storage is damaged.</exception>
     /// <exception cref="IOException">The storage cannot be used, or the transport cannot be opened.</exception>
     public static async Task<OwnUplink> OpenAsync(
-        IFormationStorage home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen,
+        IFormationStorage home, Topology topology, StoreSilo local, Func<DatacenterMap, Task<IPeerTransport>> listen,
         LinkOptions options, DatacenterEnvironment environment)
     {
         var formation = await StoreFormation.OpenAsync(home, topology, local.Id, environment.Random, environment.Logger, environment.Time, environment.Program);
-        var transport = await listen(new DatacenterMap(local, [.. topology.Datacenters.Where(peer => peer.Id != local.Id)]));
+        var transport = await listen(DatacenterMap.Of(topology, local));
         return new OwnUplink(formation, local, transport, options, environment.CreateLinkEnvironment());
     }
 
-    public void Start(BucketSilo buckets) => Start((IPeerHandler)buckets);
+    public void Start(BucketSilo buckets)
+    {
+        _forwarder = new ProposalForwarder(_formation, buckets);
+        Start((IPeerHandler)buckets);
+    }
 
     /// <summary>Begins to connect.</summary>
     public void Start(IPeerHandler handler) => _links.Start(handler);
@@ -144,6 +149,11 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public async Task<Topology> ChangeTopologyAsync(Func<Topology, Topology> apply, DatacenterChange? change, CancellationToken cancellationToken)
     {
+        if (_forwarder is not null && await _forwarder.TryChangeAsync(apply, cancellationToken) is { } chosen)
+        {
+            return chosen;
+        }
+
         var spec = new TopologyChange(apply);
         Run(() => _formation.Change(spec));
 
@@ -162,9 +172,11 @@ internal sealed class OwnUplink : IDatacenterUplink
     private void OnTopologyChanged(object? sender, EventArgs arguments)
     {
         // Update the links first, because the buckets look up a link for every datacenter of the topology.
-        _links.ChangePeers([.. Topology.Datacenters.Where(peer => peer.Id != Local.Id).Select(peer => (new PeerName(peer.Id, peer.Name), peer.Address))]);
+        _links.ChangePeers([.. Topology.Silos.Where(peer => peer.Id != Local.Id).Select(peer => (NameOf(peer), peer.Address))]);
         TopologyChanged?.Invoke(this, arguments);
     }
+
+    private PeerName NameOf(StoreSilo silo) => new(silo.Id, silo.Name) { Home = Topology.HomeNameOf(silo.Id) };
 
     private void Run(Action step) => _ = Task.Factory.StartNew(step, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler);
 }

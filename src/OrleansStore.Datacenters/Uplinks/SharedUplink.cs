@@ -53,7 +53,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     /// <summary>Creates an uplink that does nothing before <see cref="Start"/>.</summary>
     public SharedUplink(
-        PostgresDataDirectory home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen, ISiloCluster cluster,
+        PostgresDataDirectory home, Topology topology, StoreSilo local, Func<DatacenterMap, Task<IPeerTransport>> listen, ISiloCluster cluster,
         LinkOptions options, DatacenterEnvironment environment)
     {
         (_home, _listen, _cluster, _options) = (home, listen, cluster, options);
@@ -70,7 +70,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public event EventHandler? TopologyChanged;
 
-    public Datacenter Local { get; }
+    public StoreSilo Local { get; }
 
     public Topology Topology => _topology;
 
@@ -118,7 +118,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     // Only the silo that holds the links knows the epochs of the other datacenters. It is also the only silo that acts on them.
     public ValueTask<IReadOnlyDictionary<DatacenterId, Epoch>> ListEpochsAsync() => _sole is { } sole ? sole.ListEpochsAsync() : new(
-        Topology.Datacenters
+        Topology.Silos
             .Where(datacenter => datacenter.Id == Local.Id || _switch.StateOf(datacenter.Id) == LinkState.Up)
             .ToDictionary(static datacenter => datacenter.Id, _ => Topology.Epoch));
 

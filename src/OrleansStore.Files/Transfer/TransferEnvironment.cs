@@ -10,7 +10,7 @@ namespace OrleansStore.Files.Transfer;
 internal sealed record TransferEnvironment
 {
     /// <summary>The datacenter of this process.</summary>
-    public required Datacenter Local { get; init; }
+    public required StoreSilo Local { get; init; }
 
     /// <summary>The name of this process in its datacenter.</summary>
     public required string Silo { get; init; }

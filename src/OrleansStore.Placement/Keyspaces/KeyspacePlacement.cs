@@ -29,6 +29,7 @@ internal sealed class KeyspacePlacement
         _founders = !keyspace.FounderTable.IsEmpty ? [.. keyspace.FounderTable.Select(index => new DatacenterId(keyspace.Founders[index].Datacenter))]
             : keyspace.FoundingLayout.IsRing ? Place(keyspace, founding, keyspace.FoundingPrimary)
             : Place(keyspace, keyspace.FoundingLayout, keyspace.FoundingPrimary);
+        _founders = keyspace.FounderTable.IsEmpty ? ImmutableArray.CreateRange(_founders, keyspace.FoundingSiloIn) : _founders;
         (_replicas, _founderCount) = (_datacenters.Length / keyspace.BucketCount.Value, _founders.Length / keyspace.BucketCount.Value);
     }
 

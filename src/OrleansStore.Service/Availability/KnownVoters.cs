@@ -44,14 +44,14 @@ internal static class KnownVoters
     {
         if (!placement.HasChanged)
         {
-            return placement.DatacentersOf(bucket);
+            return placement.SilosOf(bucket);
         }
 
-        foreach (var datacenter in placement.Topology.Datacenters)
+        foreach (var datacenter in placement.Topology.Silos)
         {
             if (reportOf(datacenter.Id)?[bucket].Voters is { } claimed and not 0)
             {
-                var voters = placement.Topology.Datacenters.Where(each => (BitOf(each.Id) & claimed) != 0).Select(static each => each.Id).ToArray();
+                var voters = placement.Topology.Silos.Where(each => (BitOf(each.Id) & claimed) != 0).Select(static each => each.Id).ToArray();
                 if (voters.Length == BitOperations.PopCount(claimed) && voters.Count(voter => reportOf(voter)?[bucket].Voters == claimed) > voters.Length / 2)
                 {
                     return voters;

@@ -35,7 +35,7 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
         var targets = new Dictionary<BucketId, LogIndex>();
         foreach (var bucket in placement.AllBuckets)
         {
-            var holders = placement.HasChanged ? VotersOf(bucket, own, others) : placement.DatacentersOf(bucket);
+            var holders = placement.HasChanged ? VotersOf(bucket, own, others) : placement.SilosOf(bucket);
 
             // A failed replica cannot catch up. It is reported separately.
             if (!holders.Contains(local) || !own[bucket].Votes)
@@ -73,7 +73,7 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
         var targets = _targets ?? [];
         foreach (var (bucket, before) in targets.ToArray())
         {
-            var holders = placement.HasChanged ? VotersOf(bucket, own, others) : placement.DatacentersOf(bucket);
+            var holders = placement.HasChanged ? VotersOf(bucket, own, others) : placement.SilosOf(bucket);
             var (found, reachable, heard) = Ask(bucket, holders, others);
             var target = heard > holders.Length / 2 && found < before ? found : before;
             if (own[bucket] is var position && (position.Commit >= target || !position.Votes || reachable <= holders.Length / 2 || !holders.Contains(local)))

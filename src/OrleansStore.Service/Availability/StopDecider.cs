@@ -45,7 +45,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             if (answer.Report?.Epoch > placement.Topology.Epoch)
             {
                 // The later topology may have buckets that depend on this datacenter and are unknown here.
-                var name = placement.Topology.Find(datacenter)?.Name;
+                var name = placement.Topology.FindSilo(datacenter)?.Name;
                 return new StopAdvice(
                     0,
                     [],
@@ -64,7 +64,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             var voters = KnownVoters.Of(placement, bucket, datacenter => datacenter == local ? own : others.GetValueOrDefault(datacenter).Report);
 
             // If the voters are unknown, the bucket is moving and may need every datacenter.
-            var holders = voters.IsEmpty ? placement.DatacentersOf(bucket) : voters;
+            var holders = voters.IsEmpty ? placement.SilosOf(bucket) : voters;
             if ((!voters.IsEmpty && !voters.Contains(local)) || CanDoWithout(bucket, holders, committed.GetValueOrDefault(bucket), others, found: null))
             {
                 continue;
@@ -145,7 +145,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
 
     private StopObstacle Describe(DatacenterId datacenter, string code, int buckets, ulong entries)
     {
-        var name = placement.Topology.Find(datacenter)?.Name;
+        var name = placement.Topology.FindSilo(datacenter)?.Name;
         var text = code switch
         {
             StopObstacle.Down => $"Datacenter {name} cannot be reached.",

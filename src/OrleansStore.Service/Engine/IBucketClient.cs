@@ -10,6 +10,9 @@ public interface IBucketClient
     /// <summary>The datacenter of this process.</summary>
     DatacenterId Local { get; }
 
+    /// <summary>The datacenter of this process, if <see cref="Local"/> is one of several silos.</summary>
+    internal DatacenterId Home => Local;
+
     /// <summary>The engine's monotonic clock, which request deadlines refer to.</summary>
     MonotonicTime Now { get; }
 

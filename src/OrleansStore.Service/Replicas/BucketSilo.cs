@@ -18,6 +18,7 @@ using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Silos;
 using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
@@ -120,6 +121,10 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     TimeSpan? IBucketClient.MaxCallOverrun => PendingCalls.ReplyGrace + (2 * Options.Raft.TickInterval);
 
     IChangeSource IBucketClient.Changes => _parts.Watches;
+
+    DatacenterId IBucketClient.Home => Topology.Home;
+
+    internal SiloCalls SiloCalls => _parts.SiloCalls;
 
     internal SiloTopology Topology => _parts.Topology;
 
@@ -455,6 +460,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> QueryPositionsAsync(MonotonicTime notBefore) => _parts.PeerPositions.QueryAsync(notBefore);
 
+    internal SiloLoad MeasureLoad() => _parts.Load.Measure() with { ReceivedBytes = _parts.SnapshotReceiver.ReceivedBytes };
+
     internal void Announce(CutMessage message) => _parts.CutAnnouncer.Announce(message);
 
     internal List<(DatacenterId From, Task<PositionReport?> Report)> AnnounceAndQuery(CutMessage message) => _parts.CutAnnouncer.AnnounceAndQuery(message);
@@ -502,6 +509,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.SnapshotSender.Tick(_parts.Peers);
         _parts.SnapshotReceiver.Tick(Now);
         _parts.Space.Tick();
+        _parts.Load.Tick();
     }
 
     private void WakeForMembers()

@@ -35,7 +35,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
 
         if (!_placement.IsHeldBy(bucket, silo.Local))
         {
-            var holders = string.Join(", ", _placement.DatacentersOf(bucket).ToArray().Select(NameOf));
+            var holders = string.Join(", ", _placement.SilosOf(bucket).ToArray().Select(NameOf));
             throw new StoreException(
                 ErrorCode.BadRequest, $"Datacenter {NameOf(silo.Local)} has no replica of bucket {bucket.Number}. Send the request to one of {holders}.");
         }
@@ -62,9 +62,10 @@ internal sealed class ReplicaAdministration : IBucketAdministration
     public async Task<BucketDetails> TransferLeadershipAsync(string datacenter, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var limit = Start(timeout, cancellationToken);
-        var target = _placement.Topology.Datacenters.FirstOrDefault(each => each.Name == datacenter)?.Id ?? throw new StoreException(
+        var home = _placement.Topology.Datacenters.FirstOrDefault(each => each.Name == datacenter)?.Id ?? throw new StoreException(
             ErrorCode.BadRequest,
             $"The store has no datacenter '{datacenter}'. It has {string.Join(", ", _placement.Topology.Datacenters.Select(static each => each.Name))}.");
+        var target = _placement.SiloOf(_bucket, home);
         var view = await WakeAsync(limit);
         RequireEligible(target, view.Status);
         if (!await IsLeaderAsync(target, view, limit))
@@ -112,7 +113,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
         var (code, reason) =
             !_placement.IsHeldBy(_bucket, target) ? (ErrorCode.BadRequest, "it has no replica of the bucket. Choose one of the voters")
             : !status.Config.IsVoter(id) ? (ErrorCode.BadRequest, "its replica does not vote. Choose one of the voters")
-            : status.Stateless.Contains(id) || _placement.LayoutOf(_bucket).Witness == target
+            : status.Stateless.Contains(id) || _placement.WitnessOf(_bucket) == target
                 ? (ErrorCode.BadRequest, "its replica has only the log and no records. Choose another voter")
             : !_silo.IsReachable(target) ? (ErrorCode.Unavailable, $"{NameOf(_silo.Local)} cannot reach it. Try again when its link is up")
             : !_silo.HasRoom(target) ? (ErrorCode.Unavailable, "it is short of disk space or memory. Free some, then try again")
@@ -203,7 +204,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
     private string NameOf(ReplicaId replica) => NameOf(new DatacenterId(replica.Datacenter));
 
     // A datacenter that was removed has only its number.
-    private string NameOf(DatacenterId datacenter) => _placement.Topology.Find(datacenter)?.Name ?? datacenter.ToString();
+    private string NameOf(DatacenterId datacenter) => _placement.Topology.NameOf(datacenter);
 
     private readonly record struct Limit(MonotonicTime Deadline, CancellationToken Token);
 

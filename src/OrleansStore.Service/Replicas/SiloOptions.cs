@@ -52,6 +52,12 @@ public sealed class SiloOptions
     /// </summary>
     public long? CopyBytesPerSecond { get; init; }
 
+    /// <summary>The size by which this silo gets its share of its datacenter's data, at least 1 MiB. Null uses the size of its volume.</summary>
+    public long? CapacityBytes { get; init; }
+
+    /// <summary>How long a silo may be unreachable before its siblings rebuild its data, from 1 second to 30 days. 10 minutes by default.</summary>
+    public TimeSpan SiloAbsence { get; init; } = TimeSpan.FromMinutes(10);
+
     /// <summary>The pause between two scrubs of the log and the snapshots, from 1 second to 30 days. 1 day by default.</summary>
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
 
@@ -77,6 +83,8 @@ public sealed class SiloOptions
         Require(MaxMovingBuckets > 0, $"MaxMovingBuckets = {MaxMovingBuckets} must be above 0.");
         Require(CopyBytesPerSecond is null or >= MinCopyBytesPerSecond, $"CopyBytesPerSecond = {CopyBytesPerSecond} must be at least {MinCopyBytesPerSecond}.");
         Require(ScrubInterval is { TotalSeconds: >= 1, TotalDays: <= 30 }, $"ScrubInterval = {ScrubInterval} must be from 1 second to 30 days.");
+        Require(CapacityBytes is null or >= 1 << 20, $"CapacityBytes = {CapacityBytes} must be at least 1 MiB.");
+        Require(SiloAbsence is { TotalSeconds: >= 1, TotalDays: <= 30 }, $"SiloAbsence = {SiloAbsence} must be from 1 second to 30 days.");
         Require(MaxWatches > 0, $"MaxWatches = {MaxWatches} must be above 0.");
         Require(MemoryLimitBytes is null or >= MinMemoryLimitBytes, $"MemoryLimitBytes = {MemoryLimitBytes} must be at least {MinMemoryLimitBytes}.");
         return errors;

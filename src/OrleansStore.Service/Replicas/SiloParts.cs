@@ -37,7 +37,7 @@ internal sealed class SiloParts
         Random = new RandomForks(environment.Random);
         Work = new WorkGroup(new Supervisor(environment.Time, logger), environment.Time, environment.Scheduler, environment.BackgroundScheduler);
         Memory = new MemoryMonitor(environment.ReadMemory, logger);
-        Metrics = new SiloMetrics(initial.Datacenters.Single(each => each.Id == local).Name, () => Storage.Current?.Statistics, () => Memory.Reading);
+        Metrics = new SiloMetrics(initial.Silos.Single(each => each.Id == local).Name, () => Storage.Current?.Statistics, () => Memory.Reading);
         Topology = new SiloTopology(local, environment.Members, environment.Placement);
         Peers = new PeerFeatures(local, links);
         TableBudget = new TableBudget(options.Tables, Memory, Storage);
@@ -60,6 +60,7 @@ internal sealed class SiloParts
         // The traffic with callers and peers.
         var ids = new CorrelationIds(environment.CallTag, new SplitMix64(seed).NextUInt64());
         Calls = new PendingCalls(ids, Clock, Work, Storage);
+        SiloCalls = new SiloCalls(local, Messenger, Peers, ids, Work);
         var poster = new RequestPoster(Hosts, Calls, Messenger, Topology, Scheduler, Clock);
         var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => logger.LogBadPayload(local, reason)) : null;
         Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
@@ -82,6 +83,7 @@ internal sealed class SiloParts
         Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
         Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
         Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate);
+        Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
         Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);
@@ -140,6 +142,10 @@ internal sealed class SiloParts
     public HostTable Hosts { get; }
 
     public PendingCalls Calls { get; }
+
+    public SiloCalls SiloCalls { get; }
+
+    public LoadMeter Load { get; }
 
     public ReplicaCaller Caller { get; }
 
@@ -221,6 +227,7 @@ internal sealed class SiloParts
         Raft = new RaftReceiver(Hosts, Topology.Members, Messenger, Scheduler),
         Requests = Requests,
         Calls = Calls,
+        SiloCalls = SiloCalls,
         SnapshotSender = SnapshotSender,
         SnapshotReceiver = SnapshotReceiver,
         PeerPositions = PeerPositions,

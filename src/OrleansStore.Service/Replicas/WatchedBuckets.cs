@@ -74,14 +74,15 @@ internal sealed class WatchedBuckets(
     private DatacenterId? SourceOf(BucketId bucket)
     {
         var (placement, local, voters) = (topology.Placement, topology.Local, topology.VotersWhileMoving(bucket));
-        var holders = voters is not null ? voters : placement.DatacentersOf(bucket);
-        var witness = holders.Length > 1 ? placement.LayoutOf(bucket).Witness : DatacenterId.None;
+        var holders = voters is not null ? voters : placement.SilosOf(bucket);
+        var witness = holders.Length > 1 ? placement.WitnessOf(bucket) : DatacenterId.None;
         if (local != witness && (holders.Contains(local) || (voters is null && placement.LearnersOf(bucket).Contains(local))))
         {
             return local;
         }
 
-        foreach (var holder in holders)
+        var sibling = placement.SiloOf(bucket, topology.Home);
+        foreach (var holder in holders.Contains(sibling) ? [sibling, .. holders] : holders)
         {
             if (holder != witness && peers.IsReachable(holder) && peers.SupportsHistory(holder))
             {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
+using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 
@@ -38,6 +39,9 @@ public interface IStoreStatusSource
 
     /// <summary>Marks and opens the keyspaces of a restore.</summary>
     internal IRestoreControl Restores => throw new StoreException(ErrorCode.Unavailable, "This engine cannot restore backups.");
+
+    /// <summary>The silos of all datacenters.</summary>
+    internal ISiloControl Silos => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its silos.");
 
     /// <summary>The links to the other datacenters, ordered by datacenter.</summary>
     ImmutableArray<LinkStatus> Links();

@@ -66,7 +66,7 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
         }
 
         var first = topology.Current;
-        var datacenter = first.Find(client.Local)?.Name
+        var datacenter = first.Find(first.HomeOf(client.Local))?.Name
             ?? throw new ArgumentException($"The topology does not contain the local datacenter {client.Local}.", nameof(topology));
         var policy = authorizer as IAccessPolicy ?? new AuthorizerPolicy(authorizer);
         var environment = new RouterEnvironment(datacenter, client, status, time, random, options);

@@ -24,7 +24,7 @@ public static class LinkChoice
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="kind"/> is <see cref="WireKind.Raft"/> or unknown.</exception>
     public static LinkClass Of(WireKind kind, int payloadBytes) => kind switch
     {
-        WireKind.Request or WireKind.Reply => payloadBytes > WireLimits.MaxControlForwardBytes ? LinkClass.Bulk : LinkClass.Control,
+        WireKind.Request or WireKind.Reply or WireKind.SiloCall => payloadBytes > WireLimits.MaxControlForwardBytes ? LinkClass.Bulk : LinkClass.Control,
         WireKind.SnapshotOffer or WireKind.SnapshotChunk => LinkClass.Bulk,
         WireKind.SnapshotProgress or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions or WireKind.Cut => LinkClass.Control,
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "The link for this kind depends on the message type."),

@@ -32,4 +32,7 @@ public enum WireKind : byte
 
     /// <summary>A step of a backup's cut, for all silos of the datacenter: <see cref="CutCodec"/>. Requires feature level 4.</summary>
     Cut = 10,
+
+    /// <summary>A call to a silo as a whole, or its reply. Requires feature level 5.</summary>
+    SiloCall = 11,
 }

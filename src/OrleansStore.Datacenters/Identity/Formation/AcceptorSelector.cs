@@ -6,6 +6,8 @@ namespace OrleansStore.Datacenters.Identity.Formation;
 /// <summary>Chooses the acceptors of the topology register, and the one among them that proposes changes of the acceptors.</summary>
 internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
 {
+    private const int MaxPerDatacenter = 3;
+
     /// <summary>
     /// Returns the acceptors that will choose the topology after <paramref name="next"/>. For each of its datacenters, this is the folder that is currently an
     /// acceptor, or a new folder once that is a member and holds the current topology.
@@ -16,11 +18,14 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
     /// </remarks>
     public ReplicaId[] AcceptorsFor(Topology next, RegisterValue current)
     {
-        var found = state.Incarnations.Members
-            .Where(member => next.Find(member.Datacenter) is not null && (current.IsAcceptor(member.Replica) || HoldsTopology(member)))
-            .Select(static member => member.Replica)
-            .ToList();
-        var staying = found.FindAll(acceptor => next.Find(new DatacenterId(acceptor.Datacenter)) is { IsDraining: false });
+        var candidates = (
+            from member in state.Incarnations.Members
+            join silo in next.LivingSilos() on member.Datacenter equals silo.Id
+            where current.IsAcceptor(member.Replica) || HoldsTopology(member)
+            orderby !silo.IsServing, !current.IsAcceptor(member.Replica)
+            select (Silo: silo, member.Replica)).ToList();
+        var found = TakeEvenly(candidates);
+        var staying = TakeEvenly(candidates.Where(each => !next.Find(each.Silo.Datacenter)!.IsDraining));
         return [.. (ToleratedFailures(staying.Count) >= ToleratedFailures(found.Count) ? staying : found).Order()];
     }
 
@@ -50,13 +55,22 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
     {
         var topology = state.Topology;
         var members = state.Incarnations.Members
-            .Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member))
+            .Where(member => topology.FindSilo(member.Datacenter) is { State: not SiloState.Lost } && HoldsTopology(member))
             .Select(static member => member.Replica)
             .ToArray();
-        return members.Length == topology.Datacenters.Length ? members : [];
+        return members.Length == topology.LivingSilos().Count() ? members : [];
     }
 
     private static int ToleratedFailures(int acceptors) => (acceptors - 1) / 2;
+
+    /// <summary>Takes equally many silos from each datacenter, so that the loss of a large one costs no more than that of a small one.</summary>
+    private static List<ReplicaId> TakeEvenly(IEnumerable<(StoreSilo Silo, ReplicaId Replica)> candidates)
+    {
+        var homes = candidates.GroupBy(static each => each.Silo.Datacenter).ToList();
+        var most = homes.Select(static home => Math.Clamp(home.Count(static each => each.Silo.IsServing), 1, MaxPerDatacenter)).DefaultIfEmpty(1).Min();
+        var count = Enumerable.Range(1, most).MaxBy(count => ToleratedFailures(count * homes.Count));
+        return [.. homes.SelectMany(home => home.Take(count)).Select(static each => each.Replica)];
+    }
 
     private bool HoldsTopology(MemberIncarnation member) => member.Datacenter == state.Own.Datacenter
         ? state.Own.Phase == FormationPhase.Member

@@ -107,6 +107,6 @@ internal sealed class FormationState(IFormationStorage storage, FormationRecord 
     private static PeerIdentity Identify(FormationRecord record, ProgramRelease program) => record.ToIdentity() with { FeatureLevel = program.LinkLevel };
 
     private static Dictionary<DatacenterId, string> PeerNamesOf(FormationRecord record) =>
-        record.Topology.Datacenters.Where(datacenter => datacenter.Id != record.Datacenter)
+        record.Topology.LivingSilos().Where(datacenter => datacenter.Id != record.Datacenter)
             .ToDictionary(datacenter => datacenter.Id, datacenter => datacenter.Name);
 }

@@ -21,6 +21,11 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
             return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it will rejoin";
         }
 
+        if (state.Topology.FindSilo(peer.Datacenter) is { State: SiloState.Lost })
+        {
+            return $"{peer.Name} was declared lost; run `ostore silo remove {peer.Name}`, and start it again with an empty folder";
+        }
+
         if (FindReleaseRefusal(peer) is { } tooOld)
         {
             return tooOld;

@@ -22,8 +22,8 @@ internal sealed class PeerReports(LocalHistory history)
     /// <summary>The marker of this datacenter that each peer remembers, once it has been compared with the local history.</summary>
     public IReadOnlyDictionary<DatacenterId, HistoryMark> ConfirmedMarkers => _confirmed;
 
-    /// <summary>The number of peers that were silent at some time while this datacenter doubted its data.</summary>
-    public int SilentCount => _silent.Count;
+    /// <summary>The peers that were silent at some time while this datacenter doubted its data.</summary>
+    public IEnumerable<SiloId> Silent => _silent;
 
     public void Set(PeerIdentity identity) => _identities[identity.Datacenter] = identity;
 

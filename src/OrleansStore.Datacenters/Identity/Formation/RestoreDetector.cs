@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity.Formation;
 
@@ -70,8 +71,9 @@ internal sealed class RestoreDetector(
         }
 
         // There must be no await between the checks above and the decisions below, because peers can connect and disconnect during it.
+        var silentDatacenters = peers.Silent.DistinctBy(state.Topology.HomeOf).Count();
         var verdict = history.Suspicion is null ? SuspectDatabaseVerdict.Wait
-            : SuspectDatabaseDecider.Decide(current.IsClosed, state.Own.Datacenter, state.Topology, peers.Identities, peers.Histories, peers.SilentCount);
+            : SuspectDatabaseDecider.Decide(current.IsClosed, state.Own.Datacenter, state.Topology, peers.Identities, peers.Histories, silentDatacenters);
         if (verdict == SuspectDatabaseVerdict.JoinAnew)
         {
             await outdated.MarkOutdatedAsync($"its database has no record of a clean stop and may lack the last writes, because {history.Suspicion}");

@@ -227,7 +227,7 @@ internal sealed class TopologyRegister(FormationState state, LocalHistory histor
     {
         var before = state.Topology;
         var topology = register.Epoch == before.Epoch ? before : Topology.Decode(register.Value.Content.Span);
-        if (topology.Find(state.Own.Datacenter) is null)
+        if (topology.FindSilo(state.Own.Datacenter) is null)
         {
             _isRemoved = true;
             return false;

@@ -57,7 +57,7 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
     /// <summary>The rank in the campaign order; the last rank if the bucket is about to leave this datacenter.</summary>
     private int PriorityOf(BucketId bucket)
     {
-        var ring = topology.Placement.DatacentersOf(bucket);
+        var ring = topology.Placement.SilosOf(bucket);
         var rank = ring.IndexOf(topology.Local);
         return rank >= 0 ? rank : ring.Length;
     }

@@ -67,7 +67,7 @@ internal sealed class ClusterMonitor
             var isMemoryShort = _memory.State >= MemoryState.Scarce || _isMachineMemoryShort();
             var next = _view = ClusterView.Refresh(last, _topology, _links, MayLead, refusal, condition, isMemoryShort, space);
             MeasureRoundTrip(next);
-            hasJoinerReturned = !ReferenceEquals(last, next) && _topology.Placement.Topology.Datacenters.Any(
+            hasJoinerReturned = !ReferenceEquals(last, next) && _topology.Placement.Topology.Silos.Any(
                 datacenter => _topology.Members.IsJoining(datacenter.Id) && next.IsReachable(datacenter.Id) && !last.IsReachable(datacenter.Id));
         }
 
@@ -133,7 +133,7 @@ internal sealed class ClusterMonitor
     private void MeasureRoundTrip(ClusterView view)
     {
         long longest = 0;
-        foreach (var datacenter in _topology.Placement.Topology.Datacenters)
+        foreach (var datacenter in _topology.Placement.Topology.Silos)
         {
             if (datacenter.Id != _topology.Local && view.IsReachable(datacenter.Id))
             {

@@ -63,14 +63,14 @@ internal sealed class ClusterView
         bool isMemoryShort, DiskSpaceState space = DiskSpaceState.Ample)
     {
         var current = topology.Placement.Topology;
-        var (epoch, members) = (current.Epoch, current.Datacenters);
+        var (epoch, members) = (current.Epoch, current.Silos);
         var seen = new DatacenterView[members.Length];
         for (var i = 0; i < seen.Length; i++)
         {
             var id = members[i].Id;
             var isLocal = id == topology.Local;
             var isReachable = isLocal || links.StateOf(id) == LinkState.Up;
-            seen[i] = new DatacenterView(id, isReachable, topology.Members.Current(id), isLocal ? condition : links.ConditionOf(id));
+            seen[i] = new DatacenterView(id, members[i].Datacenter, isReachable, topology.Members.Current(id), isLocal ? condition : links.ConditionOf(id));
         }
 
         var floor = topology.Members.FeatureFloor;
@@ -84,6 +84,10 @@ internal sealed class ClusterView
 
     /// <summary>The incarnation of a datacenter; <see cref="ReplicaId.None"/> if it is unknown.</summary>
     public ReplicaId Current(DatacenterId datacenter) => Find(datacenter).Current;
+
+    /// <summary>The datacenter of a replica. An unknown silo counts as a datacenter of its own.</summary>
+    public DatacenterId HomeOf(ReplicaId replica) =>
+        Find(new SiloId(replica.Datacenter)).Home is { Value: > 0 } home ? home : new DatacenterId(replica.Datacenter);
 
     /// <summary>The condition that a datacenter, including the local one, last reported.</summary>
     public DatacenterCondition ConditionOf(DatacenterId datacenter) => Find(datacenter).Condition;
@@ -201,5 +205,5 @@ internal sealed class ClusterView
         return default;
     }
 
-    private readonly record struct DatacenterView(DatacenterId Id, bool IsReachable, ReplicaId Current, DatacenterCondition Condition);
+    private readonly record struct DatacenterView(SiloId Id, DatacenterId Home, bool IsReachable, ReplicaId Current, DatacenterCondition Condition);
 }

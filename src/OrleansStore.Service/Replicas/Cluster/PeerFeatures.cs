@@ -39,6 +39,8 @@ internal sealed class PeerFeatures(DatacenterId local, IPeerLinks links)
 
     public bool SupportsBackups(DatacenterId peer) => links.FeatureLevelOf(peer) >= FilesLevel;
 
+    public bool SupportsSiloCalls(SiloId peer) => links.FeatureLevelOf(peer) >= CombinedStepsLevel;
+
     public bool CanRead(DatacenterId to, BucketRequest request) => to == local || links.FeatureLevelOf(to) >= request switch
     {
         WriteRequest { Transaction.UsesRanges: true } or QueryRequest { Transaction.UsesRanges: true } => CombinedStepsLevel,

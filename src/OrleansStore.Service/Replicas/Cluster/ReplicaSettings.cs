@@ -70,7 +70,9 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     private ReplicaId FindPreferredLeader(ClusterView view, GroupConfig config, StatelessMembers logOnly)
     {
         var ring = topology.LeadersOf(bucket);
-        if (!ring.Contains(topology.Local))
+
+        // During a move to a sibling, the leader stays until it has sent the copy, which then does not cross between datacenters.
+        if (!ring.Contains(topology.Placement.SiloOf(bucket, topology.Home)))
         {
             foreach (var datacenter in ring)
             {

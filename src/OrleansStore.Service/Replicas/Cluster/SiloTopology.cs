@@ -17,8 +17,11 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     private readonly ConcurrentDictionary<BucketId, DatacenterId[]> _voters = new();
     private volatile PlacementMap _placement = initial;
 
+    /// <summary>The silo of this process.</summary>
+    public SiloId Local => local;
+
     /// <summary>The datacenter of this process.</summary>
-    public DatacenterId Local => local;
+    public DatacenterId Home { get; } = initial.Topology.HomeOf(local);
 
     /// <summary>The current incarnation of this datacenter.</summary>
     public ReplicaId LocalReplica => members.Current(local);
@@ -48,9 +51,9 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
             foreach (var bucket in next.AllBuckets.Where(before.Contains))
             {
                 // Assume the old voters until a move check finds the current ones.
-                if (!before.DatacentersOf(bucket).SequenceEqual(next.DatacentersOf(bucket)))
+                if (!before.SilosOf(bucket).SequenceEqual(next.SilosOf(bucket)))
                 {
-                    _voters.TryAdd(bucket, before.DatacentersOf(bucket).ToArray());
+                    _voters.TryAdd(bucket, before.SilosOf(bucket).ToArray());
                 }
             }
 
@@ -63,7 +66,14 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
             }
 
             complete();
-            _departed.Clear();
+
+            // A bucket may have come back in an epoch that this process has missed.
+            foreach (var bucket in _departed.Keys.Where(
+                bucket => next.Topology.Epoch != before.Topology.Epoch.Next || !next.Contains(bucket) || next.IsHeldBy(bucket, local)))
+            {
+                _departed.TryRemove(bucket, out _);
+            }
+
             return before;
         }
     }
@@ -106,13 +116,13 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     public bool IsDeleted(BucketId bucket) => bucket.Keyspace.Value <= Placement.Topology.LastKeyspace.Value && !Placement.Contains(bucket);
 
     /// <summary>The buckets that should have a voter in this datacenter.</summary>
-    public IEnumerable<BucketId> ListOwnBuckets() => Placement.AllBuckets.Where(bucket => Placement.DatacentersOf(bucket).Contains(local));
+    public IEnumerable<BucketId> ListOwnBuckets() => Placement.AllBuckets.Where(bucket => Placement.SilosOf(bucket).Contains(local));
 
     /// <summary>The datacenters that may lead a bucket, in order of preference: its voters without the witness.</summary>
     public ReadOnlySpan<DatacenterId> LeadersOf(BucketId bucket)
     {
         var placement = Placement;
-        return placement.DatacentersOf(bucket)[..^(placement.LayoutOf(bucket).Witness == DatacenterId.None ? 0 : 1)];
+        return placement.SilosOf(bucket)[..^(placement.WitnessOf(bucket) == DatacenterId.None ? 0 : 1)];
     }
 
     /// <summary>The founding replica of a bucket in a datacenter, if that datacenter is a founder.</summary>
@@ -123,7 +133,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     public bool HasFoundingIncarnation(BucketId bucket) => LocalReplica == FounderOf(bucket, local);
 
     /// <summary>Whether the incarnation of any datacenter differs from one that may have founded a bucket.</summary>
-    public bool WasAnyReplaced() => Placement.Topology.Datacenters.Any(datacenter => WasReplaced(datacenter.Id));
+    public bool WasAnyReplaced() => Placement.Topology.Silos.Any(datacenter => WasReplaced(datacenter.Id));
 
     /// <summary>Whether one of the incarnations that founded a keyspace has been replaced.</summary>
     public bool HasLostFounder(Keyspace keyspace) => keyspace.Founders.Any(founder => members.Current(new DatacenterId(founder.Datacenter)) != founder);

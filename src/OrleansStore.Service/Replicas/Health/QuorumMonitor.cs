@@ -54,13 +54,13 @@ internal sealed class QuorumMonitor(HostTable hosts, SiloTopology topology, Clus
     }
 
     private (bool HasMajority, bool IsLost) ReachOf(BucketId bucket, ClusterView view) =>
-        hosts.StatusOf(bucket) is { Config: { } config } && config.IsMember(topology.LocalReplica)
+        hosts.StatusOf(bucket) is { Config: { } config } && config.IsMember(topology.LocalReplica) && !topology.HasDeparted(bucket)
             ? GroupReach.Of(config, view, topology.Members)
-            : (GroupReach.HasMajority(topology.Placement.DatacentersOf(bucket), view, topology.Members), false);
+            : (GroupReach.HasMajority(topology.Placement.SilosOf(bucket), view, topology.Members), false);
 
     private bool IsAnyJoining()
     {
-        foreach (var datacenter in topology.Placement.Topology.Datacenters)
+        foreach (var datacenter in topology.Placement.Topology.Silos)
         {
             if (topology.Members.IsJoining(datacenter.Id))
             {

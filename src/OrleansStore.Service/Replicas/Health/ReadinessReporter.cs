@@ -1,3 +1,4 @@
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Cluster;
@@ -22,7 +23,7 @@ internal sealed class ReadinessReporter(
         Buckets = quorums.Reach,
         LockedKeys = lockedKeys.Found,
         CatchUp = catchUp.State,
-        OlderReleases = [.. topology.Placement.Topology.Datacenters.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
+        OlderReleases = [.. topology.Placement.Topology.Silos.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
         TableDamage = failures.TableDamage,
         FailedReplicas = failures.FailedReplicas,
         Unreachable =
@@ -37,5 +38,5 @@ internal sealed class ReadinessReporter(
     private bool IsOlderRelease(DatacenterId datacenter) =>
         datacenter != topology.Local && peers.IsReachable(datacenter) && !peers.SupportsPositions(datacenter);
 
-    private string NameOf(DatacenterId datacenter) => topology.Placement.Topology.Find(datacenter)?.Name ?? datacenter.ToString();
+    private string NameOf(DatacenterId datacenter) => topology.Placement.Topology.FindSilo(datacenter)?.Name ?? datacenter.ToString();
 }

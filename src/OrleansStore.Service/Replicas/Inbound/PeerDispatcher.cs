@@ -18,6 +18,8 @@ internal sealed class PeerDispatcher
 
     public required PendingCalls Calls { private get; init; }
 
+    public required SiloCalls SiloCalls { private get; init; }
+
     public required SnapshotSender SnapshotSender { private get; init; }
 
     public required SnapshotReceiver SnapshotReceiver { private get; init; }
@@ -41,7 +43,7 @@ internal sealed class PeerDispatcher
         try
         {
             var header = PayloadHeader.Read(payload);
-            if (Storage.IsOpen || header.Kind == WireKind.Positions)
+            if (Storage.IsOpen || header.Kind is WireKind.Positions or WireKind.SiloCall)
             {
                 Dispatch(from, header, payload);
             }
@@ -64,6 +66,7 @@ internal sealed class PeerDispatcher
     public void OnLinkLost(DatacenterId peer)
     {
         Calls.AbandonCallsTo(peer);
+        SiloCalls.AbandonCallsTo(peer);
         PeerPositions.Forget(peer);
         SnapshotReceiver.CancelFrom(peer);
     }
@@ -97,6 +100,9 @@ internal sealed class PeerDispatcher
                 break;
             case WireKind.Positions:
                 PeerPositions.OnResponse(from, PositionsCodec.Decode(payload));
+                break;
+            case WireKind.SiloCall:
+                SiloCalls.OnMessage(from, SiloMessage.Decode(payload));
                 break;
             case WireKind.Cut:
                 OnCutMessage(from, CutCodec.Decode(payload));

@@ -44,14 +44,14 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         }
 
         var (config, placement) = (replica.Config, topology.Placement);
-        var wanted = placement.DatacentersOf(bucket);
+        var wanted = placement.SilosOf(bucket);
         var learners = placement.LearnersOf(bucket);
-        var (witness, hasItsMembers) = (view.Current(placement.LayoutOf(bucket).Witness), MembershipStep.IsSettled(config, wanted, view, learners));
+        var (witness, hasItsMembers) = (view.Current(placement.WitnessOf(bucket)), MembershipStep.IsSettled(config, wanted, view, learners));
         replica.FollowWitness(time, witness, hasItsMembers);
 
         // Propose one change at a time. Repeated proposals would only lengthen the log, and then no replica could take over from a leader whose disk is full. A
         // leader that may lack its records leaves the change to its successor, because it could end up as the only voter.
-        var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(id)
+        var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(id) || HasUnknownMember(config, view)
             ? null
             : MembershipStep.Next(config, wanted, view, replica.IsCaughtUp, id, learners);
         if (change is not null && (!MembershipStep.Moves(config, change) || TryBeginCopy(replica, time, view, change.Changes[0].Id)))
@@ -62,6 +62,11 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         {
             // Release the slot, so that other buckets do not wait for an unreachable datacenter.
             ReleaseSlot();
+        }
+
+        if (change is null && replica.CanChangeMembers && !wanted.Contains(topology.Local))
+        {
+            MakeWayForSibling(replica, view, view.Current(placement.SiloOf(bucket, topology.Home)));
         }
 
         // A group that has waited for long may sleep. The silo wakes it again when it is its turn.
@@ -87,6 +92,22 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
 
     private static bool IsCopying(BucketReplica replica, ClusterView view) =>
         replica.Config.Learners.Any(learner => view.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner));
+
+    // A leader that does not know the datacenter of a member could give that datacenter a second vote.
+    private bool HasUnknownMember(GroupConfig config, ClusterView view) =>
+        topology.Placement.Topology is var known
+        && (view.Epoch != known.Epoch || config.Members.Any(member => member.Datacenter > known.LastDatacenter.Value));
+
+    /// <summary>Hands over once the new silo of this datacenter has its copy, because only another leader can exchange the two voters.</summary>
+    private void MakeWayForSibling(BucketReplica replica, ClusterView view, ReplicaId sibling)
+    {
+        var config = replica.Config;
+        if (sibling != id && config.IsMember(sibling) && replica.IsCaughtUp(sibling))
+        {
+            replica.PreferredLeader = config.Voters.Except(view.FindUnreachable(config))
+                .FirstOrDefault(voter => voter != id && !replica.State.Stateless.Contains(voter), replica.PreferredLeader);
+        }
+    }
 
     private bool TryBeginCopy(BucketReplica replica, ReplicaTime time, ClusterView view, ReplicaId newcomer) =>
         view.IsReachable(new DatacenterId(newcomer.Datacenter)) && TryTakeSlot() && replica.TryExpect(time, newcomer);

@@ -58,7 +58,7 @@ internal static class MembershipStep
                 return new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, current)]);
             }
 
-            if (isCaughtUp(current) && FindReplaced(config, goers, datacenter, cluster) is { } replaced)
+            if (isCaughtUp(current) && FindReplaced(config, goers, current, cluster) is { } replaced && GivesOneVote(config, current, replaced, cluster))
             {
                 return new ConfigChange(
                     ConfigTransition.JointImplicit, [new MemberChange(ConfigChangeType.AddVoter, current), .. replaced.Select(Dismiss)]);
@@ -185,10 +185,10 @@ internal static class MembershipStep
     /// even if the new voter is lost immediately.
     /// </summary>
     /// <returns>Null if no voter can be removed and some voter is lost or unreachable. The group must not grow then.</returns>
-    private static List<ReplicaId>? FindReplaced(GroupConfig config, List<ReplicaId> goers, DatacenterId datacenter, ClusterView cluster)
+    private static List<ReplicaId>? FindReplaced(GroupConfig config, List<ReplicaId> goers, ReplicaId newcomer, ClusterView cluster)
     {
         // Among them may be one that was lost before it had caught up.
-        var replaced = goers.FindAll(member => member.Datacenter == datacenter.Value);
+        var replaced = goers.FindAll(member => cluster.HomeOf(member) == cluster.HomeOf(newcomer));
         if (!replaced.Exists(config.IsVoter))
         {
             if (goers.Find(config.IsVoter) is var voter && voter != ReplicaId.None)
@@ -202,6 +202,14 @@ internal static class MembershipStep
         }
 
         return replaced;
+    }
+
+    /// <summary>Whether no datacenter has two voters after a promotion.</summary>
+    /// <remarks>A sole voter can hand over only to a second one. A majority of those two is the quorum that a joint configuration would have.</remarks>
+    private static bool GivesOneVote(GroupConfig config, ReplicaId newcomer, List<ReplicaId> replaced, ClusterView cluster)
+    {
+        var homes = config.Voters.Except(replaced).Append(newcomer).Select(cluster.HomeOf).ToList();
+        return homes.Count == 2 || homes.Distinct().Count() == homes.Count;
     }
 
     private static bool IsLost(ReplicaId member, ClusterView cluster) =>

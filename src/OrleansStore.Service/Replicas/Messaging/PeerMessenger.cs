@@ -114,6 +114,14 @@ internal sealed class PeerMessenger(IPeerLinks links)
             new SnapshotProgress(bucket, Epoch, transfer, nextOffset, status),
             static (progress, buffer) => SnapshotTransferCodec.Encode(progress, buffer));
 
+    public bool TrySend(SiloId to, SiloMessage message)
+    {
+        var buffer = Rent();
+        var isSent = message.TryEncode(Epoch, buffer) && links.TrySend(to, LinkChoice.Of(WireKind.SiloCall, buffer.WrittenCount), buffer.WrittenSpan);
+        Return(buffer);
+        return isSent;
+    }
+
     public bool TrySendPositionQuery(DatacenterId to, ulong id) =>
         TrySend(to, LinkClass.Control, (Epoch, Id: id), static (query, buffer) => PositionsCodec.EncodeQuestion(query.Epoch, query.Id, buffer));
 

@@ -65,7 +65,7 @@ internal sealed class MoveWaker
     {
         var placement = _topology.Placement;
         var isUnused = !hasLog && !_gate.IsShared && _hosts.StatusOf(bucket) is null && placement.Contains(bucket)
-            && placement.LayoutOf(bucket).Witness == DatacenterId.None
+            && placement.WitnessOf(bucket) == DatacenterId.None
             && placement.FoundersOf(bucket).Contains(_topology.Local) && _topology.HasFoundingIncarnation(bucket);
         if (!isUnused)
         {
@@ -98,13 +98,13 @@ internal sealed class MoveWaker
             return MoveNeed.Step;
         }
 
-        var need = MembershipStep.Assess(config, placement.DatacentersOf(bucket), _cluster.View, placement.LearnersOf(bucket));
-        return need == MoveNeed.Newcomer && placement.LayoutOf(bucket).Witness != DatacenterId.None ? MoveNeed.Step : need;
+        var need = MembershipStep.Assess(config, placement.SilosOf(bucket), _cluster.View, placement.LearnersOf(bucket));
+        return need == MoveNeed.Newcomer && placement.WitnessOf(bucket) != DatacenterId.None ? MoveNeed.Step : need;
     }
 
     private MoveNeed AssessByVoters(BucketId bucket, ReadOnlySpan<DatacenterId> voters)
     {
-        foreach (var datacenter in _topology.Placement.DatacentersOf(bucket))
+        foreach (var datacenter in _topology.Placement.SilosOf(bucket))
         {
             if (!voters.Contains(datacenter))
             {
@@ -118,7 +118,7 @@ internal sealed class MoveWaker
     private bool HasJoiningHolder(BucketId bucket)
     {
         var placement = _topology.Placement;
-        return placement.Topology.Datacenters.Any(datacenter => _topology.Members.IsJoining(datacenter.Id) && placement.IsHeldBy(bucket, datacenter.Id));
+        return placement.Topology.Silos.Any(datacenter => _topology.Members.IsJoining(datacenter.Id) && placement.IsHeldBy(bucket, datacenter.Id));
     }
 
     private bool IsWaitingForSlot(BucketId bucket, TimeSpan sinceWoken)

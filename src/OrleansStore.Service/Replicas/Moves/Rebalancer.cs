@@ -50,7 +50,7 @@ internal sealed class Rebalancer(
     }
 
     private static LogIndex FindLeastCommit(PlacementMap placement, BucketId bucket, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
-        placement.DatacentersOf(bucket).ToArray().Min(holder => others[holder].Report![bucket].Commit);
+        placement.SilosOf(bucket).ToArray().Min(holder => others[holder].Report![bucket].Commit);
 
     /// <summary>
     /// Counts the target replicas of a bucket that report the given state in this topology. A replica is settled if it has applied the target configuration
@@ -59,7 +59,7 @@ internal sealed class Rebalancer(
     private static int CountTargets(PlacementMap placement, BucketId bucket, Func<DatacenterId, PositionReport?> reportOf, bool isSettled)
     {
         var count = 0;
-        foreach (var target in placement.DatacentersOf(bucket))
+        foreach (var target in placement.SilosOf(bucket))
         {
             count += reportOf(target) is { } report && report.Epoch == placement.Topology.Epoch && report[bucket].IsSettled == isSettled ? 1 : 0;
         }
@@ -94,7 +94,7 @@ internal sealed class Rebalancer(
         foreach (var bucket in placement.AllBuckets)
         {
             var hasLog = own[bucket].Last > LogIndex.None;
-            if (CountTargets(placement, bucket, reportOf, isSettled: true) < placement.DatacentersOf(bucket).Length)
+            if (CountTargets(placement, bucket, reportOf, isSettled: true) < placement.SilosOf(bucket).Length)
             {
                 FollowMoving(placement, bucket, hasLog, reportOf, stillVoting);
                 continue;

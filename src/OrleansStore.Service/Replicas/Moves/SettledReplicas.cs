@@ -31,7 +31,7 @@ internal sealed class SettledReplicas(HostTable hosts, Rebalancer rebalancer, Mo
 
     /// <summary>Whether this datacenter votes in a bucket's group, or is not needed by it.</summary>
     public bool IsSettledOrUnneeded(BucketId bucket, Dictionary<BucketId, LogIndex> commits) =>
-        topology.Placement.DatacentersOf(bucket).Contains(topology.Local)
+        topology.Placement.SilosOf(bucket).Contains(topology.Local)
             ? IsSettled(bucket, commits)
             : rebalancer.StillVoting is { } voting && (!voting.Contains(bucket) || FindFinalConfig(bucket, commits) is not null);
 
@@ -64,7 +64,7 @@ internal sealed class SettledReplicas(HostTable hosts, Rebalancer rebalancer, Mo
     private bool MatchesTopology(BucketId bucket, GroupConfig config)
     {
         var placement = topology.Placement;
-        var ring = placement.DatacentersOf(bucket);
+        var ring = placement.SilosOf(bucket);
         foreach (var datacenter in ring)
         {
             if (!config.Voters.Any(voter => voter.Datacenter == datacenter.Value))
@@ -73,7 +73,7 @@ internal sealed class SettledReplicas(HostTable hosts, Rebalancer rebalancer, Mo
             }
         }
 
-        var witness = placement.LayoutOf(bucket).Witness;
+        var witness = placement.WitnessOf(bucket);
         return MembershipStep.HasNoOther(config, ring, placement.LearnersOf(bucket))
             && hosts.StatusOf(bucket)?.Stateless.IsSettled(config, config.Voters.FirstOrDefault(voter => voter.Datacenter == witness.Value)) != false;
     }

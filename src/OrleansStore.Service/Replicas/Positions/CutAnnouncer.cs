@@ -34,7 +34,7 @@ internal sealed class CutAnnouncer(
         async Task<PositionReport?> ReadOwnAsync() => await localPositions.ReadAsync();
     }
 
-    private IEnumerable<DatacenterId> ListPeers() => topology.Placement.Topology.Datacenters
+    private IEnumerable<DatacenterId> ListPeers() => topology.Placement.Topology.Silos
         .Select(static datacenter => datacenter.Id)
         .Where(peer => peer != topology.Local && peers.IsReachable(peer) && peers.SupportsBackups(peer));
 

@@ -99,7 +99,7 @@ internal sealed class LocalPositions(
 
             // Another silo of this datacenter may still use the previous topology.
             var isSettled = position.Votes && replica.IsSettled
-                && !(placement.Contains(bucket) && KnownVoters.HasOthers(replica.Voters, placement.DatacentersOf(bucket)));
+                && !(placement.Contains(bucket) && KnownVoters.HasOthers(replica.Voters, placement.SilosOf(bucket)));
             return position with { Votes = position.Votes && replica.Voters != 0, Voters = position.Votes ? replica.Voters : 0, IsSettled = isSettled };
         });
 }

@@ -37,7 +37,7 @@ internal sealed class PeerPositions(
         }
 
         var queried = new List<(DatacenterId Peer, Task<PositionReport?>? Answer)>();
-        foreach (var datacenter in topology.Placement.Topology.Datacenters)
+        foreach (var datacenter in topology.Placement.Topology.Silos)
         {
             if (datacenter.Id != topology.Local && peers.IsReachable(datacenter.Id))
             {

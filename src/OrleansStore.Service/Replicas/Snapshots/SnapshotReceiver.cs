@@ -21,6 +21,9 @@ internal sealed class SnapshotReceiver(
 
     private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
     private MonotonicTime _nextProgress;
+    private long _receivedBytes;
+
+    public long ReceivedBytes => Volatile.Read(ref _receivedBytes);
 
     /// <param name="from">The sending datacenter.</param>
     /// <param name="offer">The offer.</param>
@@ -75,6 +78,7 @@ internal sealed class SnapshotReceiver(
     {
         if (_receptions.TryGetValue(chunk.Bucket, out var reception) && reception.From == from && reception.Transfer == chunk.TransferId)
         {
+            Interlocked.Add(ref _receivedBytes, chunk.Bytes.Length);
             reception.Add(chunk.Offset, chunk.Bytes, maxBytes: 2 * SnapshotSender.WindowBytes);
         }
     }

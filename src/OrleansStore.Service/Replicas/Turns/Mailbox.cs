@@ -25,6 +25,9 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
     /// <summary>The number of requests that were posted and have not been processed, including those that a backup has deferred.</summary>
     public int QueuedRequests => Volatile.Read(ref _queuedRequests);
 
+    /// <summary>The number of requests since the start. Only the holder of the turn changes it.</summary>
+    public long ProcessedRequests { get; private set; }
+
     /// <summary>Adds an input, and schedules a turn unless one is running or scheduled.</summary>
     public void Post(HostInput input)
     {
@@ -55,7 +58,11 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         return true;
     }
 
-    public void CountProcessedRequest() => Interlocked.Decrement(ref _queuedRequests);
+    public void CountProcessedRequest()
+    {
+        Interlocked.Decrement(ref _queuedRequests);
+        ProcessedRequests++;
+    }
 
     /// <summary>Schedules a turn unless one is running or scheduled.</summary>
     public void Schedule()

@@ -82,7 +82,7 @@ internal sealed class CatchUpCheck(
 
     // With only a witness to catch up from, a bucket may have to wait for another datacenter. The other keyspaces must not wait with it.
     private bool MayWaitForAbsentVoter(BucketId bucket) =>
-        topology.Placement.LayoutOf(bucket) is var layout && layout.Witness != DatacenterId.None && !layout.Synchronous.All(peers.IsReachable);
+        topology.Placement.WitnessOf(bucket) != SiloId.None && !topology.LeadersOf(bucket).ToArray().All(peers.IsReachable);
 
     private void WakeLagging(IReadOnlyCollection<BucketId> lagging)
     {

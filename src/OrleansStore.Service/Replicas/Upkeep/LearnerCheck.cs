@@ -28,7 +28,7 @@ internal sealed class LearnerCheck(
         // Clear the flag first, so that a link that changes during the check triggers another one.
         _mayLag = false;
         if (_worker.HasFailed || topology.Placement.Topology.Keyspaces.Any(
-            keyspace => !keyspace.Layout.Asynchronous.IsEmpty && keyspace.Layout.Synchronous.Contains(topology.Local)))
+            keyspace => !keyspace.Layout.Asynchronous.IsEmpty && keyspace.Layout.Synchronous.Contains(topology.Home)))
         {
             _worker.Wake();
         }
@@ -39,7 +39,7 @@ internal sealed class LearnerCheck(
         var placement = topology.Placement;
         var own = await localPositions.GetRecentAsync();
         var others = await peerPositions.QueryAsync();
-        foreach (var bucket in placement.AllBuckets.Where(bucket => placement.LayoutOf(bucket).Synchronous.Contains(topology.Local)))
+        foreach (var bucket in placement.AllBuckets.Where(bucket => topology.LeadersOf(bucket).Contains(topology.Local)))
         {
             foreach (var learner in placement.LearnersOf(bucket))
             {

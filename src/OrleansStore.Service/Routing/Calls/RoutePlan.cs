@@ -36,7 +36,7 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     public bool IsOverFileQuota { get; init; }
 
     /// <summary>Whether to pause. After one attempt more than there are replicas, every replica was tried and one hint was followed.</summary>
-    public bool IsPauseDue => _attemptsSincePause > (map.HasChanged ? map.Topology.Datacenters.Length : map.ReplicasPerBucket);
+    public bool IsPauseDue => _attemptsSincePause > (map.HasChanged ? map.Topology.Silos.Length : map.ReplicasPerBucket);
 
     /// <summary>Chooses the route of the next attempt.</summary>
     /// <returns>False if no replica can be reached.</returns>
@@ -102,7 +102,7 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         }
         else if (verdict != AttemptVerdict.Throttled)
         {
-            if (leader != hop.Target && map.Topology.Find(leader) is not null)
+            if (leader != hop.Target && map.Topology.FindSilo(leader) is not null)
             {
                 hints.Learn(bucket, leader);
             }
@@ -155,14 +155,14 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     /// <summary>Maps <paramref name="place"/> in the local-first order to an index in the ring.</summary>
     private int LocalFirst(ReadOnlySpan<DatacenterId> ring, int place)
     {
-        var local = ring.IndexOf(client.Local);
+        var local = ring.IndexOf(map.SiloOf(bucket, map.Topology.HomeOf(client.Local)));
         return local < 0 || place > local ? place : place == 0 ? local : place - 1;
     }
 
     private bool TryFindRelay(DatacenterId leader, out DatacenterId relay)
     {
-        var ring = map.DatacentersOf(bucket);
-        var all = map.Topology.Datacenters;
+        var ring = map.SilosOf(bucket);
+        var all = map.Topology.Silos;
 
         // Prefer the bucket's own datacenters, because they talk to its leader. Each attempt starts at the next candidate.
         var count = ring.Length + all.Length;

@@ -62,7 +62,10 @@ internal sealed class RouterEnvironment : IDisposable
     /// <summary>The backups of this process; null until the engine has attached them.</summary>
     public IBackupLayer? Backups { get; set; }
 
-    public DatacenterId Local => Client.Local;
+    public SiloId Local => Client.Local;
+
+    /// <summary>The datacenter of this process.</summary>
+    public DatacenterId Home => Client.Home;
 
     public MonotonicTime Now => Client.Now;
 
@@ -95,13 +98,13 @@ internal sealed class RouterEnvironment : IDisposable
     /// <summary>Whether a majority of a bucket's voters is directly reachable.</summary>
     public bool ReachesMajority(PlacementMap map, BucketId bucket)
     {
-        var voters = map.DatacentersOf(bucket);
+        var voters = map.SilosOf(bucket);
         return CountReachable(voters) > voters.Length / 2;
     }
 
     /// <summary>Whether a voter or a learner of a bucket is directly reachable.</summary>
     public bool ReachesAnyReplica(PlacementMap map, BucketId bucket) =>
-        CountReachable(map.DatacentersOf(bucket)) > 0 || CountReachable(map.LearnersOf(bucket)) > 0;
+        CountReachable(map.SilosOf(bucket)) > 0 || CountReachable(map.LearnersOf(bucket)) > 0;
 
     /// <inheritdoc/>
     public void Dispose()

@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Datacenters.Links;
+using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Files.Keeping.Health;
+using OrleansStore.Placement;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing;
+using OrleansStore.Service.Silos;
+using OrleansStore.Service.Wire;
+
+namespace OrleansStore.Datacenters.Growth;
+
+/// <summary>Carries out the registrations of silos and the decisions of operators, as <see cref="SiloRules"/> allows them.</summary>
+internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement, IStoreStatusSource status, FileHealth files, DatacenterOptions options)
+    : ISiloControl
+{
+    private static readonly TimeSpan AdviceTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly DatacenterAddresses _addresses = new(options, local.Placement.Topology);
+
+    /// <summary>Begins to answer the calls of other silos.</summary>
+    public void Serve()
+    {
+        LoadSurvey.Serve(local);
+        local.SiloCalls.Handle(
+            SiloTopic.StopAdvice, async _ => JsonSerializer.SerializeToUtf8Bytes(await status.AdviseStopAsync(), SiloJson.Default.StopAdvice));
+        local.SiloCalls.Handle(SiloTopic.ProposeTopology, async body =>
+        {
+            var next = Topology.Decode(body.Span);
+            return next.Equals(await agreement.ProposeAsync(next, local.Stopping)) ? [] : throw Unavailable("Another topology is in force.");
+        });
+    }
+
+    public Task<ImmutableArray<SiloStatus>> ListAsync(CancellationToken cancellationToken) => ListAsync(local.Placement.Topology);
+
+    public async Task<ImmutableArray<SiloStatus>> ChangeAsync(SiloChange change, CancellationToken cancellationToken)
+    {
+        RequireServing();
+        var before = local.Placement.Topology;
+        var next = RulesOf(before).Apply(change);
+        if (change.Kind == SiloChangeKind.Remove)
+        {
+            await RequireUnneededAsync(before, SiloRules.Find(before, change.Name), cancellationToken);
+        }
+
+        return await ListAsync(change.IsDryRun ? next : await AgreeAsync(Apply, cancellationToken));
+
+        // The checks of a removal hold only for the epoch in which they were made.
+        Topology Apply(Topology present) =>
+            change.Kind != SiloChangeKind.Remove ? RulesOf(present).Apply(change)
+            : present.FindSilo(change.Name) is null ? present
+            : present.Epoch == before.Epoch ? next
+            : throw new StoreException(ErrorCode.Unsafe, $"Replicas are still moving. {change.Name} can be removed when they have arrived.");
+    }
+
+    public async Task<StopAdvice> AdviseStopAsync(string name, CancellationToken cancellationToken)
+    {
+        var (body, failure) = await local.SiloCalls.CallAsync(SiloRules.Find(local.Placement.Topology, name).Id, SiloTopic.StopAdvice, [], AdviceTimeout);
+        return failure is null ? JsonSerializer.Deserialize(body.Span, SiloJson.Default.StopAdvice)! : StopAdvice.Unknown($"{name} gave no advice. {failure}");
+    }
+
+    public async Task<SiloAdmission> RegisterAsync(SiloRegistration registration, CancellationToken cancellationToken)
+    {
+        if (FindError(registration) is { } error)
+        {
+            throw new StoreException(ErrorCode.IdentityMismatch, error);
+        }
+
+        RequireServing();
+        await LevelGate.RequireAsync(status, local.Time, FeatureLevels.Trimming, "Adding a silo", cancellationToken);
+        var next = await AgreeAsync(present => RulesOf(present).Register(registration, local.Topology.Home, _addresses.Describe), cancellationToken);
+        var silo = next.LivingSilos().First(each => _addresses.Describe(each) == registration.Address);
+        return new SiloAdmission(silo.Id, silo.Name, TopologyText.Write(next));
+    }
+
+    private static StoreException Unavailable(string reason) => new(ErrorCode.Unavailable, reason, isTransient: true);
+
+    private void RequireServing()
+    {
+        if ((status.Removal ?? (local.StoreId == StoreId.None ? "The store is not formed yet." : null)) is { } reason)
+        {
+            throw Unavailable(reason);
+        }
+    }
+
+    private string? FindError(SiloRegistration request) =>
+        request.Datacenter != options.Datacenter ? $"The seed belongs to datacenter {options.Datacenter}, not to {request.Datacenter}."
+        : options.Postgres is not null ? $"Datacenter {options.Datacenter} keeps its data in PostgreSQL. Give the new silo that database instead of a seed."
+        : request.Store != StoreId.None && local.StoreId != StoreId.None && request.Store != local.StoreId
+            ? $"The data folder belongs to store {request.Store}, but the seed belongs to store {local.StoreId}."
+        : request.Address.Length > Datacenter.MaxAddressLength || request.Address.AsSpan().ContainsAnyExceptInRange('!', '~')
+            || !PeerEndpoint.TryParse(request.Address, out var address) || address.Port == 0
+            ? $"The address of a silo must be HOST:PORT, in at most {Datacenter.MaxAddressLength} ASCII characters."
+        : options.Security.FindErrors([address]) is [var insecure, ..] ? insecure
+        : null;
+
+    private async Task RequireUnneededAsync(Topology topology, StoreSilo silo, CancellationToken cancellationToken)
+    {
+        // A leader that has missed the drain could add the silo to its group again. Absent silos lead nothing once all replicas have arrived.
+        var epochs = await local.AskEpochsAsync();
+        var behind = topology.Silos.FirstOrDefault(each => each.IsServing && epochs.GetValueOrDefault(each.Id) != topology.Epoch);
+        var obstacle = silo.Id == local.Local ? $"{silo.Name} cannot remove itself. Send the request to another silo."
+            : behind is not null ? $"Before {silo.Name} can be removed, {behind.Name} must be reachable and know the latest topology."
+            : local.Moves is not { IsComplete: true } moves || moves.Epoch != topology.Epoch
+                ? $"Replicas are still moving. {silo.Name} can be removed when they have arrived."
+            : null;
+        if (obstacle is not null)
+        {
+            throw new StoreException(ErrorCode.Unsafe, obstacle);
+        }
+
+        await files.RequireEmptyAsync(silo.Id, cancellationToken);
+    }
+
+    private Task<Topology> AgreeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken) => agreement.InTimeAsync(
+        async token =>
+        {
+            var next = await agreement.ChangeAsync(apply, token);
+            await agreement.AwaitReachableAsync(next.Epoch, token);
+            return next;
+        },
+        cancellationToken);
+
+    private Task<ImmutableArray<SiloStatus>> ListAsync(Topology topology) => new SiloListing(local, _addresses).ListAsync(MapOf(topology));
+
+    private SiloRules RulesOf(Topology topology) => new(MapOf(topology), local.IsReachable, local.Topology.Members.Current);
+
+    private PlacementMap MapOf(Topology topology) => local.Placement is var map && map.Topology.Hash == topology.Hash ? map : PlacementMap.Create(topology);
+}

@@ -1,0 +1,86 @@
+using OrleansStore.Consensus;
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Silos;
+
+namespace OrleansStore.Service.Replicas.Moves;
+
+/// <summary>Measures the size and the load of the local replicas, without waking any. Safe for concurrent use.</summary>
+internal sealed class LoadMeter(
+    HostTable hosts, SettledReplicas settled, SiloTopology topology, PeerFeatures peers, SiloStorage storage, SiloClock clock, long? capacityBytes)
+{
+    // Sixty samples cover five minutes.
+    private const int MaxSamples = 60;
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RecentTime = TimeSpan.FromHours(1);
+
+    private volatile Dictionary<BucketId, Sample> _samples = [];
+    private MonotonicTime _sampledAt;
+
+    public void Tick()
+    {
+        var elapsed = clock.Now - _sampledAt;
+        if (elapsed < SampleInterval)
+        {
+            return;
+        }
+
+        _sampledAt = clock.Now;
+        Dictionary<BucketId, Sample> samples = [];
+        foreach (var host in hosts.All)
+        {
+            if (host.LastStatus is { } status && status.Config.IsVoter(topology.LocalReplica) && !topology.HasDeparted(host.Bucket))
+            {
+                var total = host.Mailbox.ProcessedRequests + (long)status.Applied.Value;
+                samples[host.Bucket] = _samples.TryGetValue(host.Bucket, out var last)
+                    ? last.Add(total, elapsed)
+                    : new Sample(total, Count: 0, Rate: 0, RecentUntil: HasArrivedSinceStart(host.Bucket) ? clock.Now + RecentTime : default);
+            }
+        }
+
+        _samples = samples;
+    }
+
+    /// <exception cref="StoreException">The storage is not open.</exception>
+    public SiloLoad Measure()
+    {
+        var space = storage.Current?.Statistics.Space ?? throw new StoreException(ErrorCode.Unavailable, "Its storage is not open yet.", isTransient: true);
+        var (placement, commits, volume) = (topology.Placement, storage.ListCommits(), Math.Max(space.VolumeBytes, 1));
+        var buckets = placement.AllBuckets.Where(
+            bucket => placement.IsHeldBy(bucket, topology.Local) || (commits.ContainsKey(bucket) && !topology.HasDeparted(bucket)));
+        return new SiloLoad(
+            placement.Topology.Epoch, capacityBytes ?? volume, Math.Max(0, space.AvailableBytes - space.ReserveBytes),
+            1 - ((double)space.AvailableBytes / volume), [.. buckets.Select(bucket => Measure(placement, bucket, commits))])
+        {
+            IsJoining = topology.Members.IsJoining(topology.Local),
+            Unreachable = [.. placement.Topology.Silos.Select(static silo => silo.Id).Where(silo => !peers.IsReachable(silo))],
+        };
+    }
+
+    private bool HasArrivedSinceStart(BucketId bucket) => !storage.FoundAtStart.ContainsKey(bucket) && !topology.HasFoundingIncarnation(bucket);
+
+    private ReplicaLoad Measure(PlacementMap placement, BucketId bucket, Dictionary<BucketId, LogIndex> commits)
+    {
+        var (status, sample) = (hosts.StatusOf(bucket), _samples.GetValueOrDefault(bucket));
+        return new ReplicaLoad(bucket.Packed, status?.RecordBytes ?? storage.SnapshotBytesOf(bucket), sample.Rate)
+        {
+            Leads = status?.Role == RaftRole.Leader,
+            IsRecent = clock.Now < sample.RecentUntil,
+            IsArriving = placement.LearnersOf(bucket).Contains(topology.Local)
+                ? commits.GetValueOrDefault(bucket) == LogIndex.None
+                : placement.HasChanged && placement.IsHeldBy(bucket, topology.Local)
+                    && ((status is { IsHollow: true } && placement.WitnessOf(bucket) != topology.Local) || settled.VotersOf(bucket, commits) == 0),
+        };
+    }
+
+    private readonly record struct Sample(long Total, int Count, float Rate, MonotonicTime RecentUntil)
+    {
+        public Sample Add(long total, TimeSpan elapsed)
+        {
+            var count = Math.Min(Count + 1, MaxSamples);
+            return new Sample(total, count, float.Lerp(Rate, (float)(Math.Max(0, total - Total) / elapsed.TotalSeconds), 1f / count), RecentUntil);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+namespace OrleansStore.Service.Silos;
+
+/// <summary>The size and the load of one replica.</summary>
+/// <param name="Bucket">The packed id of its bucket.</param>
+/// <param name="Bytes">The size of its records. Unlike the size on disk, it is the same in all replicas, and merges do not change it.</param>
+/// <param name="Rate">The requests and log entries per second, as a mean over five minutes.</param>
+internal readonly record struct ReplicaLoad(ulong Bucket, long Bytes, float Rate)
+{
+    public bool Leads { get; init; }
+
+    /// <summary>Whether the topology assigns it to this silo, but it is not a full member of its group yet.</summary>
+    public bool IsArriving { get; init; }
+
+    /// <summary>Whether it has arrived within the last hour.</summary>
+    public bool IsRecent { get; init; }
+}

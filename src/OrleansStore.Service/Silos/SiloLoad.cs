@@ -1,0 +1,20 @@
+using System.Collections.Immutable;
+
+namespace OrleansStore.Service.Silos;
+
+/// <summary>What a silo reports to the balancer.</summary>
+/// <param name="Epoch">The topology that it follows.</param>
+/// <param name="CapacityBytes">The size by which it gets its share.</param>
+/// <param name="FreeBytes">The free space of its volume above the reserve.</param>
+/// <param name="FilledShare">The used part of its volume, from 0 to 1.</param>
+/// <param name="Replicas">The replicas that it has or should have.</param>
+internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes, double FilledShare, ImmutableArray<ReplicaLoad> Replicas)
+{
+    public bool IsJoining { get; init; }
+
+    /// <summary>The silos to which it has no link.</summary>
+    public ImmutableArray<SiloId> Unreachable { get; init; } = [];
+
+    /// <inheritdoc cref="SiloStatus.ReceivedBytes"/>
+    public long ReceivedBytes { get; init; }
+}

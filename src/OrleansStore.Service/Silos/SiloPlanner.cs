@@ -1,0 +1,158 @@
+using System.Numerics;
+using OrleansStore.Placement;
+
+namespace OrleansStore.Service.Silos;
+
+/// <summary>Plans the next moves between the silos of one datacenter: rebuilds first, then drains, then an even size and load. Does no IO.</summary>
+/// <remarks>Each move for balance lowers the sum of the squared sizes and loads, so the moves end as long as those stay the same.</remarks>
+internal sealed class SiloPlanner
+{
+    // Balancing starts at the first deviation from the mean and goes on to the second, so that small changes do not start it again.
+    private const float StartDeviation = 0.10f;
+    private const float EndDeviation = 0.03f;
+    private const double MaxFilledShare = 0.85;
+
+    // Every replica has at least this size, and the datacenter this load. Empty and idle buckets are thus spread by their number.
+    private const long BaseBytes = 64 << 10;
+    private const float BaseRate = 100;
+
+    // A move must gain this part of what it would gain if source and target differed by the mean.
+    private const float MinGain = 0.02f;
+
+    private readonly List<(BucketId Bucket, SiloId Silo)> _moves = [];
+
+    /// <param name="map">The placement.</param>
+    /// <param name="datacenter">The datacenter.</param>
+    /// <param name="loads">The reports of the silos that have answered. Those of other datacenters give the sizes of a dead silo's buckets.</param>
+    /// <param name="isReachable">Whether a silo can be reached.</param>
+    public SiloPlanner(PlacementMap map, DatacenterId datacenter, IReadOnlyDictionary<SiloId, SiloLoad> loads, Func<SiloId, bool> isReachable)
+    {
+        Shares = [.. map.Topology.SilosIn(datacenter).Select(silo => new SiloShare(silo, loads.GetValueOrDefault(silo.Id)))];
+        var receivers = Shares.FindAll(static share => share.CanReceive);
+        var capacity = receivers.Sum(static share => (double)share.Load!.CapacityBytes);
+        receivers.ForEach(share => share.Fair = new Vector2((float)(share.Load!.CapacityBytes / capacity), 1f / receivers.Count));
+
+        var replicas = ListReplicas(map, datacenter, loads, isReachable).ToList();
+        var total = replicas.Aggregate(Vector2.Zero, static (sum, each) => sum + each.Replica.Weight);
+        replicas.ForEach(each => each.Share.Add(each.Replica with { Weight = each.Replica.Weight / total }));
+    }
+
+    /// <summary>The silos, with the planned moves applied.</summary>
+    public List<SiloShare> Shares { get; }
+
+    /// <summary>Returns the moves that can start now. Call it once.</summary>
+    public IReadOnlyList<(BucketId Bucket, SiloId Silo)> Plan()
+    {
+        var leaving = Shares.FindAll(static share => !share.Silo.IsServing && share.Replicas.Count > 0);
+        foreach (var share in leaving.OrderBy(static share => share.Load is not null))
+        {
+            Empty(share);
+        }
+
+        if (Shares.Find(static share => share is { Silo.IsServing: true, Load: null }) is { } silent && Shares.Count > 1)
+        {
+            silent.WaitsFor = "It does not answer. Its replicas are rebuilt after --silo-absence, or at once after `ostore silo lost`.";
+        }
+        else if (leaving.Count == 0)
+        {
+            var isMoving = Shares.Exists(static share => share.Replicas.Exists(static replica => replica.IsArriving));
+            while (TryBalance(isMoving ? EndDeviation : StartDeviation))
+            {
+                isMoving = true;
+            }
+        }
+
+        foreach (var share in Shares)
+        {
+            var stuck = share.Replicas.Count(replica => replica.IsStuck && (replica.IsArriving || !share.Silo.IsServing));
+            share.WaitsFor ??= stuck > 0 ? $"{stuck} buckets cannot move, because no majority of their replicas can be reached." : null;
+        }
+
+        return _moves;
+    }
+
+    private static bool IsUneven(float source, float target, float deviation) => source > 1 && target < 1 && Math.Max(source - 1, 1 - target) > deviation;
+
+    private static float GainOf(PlannedReplica replica, SiloShare source, SiloShare target)
+    {
+        // Loads change all the time, so a bucket that has just moved moves again only if that also evens out the sizes.
+        var gain = -(source.CostOf(-replica.Weight) + target.CostOf(replica.Weight)) - (2 * MinGain * replica.Weight);
+        return replica.IsArriving || replica.IsStuck || (replica.IsRecent && gain.X <= 0) ? 0 : Vector2.Sum(gain);
+    }
+
+    private IEnumerable<(SiloShare Share, PlannedReplica Replica)> ListReplicas(
+        PlacementMap map, DatacenterId datacenter, IReadOnlyDictionary<SiloId, SiloLoad> loads, Func<SiloId, bool> isReachable)
+    {
+        var reports = loads.SelectMany(static load => load.Value.Replicas.Select(replica => (Silo: load.Key, Load: replica)))
+            .ToLookup(static each => each.Load.Bucket);
+        foreach (var bucket in map.AllBuckets)
+        {
+            var silo = map.SiloOf(bucket, datacenter);
+            if (map.IsHeldBy(bucket, silo))
+            {
+                var (known, voters) = (reports[bucket.Packed].DefaultIfEmpty(), map.SilosOf(bucket).ToArray());
+                var own = known.FirstOrDefault(each => each.Silo == silo).Load;
+                var bytes = map.WitnessOf(bucket) == silo ? 0 : known.Max(static each => each.Load.Bytes);
+
+                // A leader exchanges twice as many messages as a follower. A copy has the load of the replica that it replaces.
+                var rate = (BaseRate / map.AllBuckets.Length * (voters[0] == silo ? 2 : 1))
+                    + (own.IsArriving ? known.Max(static each => each.Load.Rate) : own.Rate);
+                var isStuck = voters.Count(isReachable) <= voters.Length / 2 && !known.Any(static each => each.Load.Leads);
+                yield return (Shares.Find(share => share.Silo.Id == silo)!,
+                    new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck));
+            }
+        }
+    }
+
+    private void Empty(SiloShare source)
+    {
+        foreach (var replica in source.Replicas.Where(static each => !each.IsStuck).OrderByDescending(static each => each.Bytes).ToList())
+        {
+            var target = Shares.Where(share => share.CanReceive && share.HasRoomFor(replica)).MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
+            if (target is null)
+            {
+                source.WaitsFor = Shares.Exists(static share => share.CanReceive)
+                    ? "No other silo of its datacenter has enough free space. Add a silo."
+                    : "No other silo of its datacenter is active and reachable.";
+            }
+            else if (target.HasFreeSlot)
+            {
+                Move(replica, source, target);
+            }
+        }
+    }
+
+    private bool TryBalance(float deviation)
+    {
+        var pairs =
+            from source in Shares
+            from target in Shares
+            where source.CanReceive && target is { CanReceive: true, HasFreeSlot: true }
+            where IsUneven(source.Ratio.X, target.Ratio.X, deviation) || IsUneven(source.Ratio.Y, target.Ratio.Y, deviation)
+            orderby Vector2.Sum(target.Ratio - source.Ratio)
+            select (source, target);
+        foreach (var (source, target) in pairs)
+        {
+            var useful = source.Replicas.FindAll(replica => GainOf(replica, source, target) > 0);
+
+            // The margin is for silos that share a volume, and have measured it at different moments.
+            var isFull = target.Load!.FilledShare > Math.Max(MaxFilledShare, source.Load!.FilledShare + 0.01);
+            if (!isFull && useful.Where(target.HasRoomFor).MaxBy(replica => GainOf(replica, source, target)) is { } best)
+            {
+                Move(best, source, target);
+                return true;
+            }
+
+            target.WaitsFor ??= useful.Count > 0 ? "It has less than its share, but its volume is too full for more." : null;
+        }
+
+        return false;
+    }
+
+    private void Move(PlannedReplica replica, SiloShare source, SiloShare target)
+    {
+        source.Remove(replica);
+        target.Add(replica with { IsArriving = true });
+        _moves.Add((replica.Bucket, target.Silo.Id));
+    }
+}

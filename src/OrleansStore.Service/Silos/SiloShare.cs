@@ -1,0 +1,64 @@
+using System.Numerics;
+using OrleansStore.Placement;
+
+namespace OrleansStore.Service.Silos;
+
+/// <summary>The replicas that a plan gives to one silo. Each vector has a size and a load, as parts of the datacenter's totals.</summary>
+/// <param name="silo">The silo.</param>
+/// <param name="load">Its report; null if it has not answered.</param>
+internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
+{
+    // A silo receives four large buckets at a time, or up to sixteen times as many small ones.
+    private const int MaxCopies = 4;
+    private const double LargeBytes = 16 << 20;
+    private const double SmallestCopy = 1.0 / 16;
+
+    private double _copies;
+    private long _incomingBytes;
+
+    public StoreSilo Silo => silo;
+
+    public SiloLoad? Load => load;
+
+    public List<PlannedReplica> Replicas { get; } = [];
+
+    /// <summary>What it would hold if the datacenter were even.</summary>
+    public Vector2 Fair { get; set; } = Vector2.One;
+
+    /// <summary>What it holds, as a multiple of <see cref="Fair"/>.</summary>
+    public Vector2 Ratio => Held / Fair;
+
+    public bool CanReceive => silo.IsServing && load is { IsJoining: false };
+
+    public bool HasFreeSlot => _copies < MaxCopies;
+
+    /// <inheritdoc cref="SiloStatus.WaitsFor"/>
+    public string? WaitsFor { get; set; }
+
+    private Vector2 Held { get; set; }
+
+    /// <summary>A copy needs twice its size while it is converted to tables.</summary>
+    public bool HasRoomFor(PlannedReplica replica) => 2 * (_incomingBytes + replica.Bytes) < load?.FreeBytes;
+
+    /// <summary>Returns how much its term in the sum of squares grows if it gets this much more.</summary>
+    public Vector2 CostOf(Vector2 change) => ((2 * Held) + change) * change / Fair;
+
+    public void Add(PlannedReplica replica)
+    {
+        Replicas.Add(replica);
+        Held += replica.Weight;
+
+        // A copy that cannot proceed must not hold up the others.
+        if (replica is { IsArriving: true, IsStuck: false })
+        {
+            _copies += Math.Clamp(replica.Bytes / LargeBytes, SmallestCopy, 1);
+            _incomingBytes += replica.Bytes;
+        }
+    }
+
+    public void Remove(PlannedReplica replica)
+    {
+        Replicas.Remove(replica);
+        Held -= replica.Weight;
+    }
+}

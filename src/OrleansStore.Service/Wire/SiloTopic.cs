@@ -1,0 +1,14 @@
+namespace OrleansStore.Service.Wire;
+
+/// <summary>The subject of a <see cref="SiloMessage"/>. The values are part of the wire format: append only, and 0 is never valid.</summary>
+internal enum SiloTopic : byte
+{
+    Reply = 1,
+
+    /// <summary>A reply whose body is the text of an error.</summary>
+    Failure = 2,
+
+    Load = 3,
+    StopAdvice = 4,
+    ProposeTopology = 5,
+}
