@@ -46,6 +46,9 @@ internal sealed record ClusterSettings
 
     public string? Join { get; init; }
 
+    /// <summary>The datacenter to which this machine was added as a silo; null if it is the founding silo of its own.</summary>
+    public string? Home { get; init; }
+
     public SiloOptions Buckets { get; init; } = new();
 
     public EncryptionOptions Encryption { get; init; } = new();

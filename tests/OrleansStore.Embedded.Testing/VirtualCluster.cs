@@ -3,6 +3,7 @@ using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Silos;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Testing;
@@ -85,6 +86,16 @@ internal sealed class VirtualCluster : IDisposable
     {
         Configure(number, own => own with { Join = join });
         Start(number);
+    }
+
+    /// <summary>Registers the next spare as a sibling of a silo and starts it, without waiting for it. It keeps the name of its machine.</summary>
+    public void AddSilo(int number, int seed)
+    {
+        var registration = new SiloRegistration(this[seed].Name, MachineOf(number).Name, $"127.0.0.1:{number}");
+        var admission = Run(seed, () => this[seed].Silos.RegisterAsync(registration, CancellationToken.None));
+        ArgumentOutOfRangeException.ThrowIfNotEqual(number, admission.Id.Value);
+        Configure(number, own => own with { Home = registration.Datacenter });
+        Join(number, admission.Join);
     }
 
     /// <inheritdoc cref="VirtualMachine.Kill"/>

@@ -79,7 +79,8 @@ internal sealed class VirtualMachine(MemoryPeerNetwork network, int number, Clus
 
     private DatacenterOptions ToOptions(ClusterSettings own) => new()
     {
-        Datacenter = Name,
+        Datacenter = own.Home ?? Name,
+        Silo = own.Home is null ? null : Name,
         Datacenters = own.Peers ?? [.. Enumerable.Range(1, own.Datacenters + (number > own.Datacenters ? own.Spares : 0)).Select(static each => $"dc{each}")],
         DataDirectory = "/data",
         BucketCount = own.BucketCount,
