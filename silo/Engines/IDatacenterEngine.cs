@@ -9,6 +9,9 @@ internal interface IDatacenterEngine : IAsyncDisposable
     /// <summary>The name of the datacenter.</summary>
     string Name { get; }
 
+    /// <summary>Whether the engine has failed only because its cluster evicted it, which a new start in this process cures.</summary>
+    bool CanRejoin => false;
+
     /// <summary>The store, through this datacenter.</summary>
     IStoreService Store { get; }
 

@@ -9,12 +9,14 @@ using OrleansStore.Silo.Settings;
 namespace OrleansStore.Silo.Engines;
 
 /// <summary>The Orleans engine.</summary>
-internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterEngine
+internal sealed class OrleansEngine(OrleansDatacenter datacenter, bool hasOwnDisks) : IDatacenterEngine
 {
     // PostgreSQL's error code for a table that does not exist.
     private const string UndefinedTable = "42P01";
 
-    public string Name => datacenter.Name;
+    public string Name => datacenter.SiloName;
+
+    public bool CanRejoin => hasOwnDisks && datacenter.IsEvicted;
 
     public IStoreService Store => datacenter.Store;
 
@@ -30,7 +32,7 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
         BackupStorage.CreateFolders(settings.Engine.Store.Backup);
         try
         {
-            return new OrleansEngine(await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers)));
+            return new OrleansEngine(await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers)), settings.Engine.Store.Postgres is null);
         }
         catch (DbException reason) when (settings.Engine.Clustering is not null)
         {

@@ -4,7 +4,7 @@ using OrleansStore.Storage.Encryption;
 namespace OrleansStore.Silo.Engines;
 
 /// <summary>
-/// Drops Orleans' reports of a start that failed for lack of the master key. The process reports that once when it ends, whereas Orleans would log three stack
+/// Drops Orleans' reports of a start that the store or a seed has refused. The process reports that once when it ends, whereas Orleans would log three stack
 /// traces for each silo, which look like a crash.
 /// </summary>
 /// <param name="loggers">The loggers of the process, which the caller owns.</param>
@@ -30,7 +30,7 @@ internal sealed class QuietStartLoggers(ILoggerFactory loggers) : ILoggerFactory
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (exception is not MasterKeyException)
+            if (exception is not (MasterKeyException or StoreException or ArgumentException))
             {
                 logger.Log(logLevel, eventId, state, exception, formatter);
             }

@@ -52,7 +52,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
         fronts.ForEach(each => Announce(each, settings.PublicHttp));
     }
 
-    /// <summary>The name of the datacenter.</summary>
+    /// <summary>The name of the silo. The first silo of a datacenter has the datacenter's name.</summary>
     public string Name => _engine.Name;
 
     /// <summary>The store, through this datacenter.</summary>
@@ -70,6 +70,9 @@ internal sealed class DatacenterHost : IAsyncDisposable
 
     /// <summary>Fails if the datacenter cannot continue.</summary>
     public Task Completion => _engine.Completion;
+
+    /// <inheritdoc cref="IDatacenterEngine.CanRejoin"/>
+    public bool CanRejoin => _engine.CanRejoin;
 
     /// <summary>Opens the data folder, the peer port, the ports of the fronts and the HTTP port, in this order. The store forms in the background.</summary>
     /// <param name="settings">The settings of this datacenter.</param>

@@ -39,7 +39,7 @@ internal static class SiloProcess
                 .RunAsync(signals.Requested);
             while (await ServeAsync([.. hosts.OfType<DatacenterHost>()], signals.Requested, callers.Descriptors.Completion, announcer) is { } outdated)
             {
-                // This datacenter's data was restored or is damaged. It restarts to get a new identity, while the others keep running.
+                // This silo was evicted, or its data was restored or is damaged. It restarts to get a new identity, while the others keep running.
                 var i = Array.IndexOf(hosts, outdated);
                 hosts[i] = null;
                 await outdated.DisposeAsync();
@@ -52,6 +52,11 @@ internal static class SiloProcess
 
             Task<DatacenterHost?> StartOneAsync(DatacenterSettings datacenter, TimeSpan? limit) => new StartRetry(signals.Requested, loggers, time)
                 .RunAsync(() => DatacenterHost.StartAsync(datacenter, RequestTimeout, callers, loggers, time), limit);
+        }
+        catch (OperationCanceledException) when (signals.Requested.IsCompleted)
+        {
+            // The signal came while a silo was waiting for its seed.
+            return ExitCode.Stopped;
         }
         catch (Exception exception)
         {
@@ -93,7 +98,8 @@ internal static class SiloProcess
         var ended = await Task.WhenAny([stopRequested, descriptors, .. hosts.Select(host => host.Completion)]);
         await stop.CancelAsync();
         await announcing;
-        if (ended.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated })
+        if (ended.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated }
+            || hosts.Any(host => host.Completion == ended && host.CanRejoin))
         {
             return hosts.First(host => host.Completion == ended);
         }

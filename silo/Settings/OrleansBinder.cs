@@ -1,5 +1,6 @@
 using System.Net;
 using Orleans.Configuration;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Storage.Postgres;
@@ -17,18 +18,25 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
 
     private readonly ValueReader _values = new(raw);
 
-    /// <summary>Creates the settings for several single-silo clusters in this process, on loopback.</summary>
+    /// <summary>Creates the settings for several clusters in this process, on loopback.</summary>
     /// <param name="names">Their names, in the order of their ports.</param>
+    /// <param name="silos">The number of silos in each. The first silos of all clusters have the first ports.</param>
     /// <param name="firstHttp">The first HTTP port; 0 for any free ones.</param>
-    public List<DatacenterSettings> BindAll(IReadOnlyList<string> names, int firstHttp)
+    public List<DatacenterSettings> BindAll(IReadOnlyList<string> names, int silos, int firstHttp)
     {
-        var gateway = _values.FirstPort(SettingDefinitions.GatewayPort, names.Count, min: 1) ?? DefaultGatewayPort;
-        var silo = _values.FirstPort(SettingDefinitions.SiloPort, names.Count, min: 1) ?? SiloPortBeside(firstHttp, gateway, names.Count);
-        RequireApart(names.Count, ("HTTP", firstHttp), ("silo", silo), ("gateway", gateway));
+        if (silos > 1 && facts.Postgres is not null)
+        {
+            raw.Errors.Add($"{raw.Find(SettingDefinitions.Silos)} applies only to silos with their own disks, but the storage is postgres.");
+        }
+
+        var count = names.Count * silos;
+        var gateway = _values.FirstPort(SettingDefinitions.GatewayPort, count, min: 1) ?? DefaultGatewayPort;
+        var silo = _values.FirstPort(SettingDefinitions.SiloPort, count, min: 1) ?? SiloPortBeside(firstHttp, gateway, count);
+        RequireApart(count, ("HTTP", firstHttp), ("silo", silo), ("gateway", gateway));
         var gateways = names.Select((name, i) => KeyValuePair.Create(name, new PeerEndpoint(IPAddress.Loopback.ToString(), gateway + i))).ToList();
-        return
+        List<OrleansSettings> all =
         [
-            .. names.Select((name, i) => Create(
+            .. Enumerable.Repeat(names, silos).SelectMany(static each => each).Select((name, i) => Create(
                 name,
                 new IPEndPoint(IPAddress.Loopback, firstHttp == 0 ? 0 : firstHttp + i),
                 IPAddress.Loopback,
@@ -37,6 +45,12 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 gateways.Where(other => other.Key != name).ToDictionary(other => other.Key, IReadOnlyList<PeerEndpoint> (other) => [other.Value]),
                 ClusteringKind.Localhost)),
         ];
+        for (var i = names.Count; i < count; i++)
+        {
+            MakeSibling(all[i].Engine.Store, (i / names.Count) + 1, gateways[i % names.Count].Value);
+        }
+
+        return [.. all];
     }
 
     /// <summary>Creates the settings for one silo of one cluster.</summary>
@@ -49,16 +63,9 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         RequireApart(1, ("HTTP", http.Port), ("silo", silo));
         RequireApart(1, ("HTTP", http.Port), ("gateway", gateway));
         var clustering = _values.OneOf<ClusteringKind>(SettingDefinitions.Clustering) ?? ClusteringKind.Localhost;
-        if (clustering == ClusteringKind.Postgres && facts.Postgres is null)
+        if (clustering == ClusteringKind.Postgres && raw.Find(SettingDefinitions.Postgres) is null)
         {
-            raw.Errors.Add(
-                $"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Storage.Flag} postgres, because several silos can share a database but " +
-                $"not a data folder.");
-        }
-
-        if (clustering != ClusteringKind.Postgres && raw.Find(SettingDefinitions.SiloTimeout) is { } unused)
-        {
-            raw.Errors.Add($"{unused} applies only with {SettingDefinitions.Clustering.Flag} postgres.");
+            raw.Errors.Add($"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Postgres.Flag} {SettingDefinitions.Postgres.Placeholder}.");
         }
 
         return Create(
@@ -69,6 +76,16 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             gateway,
             _values.Gateways(SettingDefinitions.Remotes),
             clustering);
+    }
+
+    /// <summary>Gives a further silo of a datacenter its name, its seed and its own folders. All silos of the process share the root token.</summary>
+    private static void MakeSibling(OrleansStoreOptions store, int number, PeerEndpoint seed)
+    {
+        var name = $"{store.Datacenter}-{number}";
+        var rootToken = store.Access.RootTokenFile ?? Path.Join(store.DataDirectory, AccessControlOptions.DefaultRootTokenFile);
+        var disks = store.Blocks.Directories.Select(folder => folder.Replace(PostgresConnectionText.DatacenterPlaceholder, name, StringComparison.Ordinal));
+        (store.Silo, store.Seeds, store.DataDirectory) = (name, [seed], Path.Join(store.DataDirectory, name));
+        (store.Access, store.Blocks) = (store.Access with { RootTokenFile = rootToken }, store.Blocks with { Directories = [.. disks] });
     }
 
     private OrleansSettings Create(
@@ -82,11 +99,14 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             GatewayPort = gateway,
             Clustering = ClusteringOf(name, clustering),
             SiloTimeout = _values.Duration(SettingDefinitions.SiloTimeout, OrleansDatacenterOptions.MinSiloTimeout, OrleansDatacenterOptions.MaxSiloTimeout)
-                ?? OrleansDatacenterOptions.MinSiloTimeout,
+                ?? OrleansDatacenterOptions.DefaultSiloTimeout(facts.Postgres is not null),
             Store = new OrleansStoreOptions
             {
                 Datacenter = name,
                 Remotes = remotes.ToDictionary(),
+                Seeds = _values.Endpoints(SettingDefinitions.Seed) ?? [],
+                Silo = _values.Text(SettingDefinitions.Silo),
+                PublicGateway = _values.Endpoint(SettingDefinitions.PublicGateway),
                 DataDirectory = facts.DataDirectory,
                 Postgres = facts.Postgres,
                 Buckets = facts.Buckets,
@@ -112,7 +132,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
     }
 
     private Action<ISiloBuilder>? ClusteringOf(string name, ClusteringKind clustering) =>
-        clustering == ClusteringKind.Localhost || facts.Postgres is not { } postgres ? null : silo =>
+        clustering == ClusteringKind.Localhost || raw.Find(SettingDefinitions.Postgres)?.Text is not { } postgres ? null : silo =>
         silo.UseAdoNetClustering((AdoNetClusteringSiloOptions options) =>
             (options.Invariant, options.ConnectionString) = ("Npgsql", PostgresConnectionText.For(postgres, name)));
 

@@ -10,7 +10,7 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition PeerPort = new(
         "PeerPort", "PORT", "With three datacenters: the first of three peer ports on 127.0.0.1. Default: 5201.");
     public static readonly SettingDefinition Datacenter = new(
-        "Datacenter", "NAME", "Run only the datacenter with this name. Needs --http, and either --peers or --remotes.");
+        "Datacenter", "NAME", "Run only the datacenter with this name. Needs --http, and --peers, --remotes or --seed.");
     public static readonly SettingDefinition Http = new(
         "Http", "ADDRESS:PORT", "With --datacenter: the address to listen on for HTTP. Port 0 selects any free port.");
     public static readonly SettingDefinition PublicHttp = new(
@@ -88,12 +88,25 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition Clustering = new(
         "Clustering",
         "NAME",
-        "Orleans, with --datacenter: localhost for one silo, or postgres for several silos that find each other through the database. Default: localhost.");
+        "Orleans, with --datacenter: where the membership table is: localhost for the memory of the silos, or postgres for the database, which silos that " +
+        "share their storage need. Default: localhost.");
     public static readonly SettingDefinition SiloTimeout = new(
-        "SiloTimeout", "TIME", "With --clustering postgres: how long a silo may be silent before the others evict it. From 3s to 5m. Default: 3s.");
+        "SiloTimeout", "TIME", "How long a silo may be silent before its cluster evicts it. From 3s to 5m. Default: 15s, and 3s with --storage postgres.");
+    public static readonly SettingDefinition Seed = new(
+        "Seed", "HOST:PORT,…", "With --datacenter: join it as a further silo, through the gateways of up to 8 running ones. A restart needs no seed.");
+    public static readonly SettingDefinition Silo = new(
+        "Silo", "NAME", "With --seed: the name of this silo, unique in the store. Default: the stored name, or a free one such as dc1-2.");
+    public static readonly SettingDefinition PublicGateway = new(
+        "PublicGateway", "HOST:PORT", "With --datacenter: where other silos reach this gateway, such as a DNS name. Default: --advertise and --gateway-port.");
+    public static readonly SettingDefinition Silos = new(
+        "Silos", "N", "With three datacenters: the number of silos in each, from 1 to 4. Each range of ports is then N times as long. Default: 1.");
+    public static readonly SettingDefinition Capacity = new(
+        "Capacity", "SIZE", "The disk space of this silo, such as 500GB. A datacenter fills its silos in proportion to it. Default: the size of the volume.");
+    public static readonly SettingDefinition SiloAbsence = new(
+        "SiloAbsence", "TIME", "How long a silo may be unreachable before its copies are rebuilt on its siblings. From 5s to 30d. Default: 10m.");
     public static readonly SettingDefinition Storage = new("Storage", "NAME", "Where the data is stored: files or postgres. Default: files.");
     public static readonly SettingDefinition Postgres = new(
-        "Postgres", "CONNECTION", "With --storage postgres: the connection string. {datacenter} is replaced by the datacenter's name.");
+        "Postgres", "CONNECTION", "With --storage or --clustering postgres: the connection string. {datacenter} is replaced by the datacenter's name.");
     public static readonly SettingDefinition EncryptionKeyFile = new(
         "EncryptionKeyFile", "FILE", "Encrypt the data at rest with the master key in this file, from `ostore encryption new-key`. Cannot be undone.");
     public static readonly SettingDefinition EncryptionKeyCommand = new(
@@ -170,7 +183,7 @@ internal static class SettingDefinitions
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority, HttpRequireClientCertificate,
         InsecureHttp, S3, S3Domain, S3Key, S3PublicBuckets, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
-        InsecurePeers, Engine, SiloPort, GatewayPort,
+        InsecurePeers, Engine, SiloPort, GatewayPort, Seed, Silo, PublicGateway, Silos, Capacity, SiloAbsence,
         Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,

@@ -17,22 +17,25 @@ internal sealed class SettingsBinder
     private const string DefaultData = "data";
     private const int DefaultHttpPort = 5101;
     private const int DefaultPeerPort = 5201;
+    private const int MaxSilos = 4;
     private static readonly string[] DefaultNames = ["dc1", "dc2", "dc3"];
 
     private static readonly SettingDefinition[] OnlyForOne =
         [SettingDefinitions.Http, SettingDefinitions.PublicHttp, SettingDefinitions.Peer, SettingDefinitions.Peers,
-        SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering, SettingDefinitions.SiloTimeout];
+        SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering, SettingDefinitions.SiloTimeout,
+        SettingDefinitions.Seed, SettingDefinitions.Silo, SettingDefinitions.PublicGateway];
 
-    private static readonly SettingDefinition[] OnlyForThree = [SettingDefinitions.HttpPort, SettingDefinitions.PeerPort];
+    private static readonly SettingDefinition[] OnlyForThree = [SettingDefinitions.HttpPort, SettingDefinitions.PeerPort, SettingDefinitions.Silos];
     private static readonly SettingDefinition[] OnlyForEmbedded = [SettingDefinitions.Peer, SettingDefinitions.Peers, SettingDefinitions.PeerPort];
 
     private static readonly SettingDefinition[] OnlyForOrleans =
         [SettingDefinitions.SiloPort, SettingDefinitions.GatewayPort, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering,
-        SettingDefinitions.SiloTimeout];
+        SettingDefinitions.SiloTimeout, SettingDefinitions.Seed, SettingDefinitions.Silo, SettingDefinitions.PublicGateway, SettingDefinitions.Silos];
 
     private readonly RawSettings _raw;
     private readonly ValueReader _values;
     private readonly bool _isInsecureHttp;
+    private readonly int _silos;
     private readonly StoreFacts _facts;
 
     /// <summary>Reads the settings that all datacenters of the process share.</summary>
@@ -42,6 +45,7 @@ internal sealed class SettingsBinder
         _raw = raw;
         _values = new ValueReader(raw);
         _isInsecureHttp = _values.Switch(SettingDefinitions.InsecureHttp);
+        _silos = _values.Count(SettingDefinitions.Silos, MaxSilos) ?? 1;
         _facts = new StoreFacts(
             _values.Text(SettingDefinitions.Data) ?? DefaultData,
             _values.Number(SettingDefinitions.Buckets),
@@ -58,7 +62,9 @@ internal sealed class SettingsBinder
             new SiloOptions
             {
                 MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit),
-                Tables = new() { SilosInProcess = raw.Find(SettingDefinitions.Datacenter) is null ? 3 : 1 },
+                Tables = new() { SilosInProcess = raw.Find(SettingDefinitions.Datacenter) is null ? DefaultNames.Length * _silos : 1 },
+                CapacityBytes = _values.Size(SettingDefinitions.Capacity),
+                SiloAbsence = _values.Duration(SettingDefinitions.SiloAbsence, TimeSpan.FromSeconds(5), TimeSpan.FromDays(30)) ?? new SiloOptions().SiloAbsence,
                 CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate),
                 ScrubInterval = _values.Duration(SettingDefinitions.RecordScrubInterval, TimeSpan.FromDays(30)) ?? new SiloOptions().ScrubInterval,
             })
@@ -122,7 +128,7 @@ internal sealed class SettingsBinder
         {
             _raw.Errors.Add($"{_raw.Find(SettingDefinitions.Storage)} needs {SettingDefinitions.Postgres.Flag} {SettingDefinitions.Postgres.Placeholder}.");
         }
-        else if (!isPostgres && text is not null)
+        else if (!isPostgres && text is not null && !"postgres".Equals(_raw.Find(SettingDefinitions.Clustering)?.Text, StringComparison.OrdinalIgnoreCase))
         {
             // Do not print the value, because it may contain a password.
             _raw.Errors.Add($"{_raw.Find(SettingDefinitions.Postgres)?.Source} applies only with {SettingDefinitions.Storage.Flag} postgres.");
@@ -163,10 +169,10 @@ internal sealed class SettingsBinder
 
         Refuse(OnlyForOne, $"applies only with {SettingDefinitions.Datacenter.Flag}");
         var count = DefaultNames.Length;
-        var http = _values.FirstPort(SettingDefinitions.HttpPort, count, min: 0) ?? DefaultHttpPort;
+        var http = _values.FirstPort(SettingDefinitions.HttpPort, count * _silos, min: 0) ?? DefaultHttpPort;
         if (isOrleans)
         {
-            return new OrleansBinder(_raw, _facts).BindAll(DefaultNames, http);
+            return new OrleansBinder(_raw, _facts).BindAll(DefaultNames, _silos, http);
         }
 
         var peer = _values.FirstPort(SettingDefinitions.PeerPort, count, min: 1) ?? DefaultPeerPort;

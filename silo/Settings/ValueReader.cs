@@ -105,6 +105,18 @@ internal sealed class ValueReader(RawSettings raw)
     /// <summary>Where to listen for peers.</summary>
     public PeerEndpoint? Endpoint(SettingDefinition definition) => Read(definition, "must be HOST:PORT with a port in [1, 65535]", ParseEndpoint);
 
+    /// <summary>Endpoints, separated by commas.</summary>
+    public PeerEndpoint[]? Endpoints(SettingDefinition definition) => Read(
+        definition,
+        "must be HOST:PORT with a port in [1, 65535], or several separated by commas",
+        static text => Array.ConvertAll(text.Split(',', StringSplitOptions.TrimEntries), ParseEndpoint) is var parts && !parts.Contains(null)
+            ? Array.ConvertAll(parts, static part => part!.Value)
+            : null);
+
+    /// <summary>A whole number from 1 to a limit.</summary>
+    public int? Count(SettingDefinition definition, int max) =>
+        Read(definition, $"must be a whole number from 1 to {max}", text => TryNumber(text, out var count) && count >= 1 && count <= max ? count : (int?)null);
+
     /// <summary>Names and endpoints, separated by commas.</summary>
     public IReadOnlyDictionary<string, PeerEndpoint> Peers(SettingDefinition definition)
     {

@@ -6,7 +6,7 @@ namespace OrleansStore.Grains.Abstractions;
 /// </summary>
 /// <remarks>
 /// Its key is the bucket's <see cref="BucketId.Packed"/>. There is one per bucket in each cluster; the same key in another cluster is that datacenter's
-/// replica.
+/// replica. If the silos of a datacenter have their own disks, this key belongs to the founding silo, and the others extend it by their names.
 /// </remarks>
 [Alias("orleansstore.bucket")]
 public interface IBucketGrain : IGrainWithIntegerKey

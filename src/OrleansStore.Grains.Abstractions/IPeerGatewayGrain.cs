@@ -64,7 +64,7 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:30")]
     ValueTask<byte[]> GetRosterAsync();
 
-    /// <summary>Returns whether the silo that receives this call is one of several and holds their links. Older releases lack this method.</summary>
+    /// <summary>Returns whether the silo that receives this call holds the links in its datacenter's name. Older releases lack this method.</summary>
     /// <returns>False if the silo would relay the calls of a stream, or if its store has not started.</returns>
     [Alias("holds-links")]
     [ResponseTimeout("00:00:01")]

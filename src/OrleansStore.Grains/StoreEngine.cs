@@ -12,14 +12,18 @@ using OrleansStore.Datacenters.Time;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Grains.Backups;
+using OrleansStore.Grains.Balancing;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
 using OrleansStore.Grains.Placement;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Grains;
 
@@ -40,6 +44,7 @@ internal sealed partial class StoreEngine(
     private readonly OrleansStoreOptions _options = options.Value;
     private StoreDatacenter? _datacenter;
     private RemoteGateways? _gateways;
+    private WorkGroup? _work;
 
     /// <summary>The store.</summary>
     /// <exception cref="StoreException">The silo has not started it yet: <see cref="ErrorCode.Unavailable"/>, transient.</exception>
@@ -79,7 +84,8 @@ internal sealed partial class StoreEngine(
 
         // Resolve the cluster here instead of in the constructor, because it depends on this engine.
         var cluster = services.GetRequiredService<ISiloCluster>();
-        if (!_options.IsShared)
+        var start = services.GetRequiredService<SiloStart>();
+        if (!_options.IsShared && !start.ExpectsSiblings)
         {
             await RequireAloneAsync(cluster);
         }
@@ -87,20 +93,22 @@ internal sealed partial class StoreEngine(
         // One-way calls came with the same release as replica grains.
         var silos = services.GetRequiredService<StoreSilos>();
         streams.AcceptsOneWayCalls = () => silos.HaveReplicaGrains;
-        var manifest = services.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest;
-        var gateways = new RemoteGateways(_options.Remotes, new ClusterClients(_options, manifest, loggers).Connect);
+        var settings = await RegisterAsync(start, cancellationToken);
+        var gateways = new RemoteGateways(_options.Remotes, services.GetRequiredService<ClusterClients>().Connect);
         try
         {
             var time = _options.Time ?? new SteadyTimeProvider(new BootTimeProvider());
-            var settings = _options.ToDatacenter();
-            settings.Addresses = ListAddresses();
             var datacenter = _options.IsShared
                 ? await StoreDatacenter.StartSharedAsync(settings, ListenAsync, bucketGrains, cluster, loggers, time)
                 : await StoreDatacenter.StartAsync(settings, ListenAsync, bucketGrains, loggers, time);
             datacenter.Files.Network.Silos = _options.IsShared ? services.GetRequiredService<ISiloDialer>() : null;
             datacenter.Files.Keeping.Keepers.Actors = services.GetRequiredService<IKeeperActors>();
             bucketGrains.Replicas = datacenter.Buckets;
-            topology.BucketCount = datacenter.BucketCount;
+            topology.Follow(datacenter.Uplink);
+            datacenter.Balancer.Actor = () => BalancerGrain.TryStepAsync(services.GetRequiredService<IGrainFactory>());
+            _work = new WorkGroup(datacenter.Buckets.Supervisor, time, TaskScheduler.Default, TaskScheduler.Default);
+            services.GetService<MembershipGossip>()?.Start(_work, datacenter.Uplink, gateways);
+            ConnectToPeers(datacenter.Uplink, gateways);
             (_datacenter, _gateways) = (datacenter, gateways);
             datacenter.Backups.RunSchedules(new BackupGrains(services.GetRequiredService<IGrainFactory>()), BackupGrains.ReminderTimeout);
             _ = Task.Factory.StartNew(() => WatchAsync(datacenter), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
@@ -115,21 +123,40 @@ internal sealed partial class StoreEngine(
             Task.FromResult<IPeerTransport>(new GatewayTransport(map, gateways, streams, new CryptographicRandomSource()));
     }
 
-    /// <summary>The configured gateways of the other datacenters, and the gateway of this silo.</summary>
-    private Dictionary<string, IReadOnlyList<PeerEndpoint>> ListAddresses()
+    /// <summary>Registers the silo with a seed if it is new or has moved, and returns the settings with which its store starts.</summary>
+    private async Task<DatacenterOptions> RegisterAsync(SiloStart start, CancellationToken cancellationToken)
     {
-        var addresses = new Dictionary<string, IReadOnlyList<PeerEndpoint>>(_options.Remotes);
-        if (services.GetService<ILocalSiloDetails>()?.GatewayAddress?.Endpoint is { } own)
+        var (name, join) = (start.Name!, _options.Join);
+        if (start.CreateRequest() is { } request)
         {
-            addresses[_options.Datacenter] = [new PeerEndpoint(own.Address.ToString(), own.Port)];
+            (name, join) = await services.GetRequiredService<SeedClient>().RegisterAsync(start.Seeds, request, cancellationToken);
         }
 
-        return addresses;
+        services.GetRequiredService<SiloLocator>().LocalName = name;
+        var addresses = new Dictionary<string, IReadOnlyList<PeerEndpoint>>(_options.Remotes);
+        if (start.Gateway is { } own)
+        {
+            addresses[name] = [own];
+        }
+
+        var settings = _options.ToDatacenter(start.Seeds.Count > 0 ? name : _options.Silo, join);
+        settings.Addresses = addresses;
+        return settings;
     }
 
-    /// <summary>
-    /// Refuses to start beside another silo that runs the store. With files, each silo would have a separate store, and requests would alternate between them.
-    /// </summary>
+    /// <summary>Starts the clients even if another silo holds the links, so that this one can take them over quickly.</summary>
+    private static void ConnectToPeers(IDatacenterUplink uplink, RemoteGateways gateways)
+    {
+        if (uplink is SharedUplink { Topology: var known })
+        {
+            foreach (var peer in known.Silos.Where(peer => peer.Id != uplink.Local.Id))
+            {
+                gateways.Learn(peer.Name, known.HomeNameOf(peer.Id), peer.Address);
+            }
+        }
+    }
+
+    /// <summary>Refuses to found a store beside another silo that runs one. Requests would alternate between the two stores.</summary>
     private async Task RequireAloneAsync(ISiloCluster cluster)
     {
         foreach (var other in cluster.Members.Where(member => member != cluster.Self))
@@ -138,8 +165,8 @@ internal sealed partial class StoreEngine(
             {
                 throw new StoreException(
                     ErrorCode.DataFolderInUse,
-                    $"Silo {other} of this cluster runs the store of {_options.Datacenter} already. Only one silo can use files. "
-                    + "To run several silos, give them a shared PostgreSQL database.");
+                    $"Silo {other} of this cluster runs the store of {_options.Datacenter} already. "
+                    + "To join that store, name its gateway as a seed (--seed, or OrleansStoreOptions.Seeds).");
             }
         }
 
@@ -184,6 +211,8 @@ internal sealed partial class StoreEngine(
 
         try
         {
+            await _work!.StopAsync();
+
             // A cancelled stop ends at once, without cleaning up.
             if (cancellationToken.IsCancellationRequested)
             {

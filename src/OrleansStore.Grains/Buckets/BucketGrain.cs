@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
+using Orleans.Placement;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Placement;
@@ -8,15 +9,15 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Grains.Buckets;
 
-/// <summary>This datacenter's replica of one bucket. The grains with the same key in the other clusters are the other members of its Raft group.</summary>
+/// <summary>A silo's replica of one bucket. The grains of the same bucket in the other clusters are the other members of its Raft group.</summary>
 /// <remarks>
 /// <para>The activation owns the replica. The replica is loaded only under an activation, and is closed when the grain deactivates. The grain deactivates
 /// when the replica is unloaded. Orleans' idle collection is disabled, because it counts only grain calls, whereas a replica is kept busy by its peers.</para>
 /// <para>The grain is reentrant, so that the replica can commit concurrent writes together. Its own mailbox orders them.</para>
 /// </remarks>
-[Reentrant, BucketPlacement, CollectionAgeLimit(AlwaysActive = true)]
+[Reentrant, Immovable, BucketPlacement, CollectionAgeLimit(AlwaysActive = true)]
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and the replica may still cancel it after the deactivation.")]
-internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo, ClusterClientGate clients)
+internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILocalSiloDetails silo, ClusterClientGate clients)
     : Grain, IBucketGrain, IBucketReplicaGrain, IBucketActivation, IIncomingGrainCallFilter
 {
     private const string OnlyForSilos = "Only the silos of the cluster may call a bucket grain. Use IStore or the HTTP API.";
@@ -33,15 +34,21 @@ internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo, C
     private bool _isDeactivating;
     private BucketId _bucket;
     private bool _wasCalled;
+    private bool _isInItsSilo;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (!BucketId.TryUnpack((ulong)this.GetPrimaryKeyLong(), out _bucket))
+        if (!BucketId.TryUnpack((ulong)this.GetPrimaryKeyLong(out _), out _bucket))
         {
-            throw new ArgumentException($"The grain key {this.GetPrimaryKeyLong():x} is not a valid bucket id. Use BucketId.Packed as the key.");
+            throw new ArgumentException($"The grain key {this.GetPrimaryKeyLong(out _):x} is not a valid bucket id. Use BucketId.Packed as the key.");
         }
 
-        grains.Register(_bucket, this);
+        _isInItsSilo = locator.IsLocal(this.GetGrainId());
+        if (_isInItsSilo)
+        {
+            grains.Register(_bucket, this);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -77,6 +84,11 @@ internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo, C
             || (context.Request.GetInterfaceType() != typeof(IBucketReplicaGrain) && clients.Tolerates(context, OnlyForSilos)))
         {
             _wasCalled = true;
+            if (!_isInItsSilo)
+            {
+                DeactivateOnIdle();
+            }
+
             return context.Invoke();
         }
 
@@ -84,7 +96,8 @@ internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo, C
         return clients.Refuse(context, OnlyForSilos);
     }
 
-    public ValueTask<byte[]?> ExecuteAsync(byte[] request) => grains.Replicas?.ExecuteAsync(_bucket, request, _unloaded.Token) ?? default;
+    public ValueTask<byte[]?> ExecuteAsync(byte[] request) =>
+        _isInItsSilo && grains.Replicas is { } replicas ? replicas.ExecuteAsync(_bucket, request, _unloaded.Token) : default;
 
     public Task<byte[]> GetStatusAsync(TimeSpan timeout) => AdministerAsync(replica => replica.GetStatusAsync(timeout, _unloaded.Token));
 

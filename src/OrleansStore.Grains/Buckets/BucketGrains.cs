@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Placement;
+using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
 
@@ -12,8 +15,13 @@ namespace OrleansStore.Grains.Buckets;
 /// To load a replica, the store calls <see cref="EnterAsync"/>, which activates the grain on some silo. If that is this silo, the replica is loaded under the
 /// activation. Otherwise its requests are refused as not proposed.
 /// </remarks>
-internal sealed partial class BucketGrains(bool isShared, IGrainFactory grains, StoreSilos silos, ILogger<BucketGrains> logger) : IActivationGate, IBucketActors
+internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory grains, StoreSilos silos, ILogger<BucketGrains> logger)
+    : IActivationGate, IBucketActors
 {
+    // A sibling that has restarted is linked before the cluster knows its new generation. After a failed call, requests use the link for this long.
+    private static readonly TimeSpan AvoidFor = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<SiloId, long> _failedAt = new();
     private readonly ConcurrentDictionary<BucketId, BucketGrain> _active = new();
     private volatile BucketSilo? _replicas;
 
@@ -23,11 +31,14 @@ internal sealed partial class BucketGrains(bool isShared, IGrainFactory grains, 
     /// <summary>How many bucket grains are active in this silo.</summary>
     public int Count => _active.Count;
 
-    public bool IsShared => isShared;
+    public bool IsShared => locator.IsShared;
 
     public bool CanExecute => silos.HaveReplicaGrains;
 
     IBucketActors IActivationGate.Actors => this;
+
+    public bool CanReach(StoreSilo sibling) =>
+        (!_failedAt.TryGetValue(sibling.Id, out var failed) || Stopwatch.GetElapsedTime(failed) > AvoidFor) && locator.Find(sibling) is not null;
 
     public bool IsHere(BucketId bucket) => !IsShared || _active.ContainsKey(bucket);
 
@@ -45,7 +56,7 @@ internal sealed partial class BucketGrains(bool isShared, IGrainFactory grains, 
     {
         try
         {
-            return await grains.GetGrain<IBucketGrain>((long)bucket.Packed).LocateAsync();
+            return await locator.GrainOf<IBucketGrain>(grains, bucket).LocateAsync();
         }
         catch (Exception reason) when (IsFailedCall(reason))
         {
@@ -58,7 +69,7 @@ internal sealed partial class BucketGrains(bool isShared, IGrainFactory grains, 
     {
         try
         {
-            await grains.GetGrain<IBucketGrain>((long)bucket.Packed).WakeAsync();
+            await locator.GrainOf<IBucketGrain>(grains, bucket).WakeAsync();
             return true;
         }
         catch (Exception reason) when (IsFailedCall(reason))
@@ -69,22 +80,22 @@ internal sealed partial class BucketGrains(bool isShared, IGrainFactory grains, 
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] request)
+    public async ValueTask<byte[]?> ExecuteAsync(StoreSilo? sibling, BucketId bucket, byte[] request)
     {
         try
         {
-            return await grains.GetGrain<IBucketReplicaGrain>((long)bucket.Packed).ExecuteAsync(request);
+            return await locator.GrainOf<IBucketReplicaGrain>(grains, bucket, sibling?.Name).ExecuteAsync(request) ?? Avoid(sibling);
         }
         catch (Exception reason)
         {
             // Any exception leaves the outcome unknown, even a rejection: Orleans also rejects the messages that were in flight on a broken connection.
             LogCallFailed(IsFailedCall(reason) ? LogLevel.Debug : LogLevel.Error, reason, bucket);
-            return null;
+            return Avoid(sibling);
         }
     }
 
     public IBucketAdministration AdministrationOf(BucketId bucket) => IsHere(bucket) || CanExecute
-        ? new GrainAdministration(grains.GetGrain<IBucketReplicaGrain>((long)bucket.Packed), bucket)
+        ? new GrainAdministration(locator.GrainOf<IBucketReplicaGrain>(grains, bucket), bucket)
         : throw new StoreException(
             ErrorCode.NotUpgraded, "A silo of this datacenter runs an older release, or has only just joined. Try again when all its silos are upgraded.");
 
@@ -95,6 +106,16 @@ internal sealed partial class BucketGrains(bool isShared, IGrainFactory grains, 
     /// <summary>Returns whether an exception indicates a failed call to another silo rather than a bug.</summary>
     public static bool IsFailedCall(Exception reason) =>
         reason is OrleansException or TimeoutException or InvalidOperationException or OperationCanceledException or StoreException;
+
+    private byte[]? Avoid(StoreSilo? sibling)
+    {
+        if (sibling is not null)
+        {
+            _failedAt[sibling.Id] = Stopwatch.GetTimestamp();
+        }
+
+        return null;
+    }
 
     [LoggerMessage(EventId = 1, Message = "A call to the grain of bucket {Bucket} failed")]
     private partial void LogCallFailed(LogLevel level, Exception reason, BucketId bucket);

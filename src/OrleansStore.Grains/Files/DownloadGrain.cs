@@ -1,3 +1,4 @@
+using Orleans.Placement;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Access;
@@ -5,6 +6,7 @@ using OrleansStore.Grains.Access;
 namespace OrleansStore.Grains.Files;
 
 /// <summary>Keeps one version of a file open in this silo, while a remote caller fetches its batches.</summary>
+[PreferLocalPlacement]
 internal sealed class DownloadGrain(IStoreRouter router, ClusterClientGate gate, TimeProvider time) : TransferGrain(router, gate, time), IDownloadGrain
 {
     private IAsyncEnumerator<ReadOnlyMemory<byte>>? _pieces;

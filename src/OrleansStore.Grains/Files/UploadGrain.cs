@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Orleans.Placement;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Access;
@@ -6,6 +7,7 @@ using OrleansStore.Grains.Access;
 namespace OrleansStore.Grains.Files;
 
 /// <summary>Feeds the batches of a remote caller into one request of this silo. It asks for a batch only when the store has taken the one before.</summary>
+[PreferLocalPlacement]
 internal sealed class UploadGrain(IStoreRouter router, ClusterClientGate gate, TimeProvider time) : TransferGrain(router, gate, time), IUploadGrain
 {
     private readonly Channel<ReadOnlyMemory<byte>[]> _batches = Channel.CreateBounded<ReadOnlyMemory<byte>[]>(1);

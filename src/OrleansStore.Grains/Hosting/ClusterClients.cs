@@ -11,7 +11,7 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Hosting;
 
-/// <summary>Creates the clients for the clusters of the other datacenters.</summary>
+/// <summary>Creates the clients for the gateways of other silos.</summary>
 internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest manifest, ILoggerFactory loggers)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
@@ -23,11 +23,19 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
     // One set of credentials for all clients; it lives as long as the process.
     private readonly PeerCredentials? _credentials = options.Security.Load(options.Datacenter);
 
-    /// <summary>Creates the client for one datacenter's cluster, without connecting it.</summary>
-    public RemoteGateway Connect(string datacenter, IReadOnlyList<PeerEndpoint> endpoints, LinkClass linkClass)
+    /// <summary>Creates the client for one silo of a datacenter, without connecting it.</summary>
+    public RemoteGateway Connect(string silo, string datacenter, IReadOnlyList<PeerEndpoint> endpoints, LinkClass linkClass)
     {
         var gateways = new NamedGateways(endpoints, RefreshPeriod, options.Time ?? TimeProvider.System);
-        return new RemoteGateway(datacenter, gateways, () => Build(datacenter, linkClass, gateways), _logger);
+        return new RemoteGateway(silo, gateways, () => Build(datacenter, linkClass, gateways), _logger);
+    }
+
+    /// <summary>Begins to connect to a silo of this datacenter that is known only by its address.</summary>
+    public RemoteGateway DialSibling(PeerEndpoint endpoint)
+    {
+        var gateway = Connect(endpoint.ToString(), options.Datacenter, [endpoint], LinkClass.Control);
+        gateway.Start();
+        return gateway;
     }
 
     private IHost Build(string datacenter, LinkClass linkClass, NamedGateways gateways)
@@ -43,15 +51,19 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
             client.Services.Configure<GatewayOptions>(gateway => gateway.GatewayListRefreshPeriod = RefreshPeriod);
             client.Services.Configure<ConnectionOptions>(connection =>
                 (connection.OpenConnectionTimeout, connection.ConnectionRetryDelay) = (ConnectTimeout, RetryDelay));
-            client.UseConnectionRetryFilter(static async (_, cancellationToken) =>
+            client.UseConnectionRetryFilter(async (reason, cancellationToken) =>
             {
+                // Orleans has no exception type for a gateway of another cluster.
+                gateways.LastError = reason.GetBaseException().Message;
+                gateways.IsOtherCluster |= gateways.LastError.Contains("cluster id", StringComparison.OrdinalIgnoreCase);
+
                 // Keep retrying indefinitely, because the datacenter may start much later.
                 await Task.Delay(RetryDelay, cancellationToken);
                 return true;
             });
             if (_credentials is { } credentials)
             {
-                client.UseTls(credentials, datacenter);
+                client.UseTls(credentials, datacenter, () => gateways.IsOtherCluster = true);
             }
         });
         return builder.Build();

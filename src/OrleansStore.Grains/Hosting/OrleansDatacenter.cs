@@ -61,6 +61,12 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
     /// <summary>The grain factory for calling this cluster's grains from non-grain code.</summary>
     public IGrainFactory Grains => Services.GetRequiredService<IGrainFactory>();
 
+    internal string SiloName => _engine.Datacenter.Uplink.Local.Name;
+
+    /// <summary>Whether the cluster has declared this silo dead. It can rejoin only by a new start.</summary>
+    internal bool IsEvicted => Services.GetRequiredService<ISiloStatusOracle>().CurrentStatus == SiloStatus.Dead
+        && ((SiloFailure)Services.GetRequiredService<IFatalErrorHandler>()).Failed.IsFaulted;
+
     internal IServiceProvider Services => _host.Services;
 
     /// <summary>Starts the silo, locks the data folder and begins to form or rejoin the store.</summary>
@@ -203,19 +209,19 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
 
     private static void Cluster(ISiloBuilder silo, OrleansDatacenterOptions options)
     {
-        if (options.Clustering is not { } clustering)
+        (options.Clustering ?? SiloBuilderExtensions.UseGossipClustering)(silo);
+        var hasDatabase = options.Store.Postgres is not null;
+        if (!hasDatabase)
         {
-            // One silo per cluster, which is its own primary.
-            silo.UseDevelopmentClustering(new IPEndPoint(options.Address, options.SiloPort));
-            return;
+            silo.AddOrleansStoreMetadata();
         }
 
-        // A dead silo is evicted after three probes on the vote of one other silo, because there may be only two. Safety does not depend on this, because
-        // claims decide ownership.
-        clustering(silo);
+        // Safety does not depend on evictions, because claims and folder locks decide ownership. With a database, the buckets of a dead silo wait for its
+        // eviction, so one vote suffices. Orleans itself asks for no second vote in a cluster of two.
+        var votes = hasDatabase ? 1 : 2;
         silo.Configure<ClusterMembershipOptions>(membership =>
         {
-            (membership.ProbeTimeout, membership.NumMissedProbesLimit, membership.NumVotesForDeathDeclaration) = (options.SiloTimeout / 3, 3, 1);
+            (membership.ProbeTimeout, membership.NumMissedProbesLimit, membership.NumVotesForDeathDeclaration) = (options.SiloTimeout / 3, 3, votes);
 
             // By default, probe timeouts for a frozen silo keep growing and an open socket counts as alive, so detection takes 12 s.
             (membership.MaxProbeTimeout, membership.EnableConnectionLivenessCheck) = (membership.ProbeTimeout, false);
@@ -255,6 +261,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         }
 
         (to.Datacenter, to.ServiceId, to.DataDirectory, to.Postgres) = (from.Datacenter, from.ServiceId, from.DataDirectory, from.Postgres);
+        (to.Seeds, to.Silo, to.PublicGateway) = (from.Seeds, from.Silo, from.PublicGateway);
         (to.BucketCount, to.Primary, to.Join, to.Encryption) = (from.BucketCount, from.Primary, from.Join, from.Encryption);
         (to.StopPatience, to.Security, to.Access, to.Time, to.Backup) = (from.StopPatience, from.Security, from.Access, from.Time, from.Backup);
         (to.Links, to.Storage, to.Blocks, to.Buckets, to.Router) = (from.Links, from.Storage, from.Blocks, from.Buckets, from.Router);

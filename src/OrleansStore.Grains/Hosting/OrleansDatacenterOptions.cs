@@ -9,6 +9,8 @@ public sealed class OrleansDatacenterOptions
     internal static readonly TimeSpan MinSiloTimeout = TimeSpan.FromSeconds(3);
     internal static readonly TimeSpan MaxSiloTimeout = TimeSpan.FromMinutes(5);
 
+    private readonly TimeSpan? _siloTimeout;
+
     /// <summary>The options of the store.</summary>
     public required OrleansStoreOptions Store { get; init; }
 
@@ -22,16 +24,16 @@ public sealed class OrleansDatacenterOptions
     public required int GatewayPort { get; init; }
 
     /// <summary>
-    /// Configures how the silos of the cluster find each other, for example through a database table. Null if this silo is the only one. Several silos must
-    /// share <see cref="OrleansStoreOptions.Postgres"/>.
+    /// Configures how the silos of the cluster find each other, for example through a database table. Null needs no database: silos with their
+    /// own disks then exchange the table among themselves. Several silos that share <see cref="OrleansStoreOptions.Postgres"/> need a provider.
     /// </summary>
     public Action<ISiloBuilder>? Clustering { get; init; }
 
     /// <summary>
-    /// With <see cref="Clustering"/>: how long a silo may be silent before the others evict it, from 3 seconds (the default) to 5 minutes. A longer time
-    /// tolerates machines that pause, but delays the replacement of a dead silo.
+    /// How long a silo may be silent before the others evict it, from 3 seconds to 5 minutes. The default is 3 seconds with a shared database, where the
+    /// buckets of a dead silo wait for its eviction, and otherwise 15 seconds.
     /// </summary>
-    public TimeSpan SiloTimeout { get; init; } = MinSiloTimeout;
+    public TimeSpan SiloTimeout { get => _siloTimeout ?? DefaultSiloTimeout(Store.Postgres is not null); init => _siloTimeout = value; }
 
     /// <summary>Adds the grain storage <see cref="OrleansStoreOptions.BackupStorageName"/>; null keeps that state in memory.</summary>
     public Action<ISiloBuilder>? BackupStorage { get; set; }
@@ -48,11 +50,6 @@ public sealed class OrleansDatacenterOptions
             mistakes.Add($"The silo port {SiloPort} and the gateway port {GatewayPort} must differ.");
         }
 
-        if (Clustering is not null && Store.Postgres is null)
-        {
-            mistakes.Add("Several silos of one datacenter need a shared PostgreSQL database. Only one silo can use files.");
-        }
-
         if (SiloTimeout < MinSiloTimeout || SiloTimeout > MaxSiloTimeout)
         {
             mistakes.Add($"SiloTimeout = {SiloTimeout} must be from {MinSiloTimeout} to {MaxSiloTimeout}.");
@@ -65,4 +62,6 @@ public sealed class OrleansDatacenterOptions
 
         return [.. mistakes, .. Store.Validate()];
     }
+
+    internal static TimeSpan DefaultSiloTimeout(bool hasDatabase) => hasDatabase ? MinSiloTimeout : TimeSpan.FromSeconds(15);
 }

@@ -20,6 +20,8 @@ public sealed class OrleansStoreOptions
     /// </summary>
     public const string BackupStorageName = "orleansstore-backups";
 
+    internal const int MaxSeeds = 8;
+
     /// <summary>The name of this datacenter: the <c>ClusterId</c> of its silos. At most 63 of <c>a–z 0–9 -</c>.</summary>
     public string Datacenter { get; set; } = "dc1";
 
@@ -27,6 +29,18 @@ public sealed class OrleansStoreOptions
     /// The other datacenters by name, each the <c>ClusterId</c> of its silos, with the gateways of its silos. Empty: the store has one datacenter.
     /// </summary>
     public IDictionary<string, IReadOnlyList<PeerEndpoint>> Remotes { get; init; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();
+
+    /// <summary>
+    /// Up to 8 gateways of running silos of this datacenter. A silo with an empty folder or a new address registers there; other starts need no seed. The
+    /// silo's own gateway is ignored, so the founding silo can have the same list if it names only that silo.
+    /// </summary>
+    public IReadOnlyList<PeerEndpoint> Seeds { get; set; } = [];
+
+    /// <summary>The name of this silo, unique in the store. Null keeps the stored name, or lets the seed choose one.</summary>
+    public string? Silo { get; set; }
+
+    /// <summary>The address at which other silos reach this silo's gateway, such as a DNS name. Null means the address that Orleans advertises.</summary>
+    public PeerEndpoint? PublicGateway { get; set; }
 
     /// <summary>The <c>ServiceId</c> that is used to connect to the other clusters. Default <c>orleansstore</c>.</summary>
     public string ServiceId { get; set; } = "orleansstore";
@@ -36,7 +50,7 @@ public sealed class OrleansStoreOptions
 
     /// <summary>
     /// The connection string of a PostgreSQL database that holds the data instead of files, or null for files. <c>{datacenter}</c> is replaced by the name of
-    /// the datacenter. All silos of a cluster share one database. With files, a cluster has one silo.
+    /// the datacenter. All silos of a cluster share one database. With files, further silos join through <see cref="Seeds"/>.
     /// </summary>
     public string? Postgres { get; set; }
 
@@ -119,10 +133,21 @@ public sealed class OrleansStoreOptions
             mistakes.Add($"StopPatience = {StopPatience} must be above 0.");
         }
 
-        return [.. mistakes, .. ToDatacenter().Validate(), .. Security.FindErrors(Remotes.Values.SelectMany(static gateways => gateways))];
+        if (Seeds.Count > MaxSeeds)
+        {
+            mistakes.Add($"There are {Seeds.Count} seeds, but at most {MaxSeeds} are allowed.");
+        }
+
+        if (Postgres is not null && (Seeds.Count > 0 || Silo is not null))
+        {
+            mistakes.Add("--seed and --silo apply only to silos with their own disks. Silos that share a PostgreSQL database use --clustering postgres.");
+        }
+
+        var peers = Remotes.Values.SelectMany(static gateways => gateways).Concat(Seeds).Concat(PublicGateway is { } own ? [own] : []);
+        return [.. mistakes, .. ToDatacenter(Silo, Join).Validate(), .. Security.FindErrors(peers)];
     }
 
-    internal DatacenterOptions ToDatacenter() => new()
+    internal DatacenterOptions ToDatacenter(string? silo, string? join) => new()
     {
         Datacenter = Datacenter,
         Datacenters = [.. Remotes.Keys, Datacenter],
@@ -130,7 +155,8 @@ public sealed class OrleansStoreOptions
         Postgres = Postgres,
         BucketCount = BucketCount,
         Primary = Primary,
-        Join = Join,
+        Silo = silo,
+        Join = join,
         Security = Security,
         Access = Access,
         Links = Links,

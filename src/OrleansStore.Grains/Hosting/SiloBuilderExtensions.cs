@@ -1,7 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Metadata;
+using Orleans.Runtime.GrainDirectory;
+using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Storage;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Silos;
@@ -9,6 +13,7 @@ using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Keepers;
 using OrleansStore.Grains.Links;
@@ -43,8 +48,7 @@ public static class SiloBuilderExtensions
         services.TryAddSingleton<StoreSilos>();
         services.TryAddSingleton<GatewayStreams>();
         services.TryAddSingleton<StoreTopologyHint>();
-        services.TryAddSingleton(static provider =>
-            ActivatorUtilities.CreateInstance<BucketGrains>(provider, provider.GetRequiredService<IOptions<OrleansStoreOptions>>().Value.IsShared));
+        services.TryAddSingleton<BucketGrains>();
         services.TryAddSingleton<SiloServiceClient>();
         services.TryAddSingleton<DiskServiceClient>();
         services.TryAddSingleton<ISiloDialer>(static provider => provider.GetRequiredService<DiskServiceClient>());
@@ -54,7 +58,8 @@ public static class SiloBuilderExtensions
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static provider => provider.GetRequiredService<StoreEngine>());
         silo.AddGrainService<SiloService>();
         silo.AddGrainService<DiskService>();
-        services.AddPlacementDirector<BucketPlacement, BucketPlacementDirector>();
+        AddJoining(services);
+        AddPlacement(services);
         if (!services.Any(static service => service.ServiceType == typeof(IGrainStorage) && OrleansStoreOptions.BackupStorageName.Equals(service.ServiceKey)))
         {
             silo.AddMemoryGrainStorage(OrleansStoreOptions.BackupStorageName);
@@ -62,4 +67,68 @@ public static class SiloBuilderExtensions
 
         return silo;
     }
+
+    /// <summary>Names this silo in Orleans' silo metadata, so that siblings with their own disks can call its bucket grains.</summary>
+    /// <remarks>
+    /// Without it, requests between those silos travel over the store's links. It calls <c>UseSiloMetadata</c>, which the silos of the cluster that do not run
+    /// the store must then call too.
+    /// </remarks>
+    /// <param name="silo">A silo on which <see cref="AddOrleansStore"/> is called.</param>
+    /// <returns>The same builder.</returns>
+    public static ISiloBuilder AddOrleansStoreMetadata(this ISiloBuilder silo)
+    {
+        ArgumentNullException.ThrowIfNull(silo);
+
+        // The name is known only when the services exist. Orleans copies the entries in a later step of the same configuration.
+        var entries = new Dictionary<string, string>();
+        silo.Services.AddOptions<SiloMetadata>().Configure<SiloStart>((_, start) => entries[SiloLocator.MetadataKey] = start.Name ?? $"{start.Gateway}");
+        return silo.UseSiloMetadata(entries);
+    }
+
+    /// <summary>Clusters silos that run only the store with a <see cref="GossipMembershipTable"/>.</summary>
+    internal static void UseGossipClustering(ISiloBuilder silo)
+    {
+        silo.Services.AddSingleton(static provider => new GossipMembershipTable(provider.GetRequiredService<ILocalSiloDetails>().SiloAddress));
+        silo.Services.AddSingleton<IMembershipTable>(static provider => provider.GetRequiredService<GossipMembershipTable>());
+        silo.Services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<MembershipGossip>(
+            provider, (SiloName to, MembershipCopy copy) => provider.GetRequiredService<SiloServiceClient>().Of(to).MergeMembershipAsync(copy)));
+
+        // Both features take a silo that a table lacks for dead. Here, it may just not have been merged yet.
+        silo.Configure<ClusterMembershipOptions>(static membership => (membership.UseLivenessGossip, membership.SiloGenerationRetirementAge) = (false, null));
+    }
+
+    private static void AddJoining(IServiceCollection services)
+    {
+        services.TryAddSingleton(static provider => new SiloStart(OptionsOf(provider), provider.GetRequiredService<ILocalSiloDetails>()));
+        services.TryAddSingleton(static provider => new ClusterClients(
+            OptionsOf(provider), provider.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest, provider.GetRequiredService<ILoggerFactory>()));
+        services.TryAddSingleton(static provider =>
+            new SeedClient(provider.GetRequiredService<ClusterClients>().DialSibling, provider.GetRequiredService<ILogger<SeedClient>>()));
+        services.TryAddSingleton(static provider => new Seed(
+            provider.GetRequiredService<StoreEngine>(),
+            OptionsOf(provider).Security,
+            OptionsOf(provider).Postgres is not null,
+            provider.GetRequiredService<ClusterClients>().DialSibling));
+    }
+
+    private static void AddPlacement(IServiceCollection services)
+    {
+        services.AddPlacementDirector<BucketPlacement, BucketPlacementDirector>();
+        services.TryAddSingleton(static provider => new SiloLocator(
+            OptionsOf(provider).Datacenter,
+            OptionsOf(provider).IsShared,
+            provider.GetRequiredService<StoreTopologyHint>(),
+            provider.GetRequiredService<IClusterMembershipService>(),
+            provider.GetService<ISiloMetadataCache>())
+        {
+            LocalName = provider.GetRequiredService<SiloStart>().Name,
+        });
+        services.AddSingleton<IGrainDirectoryResolver>(static provider =>
+        {
+            Type[] keyed = OptionsOf(provider).IsShared ? [] : [typeof(BucketGrain), typeof(KeeperGrain)];
+            return new KeyedGrainDirectory(Array.ConvertAll(keyed, provider.GetRequiredService<GrainTypeResolver>().GetGrainType));
+        });
+    }
+
+    private static OrleansStoreOptions OptionsOf(IServiceProvider provider) => provider.GetRequiredService<IOptions<OrleansStoreOptions>>().Value;
 }

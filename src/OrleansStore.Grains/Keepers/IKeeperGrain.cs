@@ -1,6 +1,6 @@
 namespace OrleansStore.Grains.Keepers;
 
-/// <summary>The keeper of the blocks of one bucket. Its key is <see cref="BucketId.Packed"/>. Only the silos of its cluster call it.</summary>
+/// <summary>The keeper of the blocks of one bucket. It has the key of the bucket's grain. Only the silos of its cluster call it.</summary>
 [Alias("orleansstore.keeper")]
 internal interface IKeeperGrain : IGrainWithIntegerKey
 {

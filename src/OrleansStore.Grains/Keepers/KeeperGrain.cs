@@ -9,7 +9,7 @@ namespace OrleansStore.Grains.Keepers;
 /// Only the leader's silo calls the grain, so local placement puts it beside the <c>BucketGrain</c>. The keeper runs in the grain's turns, and each ends with
 /// the other. A duplicate activation only wastes work, because every step of a keeper compares a revision.
 /// </remarks>
-[PreferLocalPlacement, CollectionAgeLimit(AlwaysActive = true)]
+[PreferLocalPlacement, Immovable, CollectionAgeLimit(AlwaysActive = true)]
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and the keeper may outlast a deactivation that is cut short.")]
 internal sealed class KeeperGrain(StoreEngine engine, ClusterClientGate clients) : Grain, IKeeperGrain, IIncomingGrainCallFilter
 {
@@ -46,7 +46,7 @@ internal sealed class KeeperGrain(StoreEngine engine, ClusterClientGate clients)
 
     private async Task KeepAsync()
     {
-        if (BucketId.TryUnpack((ulong)this.GetPrimaryKeyLong(), out var bucket)
+        if (BucketId.TryUnpack((ulong)this.GetPrimaryKeyLong(out _), out var bucket)
             && engine.Files?.Keeping.Keepers.TryRun(bucket, _deactivating.Token) is { } keeper)
         {
             await keeper;

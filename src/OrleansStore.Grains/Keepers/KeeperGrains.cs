@@ -1,17 +1,18 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Placement;
 
 namespace OrleansStore.Grains.Keepers;
 
 /// <summary>Runs the keepers of this silo's buckets in their grains. Safe for concurrent use.</summary>
-internal sealed partial class KeeperGrains(IGrainFactory grains, ILogger<KeeperGrains> logger) : IKeeperActors
+internal sealed partial class KeeperGrains(IGrainFactory grains, SiloLocator locator, ILogger<KeeperGrains> logger) : IKeeperActors
 {
     public async Task StartAsync(BucketId bucket)
     {
         try
         {
-            await grains.GetGrain<IKeeperGrain>((long)bucket.Packed).StartAsync();
+            await locator.GrainOf<IKeeperGrain>(grains, bucket).StartAsync();
         }
         catch (Exception reason)
         {

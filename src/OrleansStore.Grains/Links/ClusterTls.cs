@@ -14,14 +14,23 @@ internal static class ClusterTls
     /// <param name="client">The client.</param>
     /// <param name="credentials">The local certificate and the trusted authorities.</param>
     /// <param name="datacenter">The datacenter that the client connects to.</param>
-    public static void UseTls(this IClientBuilder client, PeerCredentials credentials, string datacenter) =>
+    /// <param name="onOtherName">Is called if a valid certificate names another datacenter.</param>
+    public static void UseTls(this IClientBuilder client, PeerCredentials credentials, string datacenter, Action? onOtherName = null) =>
         client.UseTls(credentials.Certificate, options =>
         {
             Apply(options, credentials, datacenter);
 
             // Responses are sent to the gateway that presents this certificate, which only that datacenter has.
             options.RemoteCertificateValidation = (certificate, chain, errors) =>
-                PeerCredentials.IsAcceptable(chain, errors) && PeerCredentials.FindNameMismatch(certificate, datacenter) is null;
+            {
+                var (isValid, isNamed) = (PeerCredentials.IsAcceptable(chain, errors), PeerCredentials.FindNameMismatch(certificate, datacenter) is null);
+                if (isValid && !isNamed)
+                {
+                    onOtherName?.Invoke();
+                }
+
+                return isValid && isNamed;
+            };
         });
 
     /// <summary>Configures a silo to trust the silos of its own cluster, and to accept as a client any datacenter that the authority has signed.</summary>

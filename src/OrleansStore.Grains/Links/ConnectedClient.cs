@@ -4,7 +4,7 @@ using OrleansStore.Grains.Abstractions;
 namespace OrleansStore.Grains.Links;
 
 /// <summary>A connected cluster client that tracks whether its calls get responses. Safe for concurrent use.</summary>
-internal sealed class ConnectedClient(GatewaySelector gateways)
+internal sealed class ConnectedClient(IGrainFactory grains, GatewaySelector gateways)
 {
     private readonly TaskCompletionSource _silent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
@@ -16,6 +16,9 @@ internal sealed class ConnectedClient(GatewaySelector gateways)
 
     /// <summary>Completes when several consecutive calls have timed out.</summary>
     public Task Silent => _silent.Task;
+
+    public T GetGrain<T>()
+        where T : IGrainWithIntegerKey => grains.GetGrain<T>(0);
 
     /// <summary>
     /// Awaits a call and records whether it got a response. A refusal or an immediate error does not count as a timeout, because the client handles those

@@ -7,7 +7,7 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>Byte streams to the other datacenters through the gateway grains of their clusters.</summary>
+/// <summary>Byte streams to the other silos through their gateway grains.</summary>
 internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
 {
     // The limit for incoming streams that the links have not accepted yet (invariant "everything is bounded").
@@ -34,7 +34,7 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
         foreach (var peer in map.Peers)
         {
             // The settings need not be changed when another datacenter joins: the topology has its address.
-            Learn(new PeerName(peer.Id, peer.Name), peer.Address);
+            Learn(new PeerName(peer.Id, peer.Name) { Home = map.HomeOf(peer.Id) }, peer.Address);
             if (gateways.Find(peer.Name, LinkClass.Control) is null)
             {
                 throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}. Add its gateways to the remotes.");
@@ -44,7 +44,7 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
         streams.Attach(this);
     }
 
-    /// <summary>The name of this datacenter.</summary>
+    /// <summary>The name of this silo.</summary>
     public string Local { get; }
 
     /// <summary>Queues an incoming stream for the links to accept.</summary>
@@ -61,10 +61,7 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
     public void Learn(PeerName peer, string? address)
     {
         _names[peer.Datacenter] = peer.Name;
-        if (PeerEndpoint.TryParse(address, out var gateway))
-        {
-            _gateways.Add(peer.Name, [gateway]);
-        }
+        _gateways.Learn(peer.Name, peer.Home, address);
     }
 
     /// <inheritdoc/>

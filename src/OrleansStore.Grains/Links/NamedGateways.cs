@@ -25,6 +25,12 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
     /// <summary>The number of endpoints, including those that are left out or do not resolve.</summary>
     public int Count => endpoints.Count;
 
+    /// <summary>Why the last attempt to resolve a name or to connect failed.</summary>
+    public string? LastError { get; set; }
+
+    /// <summary>Whether a gateway has answered for another cluster.</summary>
+    public bool IsOtherCluster { get; set; }
+
     public TimeProvider Time => time;
 
     public TimeSpan MaxStaleness => refreshPeriod;
@@ -87,9 +93,10 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
             var addresses = await Dns.GetHostAddressesAsync(endpoint.Host);
             return known is not null && addresses.Contains(known) ? known : _addresses[endpoint] = addresses[0];
         }
-        catch (SocketException)
+        catch (SocketException reason)
         {
             // The link status already reports the datacenter as unreachable, and the next lookup may succeed.
+            LastError = reason.Message;
             return known;
         }
     }

@@ -6,7 +6,7 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>A client of the gateways of another datacenter's cluster, for one class of traffic. It connects in the background.</summary>
+/// <summary>A client of another silo's gateway, or of all that share a database, for one class of traffic. It connects in the background.</summary>
 /// <remarks>
 /// <para>A cluster client abandons a gateway only when it cannot connect to it. A gateway that stops responding, because its silo is frozen or packets are
 /// dropped, would keep the link down until TCP gives up after about 15 minutes. A client whose calls time out is therefore replaced, and the gateways are
@@ -23,29 +23,35 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
     private readonly Func<IHost> _createClient;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ConnectedClient? _client;
     private Task _running = Task.CompletedTask;
 
     /// <summary>Creates a gateway that is not connected.</summary>
-    /// <param name="datacenter">The name of the remote datacenter.</param>
+    /// <param name="name">The name of the remote silo. A founding silo and a shared database have the name of their datacenter.</param>
     /// <param name="gateways">The endpoints of its gateways.</param>
     /// <param name="createClient">Creates a host with a cluster client.</param>
     /// <param name="logger">The logger for messages to the operator.</param>
-    public RemoteGateway(string datacenter, NamedGateways gateways, Func<IHost> createClient, ILogger logger)
+    public RemoteGateway(string name, NamedGateways gateways, Func<IHost> createClient, ILogger logger)
     {
-        Datacenter = datacenter;
+        Name = name;
         _gateways = gateways;
         _createClient = createClient;
         _logger = logger;
     }
 
-    /// <summary>The name of the remote datacenter.</summary>
-    public string Datacenter { get; }
+    /// <summary>The name of the remote silo. A founding silo and a shared database have the name of their datacenter.</summary>
+    public string Name { get; }
 
     /// <summary>Whether calls can be made.</summary>
     public bool IsConnected => _client is not null;
 
-    string IStreamCarrier.Remote => Datacenter;
+    /// <summary>Completes when the client has connected for the first time.</summary>
+    public Task Connected => _connected.Task;
+
+    public NamedGateways Endpoints => _gateways;
+
+    string IStreamCarrier.Remote => Name;
 
     /// <summary>Returns whether an exception indicates a failed call rather than a bug.</summary>
     public static bool IsFailure(Exception exception) =>
@@ -55,17 +61,22 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
     public void Start() =>
         _running = Task.Factory.StartNew(RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default).Unwrap();
 
+    /// <summary>Returns a stateless worker of the remote silo.</summary>
+    /// <exception cref="IOException">The client is not connected.</exception>
+    public T GetGrain<T>()
+        where T : IGrainWithIntegerKey => Client().GetGrain<T>();
+
     /// <summary>Opens a stream.</summary>
     /// <exception cref="IOException">The other side refuses the stream or cannot be reached yet.</exception>
     public async ValueTask OpenAsync(StreamId stream, string from, LinkClass linkClass, CancellationToken cancellationToken)
     {
         var client = Client();
         var opening = linkClass == LinkClass.Blocks
-            ? client.Gateway.OpenBlocksAsync(stream, from, Datacenter)
-            : client.Gateway.OpenAsync(stream, from, Datacenter, linkClass == LinkClass.Bulk);
+            ? client.Gateway.OpenBlocksAsync(stream, from, Name)
+            : client.Gateway.OpenAsync(stream, from, Name, linkClass == LinkClass.Bulk);
         if (!await client.CallAsync(opening).AsTask().WaitAsync(cancellationToken))
         {
-            throw new IOException($"{Datacenter} does not accept connections from {from} yet");
+            throw new IOException($"{Name} does not accept connections from {from} yet");
         }
     }
 
@@ -119,7 +130,7 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
         _stop.Dispose();
     }
 
-    private ConnectedClient Client() => _client ?? throw new IOException($"no gateway of {Datacenter} was reached yet");
+    private ConnectedClient Client() => _client ?? throw new IOException($"no gateway of {Name} was reached yet");
 
     private async Task RunAsync()
     {
@@ -133,10 +144,11 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
                 await host.StartAsync(_stop.Token);
                 var grains = host.Services.GetRequiredService<IClusterClient>();
                 _client = new ConnectedClient(
-                    new GatewaySelector(Datacenter, key => grains.GetGrain<IPeerGatewayGrain>(key), _gateways.Count, _gateways.Time, _logger));
+                    grains, new GatewaySelector(Name, key => grains.GetGrain<IPeerGatewayGrain>(key), _gateways.Count, _gateways.Time, _logger));
+                _connected.TrySetResult();
                 await _client.Silent.WaitAsync(_stop.Token);
                 _gateways.LeaveOutNext();
-                LogSilent(_logger, Datacenter);
+                LogSilent(_logger, Name);
             }
             catch (Exception) when (_stop.IsCancellationRequested)
             {
@@ -145,7 +157,7 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
             catch (Exception reason)
             {
                 // This is the top level of a driver task. The link status reports that the datacenter is unreachable, and this message adds the reason.
-                LogNotConnected(_logger, reason, Datacenter, RetryDelay);
+                LogNotConnected(_logger, reason, Name, RetryDelay);
                 await Task.Delay(RetryDelay, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 

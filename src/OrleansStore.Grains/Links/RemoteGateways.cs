@@ -5,43 +5,46 @@ using OrleansStore.Service.Peers;
 namespace OrleansStore.Grains.Links;
 
 /// <summary>
-/// The gateway clients for the other datacenters. Each class of traffic has its own, so that a heartbeat never waits behind bulk data on a socket. Safe for
+/// The gateway clients for the other silos. Each class of traffic has its own, so that a heartbeat never waits behind bulk data on a socket. Safe for
 /// concurrent use.
 /// </summary>
 /// <remarks>
 /// The clients live as long as the store in this silo, whether or not it holds the links. A client takes seconds to start, which would delay taking over the
 /// links from a dead silo. Only the client for blocks starts on demand, so that a store without files does not pay for it.
 /// </remarks>
-internal sealed class RemoteGateways : IAsyncDisposable
+/// <param name="configured">The gateways in the settings, by name. They take precedence over the topology, because they may lead through a proxy.</param>
+/// <param name="connect">Creates a client from the names of a silo and its datacenter, its gateways and the class.</param>
+internal sealed class RemoteGateways(
+    IDictionary<string, IReadOnlyList<PeerEndpoint>> configured, Func<string, string, IReadOnlyList<PeerEndpoint>, LinkClass, RemoteGateway> connect)
+    : IAsyncDisposable
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, IReadOnlyList<PeerEndpoint>> _endpoints = [];
+    private readonly Dictionary<string, Peer> _peers = configured.ToDictionary(
+        static each => each.Key, static each => new Peer(each.Key, each.Value, IsConfigured: true));
+
     private readonly Dictionary<(string, LinkClass), RemoteGateway> _gateways = [];
     private readonly ConcurrentQueue<Task> _ending = [];
-    private readonly Func<string, IReadOnlyList<PeerEndpoint>, LinkClass, RemoteGateway> _connect;
 
-    /// <summary>Begins to connect.</summary>
-    /// <param name="datacenters">The other datacenters by name, each with the gateways of its silos.</param>
-    /// <param name="connect">Creates the client for a datacenter's cluster. Called once per datacenter and class.</param>
-    public RemoteGateways(
-        IEnumerable<KeyValuePair<string, IReadOnlyList<PeerEndpoint>>> datacenters,
-        Func<string, IReadOnlyList<PeerEndpoint>, LinkClass, RemoteGateway> connect)
+    /// <summary>Reads an address of the topology, which has gateways separated by commas.</summary>
+    public static IEnumerable<PeerEndpoint> Parse(string? address)
     {
-        _connect = connect;
-        foreach (var (name, endpoints) in datacenters)
+        foreach (var part in address?.Split(',') ?? [])
         {
-            Add(name, endpoints);
+            if (PeerEndpoint.TryParse(part, out var endpoint))
+            {
+                yield return endpoint;
+            }
         }
     }
 
-    /// <summary>Returns the gateway of a datacenter, which begins to connect if it is new. Returns null if the datacenter is not a known peer.</summary>
-    public RemoteGateway? Find(string datacenter, LinkClass linkClass)
+    /// <summary>Returns the gateway of a silo, which begins to connect if it is new. Returns null if the silo is not a known peer.</summary>
+    public RemoteGateway? Find(string silo, LinkClass linkClass)
     {
         lock (_gate)
         {
-            if (!_gateways.TryGetValue((datacenter, linkClass), out var gateway) && _endpoints.TryGetValue(datacenter, out var endpoints))
+            if (!_gateways.TryGetValue((silo, linkClass), out var gateway) && _peers.TryGetValue(silo, out var peer))
             {
-                _gateways[(datacenter, linkClass)] = gateway = _connect(datacenter, endpoints, linkClass);
+                _gateways[(silo, linkClass)] = gateway = connect(silo, peer.Datacenter, peer.Endpoints, linkClass);
                 gateway.Start();
             }
 
@@ -49,26 +52,33 @@ internal sealed class RemoteGateways : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts connecting to a datacenter that has joined the store, unless it is already known.</summary>
-    public void Add(string datacenter, IReadOnlyList<PeerEndpoint> endpoints)
+    /// <summary>Starts connecting to a silo. If its address has changed, its clients are replaced.</summary>
+    public void Learn(string silo, string datacenter, string? address)
     {
         lock (_gate)
         {
-            _endpoints.TryAdd(datacenter, endpoints);
-            Find(datacenter, LinkClass.Control);
-            Find(datacenter, LinkClass.Bulk);
+            var known = _peers.GetValueOrDefault(silo);
+            var next = known is { IsConfigured: true } ? known with { Datacenter = datacenter } : new(datacenter, [.. Parse(address)], IsConfigured: false);
+            if (next.Endpoints.Count > 0 && (known?.Datacenter != datacenter || !known.Endpoints.SequenceEqual(next.Endpoints)))
+            {
+                Remove(silo);
+                _peers[silo] = next;
+            }
+
+            Find(silo, LinkClass.Control);
+            Find(silo, LinkClass.Bulk);
         }
     }
 
-    /// <summary>Ends the connections to a datacenter that has left the store.</summary>
-    public void Remove(string datacenter)
+    /// <summary>Ends the connections to a silo that has left the store.</summary>
+    public void Remove(string silo)
     {
         lock (_gate)
         {
-            _endpoints.Remove(datacenter);
+            _peers.Remove(silo);
             foreach (var linkClass in Enum.GetValues<LinkClass>())
             {
-                if (_gateways.Remove((datacenter, linkClass), out var gateway))
+                if (_gateways.Remove((silo, linkClass), out var gateway))
                 {
                     _ending.Enqueue(gateway.DisposeAsync().AsTask());
                 }
@@ -80,9 +90,11 @@ internal sealed class RemoteGateways : IAsyncDisposable
     {
         lock (_gate)
         {
-            _endpoints.Keys.ToList().ForEach(Remove);
+            _peers.Keys.ToList().ForEach(Remove);
         }
 
         await Task.WhenAll(_ending);
     }
+
+    private sealed record Peer(string Datacenter, IReadOnlyList<PeerEndpoint> Endpoints, bool IsConfigured);
 }

@@ -3,14 +3,12 @@ using Orleans.Runtime.Placement;
 
 namespace OrleansStore.Grains.Placement;
 
-/// <summary>
-/// Chooses the silo for a bucket that is not active anywhere. It spreads buckets evenly over the cluster, and every silo makes the same choice.
-/// </summary>
+/// <summary>Chooses the silo for the grain of a bucket. With local disks, that is the silo in its key.</summary>
 /// <remarks>
-/// An active bucket stays on its silo when other silos join, and moves only after it has slept for a minute. With local files a cluster has one silo, which has
-/// the files and therefore all claims.
+/// With a shared database, it spreads buckets evenly over the cluster, and every silo makes the same choice. An active bucket stays on its silo when other
+/// silos join, and moves only after it has slept for a minute.
 /// </remarks>
-internal sealed class BucketPlacementDirector(StoreTopologyHint topology) : IPlacementDirector
+internal sealed class BucketPlacementDirector(StoreTopologyHint topology, SiloLocator locator) : IPlacementDirector
 {
     // FNV-1a, 64 bits.
     private const ulong HashOffset = 14695981039346656037;
@@ -21,6 +19,12 @@ internal sealed class BucketPlacementDirector(StoreTopologyHint topology) : IPla
 
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
+        if (!locator.IsShared)
+        {
+            // If the silo is not in the cluster, an activation here answers in its place. That one owns no replica.
+            return Task.FromResult((locator.IsLocal(target.GrainIdentity) ? null : locator.Find(target.GrainIdentity)) ?? context.LocalSilo);
+        }
+
         var silos = context.GetCompatibleSilos(target);
         if (silos.Length == 1)
         {

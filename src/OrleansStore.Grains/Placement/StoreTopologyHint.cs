@@ -1,16 +1,17 @@
+using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Placement;
+
 namespace OrleansStore.Grains.Placement;
 
-/// <summary>
-/// The bucket count that the placement director uses. It is the default count until this silo's store is known, which at worst places a bucket on a different
-/// silo than it would later.
-/// </summary>
+/// <summary>The topology as placement sees it. Orleans may place grains before the store of this silo has started.</summary>
 internal sealed class StoreTopologyHint
 {
-    private volatile int _bucketCount = OrleansStore.Placement.BucketCount.Default.Value;
+    private volatile IDatacenterUplink? _uplink;
 
-    public int BucketCount
-    {
-        get => _bucketCount;
-        set => _bucketCount = value;
-    }
+    public Topology? Topology => _uplink?.Topology;
+
+    /// <summary>The default count until the store has started, which at worst places a bucket on a different silo than it would later.</summary>
+    public int BucketCount => (Topology?.BucketCount ?? OrleansStore.Placement.BucketCount.Default).Value;
+
+    public void Follow(IDatacenterUplink uplink) => _uplink = uplink;
 }

@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using Orleans.Services;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Clustering;
 
 namespace OrleansStore.Grains.Silos;
 
@@ -55,4 +56,8 @@ internal interface ISiloPost : IGrainService
     /// <summary>As <see cref="IPeerGatewayGrain.AbortAsync"/>.</summary>
     [OneWay]
     ValueTask AbortAsync(StreamId stream, string from);
+
+    /// <summary>Merges a sibling's copy of the membership table into that of this silo.</summary>
+    [ResponseTimeout("00:00:05")]
+    Task MergeMembershipAsync(MembershipCopy copy);
 }

@@ -41,5 +41,7 @@ internal sealed class PeerGatewayGrain(StoreEngine engine, ISiloCluster cluster,
         ? Roster.Of(uplink.Formed.IsCompletedSuccessfully ? uplink.StoreId : StoreId.None, uplink.Topology, uplink.Local.Id).Encode()
         : []);
 
-    public ValueTask<bool> HoldsLinksAsync() => new(engine.Switch?.Holder == cluster.Self);
+    // Settings may list several gateways under a datacenter's name. With local disks, the links of that name end in the founding silo.
+    public ValueTask<bool> HoldsLinksAsync() =>
+        new(engine.Switch is { } shared ? shared.Holder == cluster.Self : engine.Uplink?.Local is { } local && local.Id == local.Datacenter);
 }

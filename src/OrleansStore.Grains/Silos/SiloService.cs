@@ -3,6 +3,7 @@ using Orleans.Concurrency;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Access;
+using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Links;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
@@ -13,7 +14,8 @@ namespace OrleansStore.Grains.Silos;
 /// Receives the messages from the other silos of the cluster. It is reentrant, so that a stream batch that waits for capacity does not block other calls.
 /// </summary>
 [Reentrant]
-internal sealed class SiloService(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams, ClusterClientGate gate)
+internal sealed class SiloService(
+    GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams, ClusterClientGate gate, MembershipGossip? gossip = null)
     : GrainService(id, silo, loggers), ISiloPost, IIncomingGrainCallFilter
 {
     // Shorter than the caller's timeout, because a proposal that stayed pending would block all later ones.
@@ -57,6 +59,8 @@ internal sealed class SiloService(GrainId id, Silo silo, ILoggerFactory loggers,
         streams.Break(stream, from);
         return ValueTask.CompletedTask;
     }
+
+    public Task MergeMembershipAsync(MembershipCopy copy) => gossip?.ReceiveAsync(copy) ?? Task.CompletedTask;
 
     private static async ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> AnswerAsync(Func<Task<byte[]>> change)
     {

@@ -1,3 +1,5 @@
+using OrleansStore.Placement;
+
 namespace OrleansStore.Service.Engine;
 
 /// <summary>The engine port for calling the actor that owns a bucket's replica, in any process of this datacenter. Safe for concurrent use.</summary>
@@ -9,11 +11,15 @@ internal interface IBucketActors
     /// <summary>Whether the actors in all processes can execute requests. False while a process runs an older release.</summary>
     bool CanExecute { get; }
 
+    /// <summary>Whether the actors of another silo of this datacenter can be called now.</summary>
+    bool CanReach(StoreSilo sibling);
+
     /// <summary>Sends a request to the actor of a bucket, at most once. Does not throw.</summary>
+    /// <param name="sibling">The silo of the replica, or null if the processes share a database.</param>
     /// <param name="bucket">A bucket that has a replica in this datacenter.</param>
     /// <param name="request">An encoded <c>ForwardedRequest</c>.</param>
     /// <returns>An encoded <c>ForwardedReply</c>, or null if the call failed. The request may then have been executed.</returns>
-    ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] request);
+    ValueTask<byte[]?> ExecuteAsync(StoreSilo? sibling, BucketId bucket, byte[] request);
 
     /// <summary>Returns the administration operations of a bucket's actor.</summary>
     /// <param name="bucket">A bucket that has a replica in this datacenter.</param>

@@ -6,7 +6,9 @@ using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Backups;
+using OrleansStore.Grains.Balancing;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Keepers;
 using OrleansStore.Grains.Silos;
@@ -80,7 +82,10 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
 
     private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
     private static readonly Type[] OnlyForSilos =
-        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain), typeof(IBackupGrain)];
+    [
+        typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain), typeof(IBackupGrain),
+        typeof(IBalancerGrain),
+    ];
 
     // Peers are cluster clients too, so these calls pass. Nothing is opened or delivered for a caller that is no peer.
     private static readonly Dictionary<string, Func<object?, bool>> ForPeers = new()
@@ -92,6 +97,9 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["AbortAsync"] = static result => result is null,
         ["GetRosterAsync"] = static result => result is byte[],
         ["HoldsLinksAsync"] = static result => result is bool,
+        ["AdmitAsync"] = static result => result is (null, null, string, false),
+        ["GetJoinRequestAsync"] = static result => result is null,
+        ["ReadMembershipAsync"] = static result => result is null,
     };
 
     // These members of the router send nothing.
@@ -125,6 +133,8 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         Assert.Equal(string.Empty, string.Join('\n', mismatches.Select(each => $"{each.First}: {each.Second}, not {Expect(each.First, caller, isInSilo)}")));
     }
 
+    private static bool IsForPeers(GrainCall call) => call.Interface == typeof(IPeerGatewayGrain) || call.Interface == typeof(ISiblingGrain);
+
     private static string Expect(GrainCall call, string caller, bool isInSilo)
     {
         if (OnlyForSilos.Contains(call.Interface))
@@ -132,7 +142,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             return isInSilo ? Served : nameof(UnauthorizedAccessException);
         }
 
-        if (call.ContinuesTransfer || (call.Interface == typeof(IPeerGatewayGrain) && ForPeers.ContainsKey(call.Operation)))
+        if (call.ContinuesTransfer || (IsForPeers(call) && ForPeers.ContainsKey(call.Operation)))
         {
             return Served;
         }
@@ -167,12 +177,12 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         }
 
         // The calls run concurrently and share one upload, so the store may ask for a retry.
-        for (var retries = 0; retries < 10 && call.Interface != typeof(IPeerGatewayGrain) && GrainCall.ErrorOf(answer) is ErrorCode.Throttled; retries++)
+        for (var retries = 0; retries < 10 && !IsForPeers(call) && GrainCall.ErrorOf(answer) is ErrorCode.Throttled; retries++)
         {
             answer = await call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease, upload);
         }
 
-        return call.Interface != typeof(IPeerGatewayGrain) ? FileResults.Contains(GrainCall.ErrorOf(answer)) ? Served : $"{GrainCall.ErrorOf(answer)}"
+        return !IsForPeers(call) ? FileResults.Contains(GrainCall.ErrorOf(answer)) ? Served : $"{GrainCall.ErrorOf(answer)}"
             : ForPeers.GetValueOrDefault(call.Operation)?.Invoke(answer) == true ? Served
             : $"{answer}";
     }

@@ -5,7 +5,9 @@ using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Backups;
+using OrleansStore.Grains.Balancing;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Keepers;
@@ -24,7 +26,7 @@ public sealed class PipelineCoverageTests
     private static readonly Type[] BehindThePipeline =
     [
         typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain),
-        typeof(IBackupGrain),
+        typeof(IBackupGrain), typeof(IBalancerGrain), typeof(ISiblingGrain),
     ];
 
     [Fact]

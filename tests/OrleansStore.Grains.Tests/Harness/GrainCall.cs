@@ -1,6 +1,7 @@
 using System.Reflection;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Clustering;
 
 namespace OrleansStore.Grains.Tests.Harness;
 
@@ -20,7 +21,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         Key, "not a name", 1, 5UL, true, Array.Empty<byte>(), new Revision(3), TimeSpan.FromSeconds(30), new WallTime(1), ReadConsistency.Linearizable,
         new ReadTerms(), default(RequestIdentity), RequestId.ForKey("id"), Transaction.Of(OrleansStore.Operation.Delete(Key)), CancellationToken.None,
         new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes), WatchRequest.ForKey(Key),
-        new StreamId(1), new StreamBatch(new StreamId(1), "not a name", 0, [1], IsLast: false),
+        new StreamId(1), new StreamBatch(new StreamId(1), "not a name", 0, [1], IsLast: false), new MembershipCopy(SiloAddress.Zero, 0, []),
         0L, 0U, NoTerms, new BodyMessage(0, 0, []), new DescriptionMessage("", []), Array.Empty<PartMessage>(), Array.Empty<ReadOnlyMemory<byte>>(),
         new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
     ];

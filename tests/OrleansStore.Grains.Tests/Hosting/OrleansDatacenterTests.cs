@@ -53,7 +53,7 @@ public sealed class OrleansDatacenterTests
 
     // Each would have a store of its own, and a bucket now the one and now the other.
     [Fact]
-    public async Task SecondSiloOfACluster_IsRefused_OnFiles()
+    public async Task SecondSiloOfACluster_IsRefused_WithoutASeed()
     {
         using var folder = new TestFolder();
         var primary = new IPEndPoint(IPAddress.Loopback, FreePorts.Take());
@@ -63,7 +63,7 @@ public sealed class OrleansDatacenterTests
 
         var refused = await Assert.ThrowsAsync<StoreException>(() => second.StartAsync());
 
-        Assert.Contains("Only one silo can use files", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("name its gateway as a seed", refused.Message, StringComparison.Ordinal);
         await first.StopAsync();
 
         IHost Build(string data, int siloPort)

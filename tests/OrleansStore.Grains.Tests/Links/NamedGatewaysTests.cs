@@ -54,7 +54,7 @@ public sealed class NamedGatewaysTests
     public async Task ANameThatDoesNotExistYet_IsWaitedFor()
     {
         var options = new OrleansStoreOptions { Datacenter = "dc1" };
-        await using var gateway = new ClusterClients(options, new([], []), NullLoggerFactory.Instance).Connect("dc2", [Nowhere], LinkClass.Control);
+        await using var gateway = new ClusterClients(options, new([], []), NullLoggerFactory.Instance).Connect("dc2", "dc2", [Nowhere], LinkClass.Control);
 
         gateway.Start();
 

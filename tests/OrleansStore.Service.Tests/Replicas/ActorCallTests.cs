@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Calls;
@@ -111,7 +112,9 @@ public sealed class ActorCallTests
 
         public IBucketAdministration AdministrationOf(BucketId bucket) => throw new NotSupportedException();
 
-        public ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] request)
+        public bool CanReach(StoreSilo sibling) => false;
+
+        public ValueTask<byte[]?> ExecuteAsync(StoreSilo? sibling, BucketId bucket, byte[] request)
         {
             Calls.Add(new());
             return new(Calls[^1].Task);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Wire;
 
@@ -23,18 +24,20 @@ internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadRe
     private int _inFlight;
 
     /// <summary>Whether a request should be sent to an actor. History requests are long polls, which continue while the replica is unloaded.</summary>
-    public bool CanSend(BucketRequest request, MonotonicTime now) =>
+    public bool CanSend(StoreSilo? sibling, BucketRequest request, MonotonicTime now) =>
         Volatile.Read(ref _inFlight) < MaxInFlight && request is not HistoryRequest && request.Deadline <= now + IBucketActors.MaxRequestTimeout
-        && actors.CanExecute;
+        && actors.CanExecute && (sibling is null || actors.CanReach(sibling));
 
     /// <summary>Sends an encoded <see cref="ForwardedRequest"/>.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<CallResult> CallAsync(BucketId bucket, byte[] request)
+    public async ValueTask<CallResult> CallAsync(StoreSilo? sibling, BucketId bucket, byte[] request)
     {
         Interlocked.Increment(ref _inFlight);
         try
         {
-            return await actors.ExecuteAsync(bucket, request) is { } reply ? ForwardedReplyCodec.Decode(reply).Result : new CallResult(CallStatus.Lost);
+            return await actors.ExecuteAsync(sibling, bucket, request) is { } reply
+                ? ForwardedReplyCodec.Decode(reply).Result
+                : new CallResult(CallStatus.Lost);
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {

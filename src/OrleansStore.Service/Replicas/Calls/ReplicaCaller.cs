@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Effects;
@@ -41,8 +42,9 @@ internal sealed class ReplicaCaller(
             return calls.RunAsync(datacenter, request, id => poster.TryPostLocal(bucket, id, request, context.Trace?.Context), cancellationToken);
         }
 
-        return isLocal && CanUseActor(bucket, request)
-            ? calls.RunAsync(datacenter, request, id => TrySendToActor(bucket, id, request, context), cancellationToken)
+        var sibling = isLocal ? null : FindSibling(datacenter);
+        return (isLocal || sibling is not null) && CanUseActor(sibling, bucket, request)
+            ? calls.RunAsync(datacenter, request, id => TrySendToActor(sibling, bucket, id, request, context), cancellationToken)
             : calls.RunAsync(datacenter, request, id => TrySend(datacenter, DatacenterId.None, bucket, id, request, context), cancellationToken);
     }
 
@@ -51,13 +53,19 @@ internal sealed class ReplicaCaller(
         DatacenterId relay, DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken) =>
         calls.RunAsync(relay, request, id => TrySend(relay, datacenter, bucket, id, request, context), cancellationToken);
 
-    private bool CanUseActor(BucketId bucket, BucketRequest request) =>
-        actors?.CanSend(request, clock.Now) == true && topology.Placement.Contains(bucket) && topology.Placement.IsHeldBy(bucket, topology.Local);
+    // The link notices a dead silo long before the cluster does, and its loss also ends the calls that wait for that silo.
+    private StoreSilo? FindSibling(SiloId id) =>
+        topology.Placement.Topology is { HasSilos: true } known && known.FindSilo(id) is { } silo
+        && silo.Datacenter == known.FindSilo(topology.Local)?.Datacenter && peers.IsReachable(id) ? silo : null;
+
+    private bool CanUseActor(StoreSilo? sibling, BucketId bucket, BucketRequest request) =>
+        actors?.CanSend(sibling, request, clock.Now) == true && topology.Placement.Contains(bucket)
+        && topology.Placement.IsHeldBy(bucket, sibling?.Id ?? topology.Local);
 
     private bool TrySend(DatacenterId to, DatacenterId destination, BucketId bucket, ulong id, BucketRequest request, RequestContext context) =>
         peers.IsReachable(to) && peers.CanRead(to, request) && messenger.TrySendRequest(to, id, bucket, request, context, destination, clock.Now);
 
-    private bool TrySendToActor(BucketId bucket, ulong id, BucketRequest request, RequestContext context)
+    private bool TrySendToActor(StoreSilo? sibling, BucketId bucket, ulong id, BucketRequest request, RequestContext context)
     {
         if (messenger.EncodeRequest(id, bucket, request, context, clock.Now) is not { } envelope)
         {
@@ -65,10 +73,10 @@ internal sealed class ReplicaCaller(
         }
 
         // The task does not fault. The pending call ends at its deadline if the actor takes longer.
-        _ = CallActorAsync(bucket, id, envelope);
+        _ = CallActorAsync(sibling, bucket, id, envelope);
         return true;
     }
 
-    private async Task CallActorAsync(BucketId bucket, ulong id, byte[] envelope) =>
-        calls.Complete(topology.Local, id, await actors!.CallAsync(bucket, envelope));
+    private async Task CallActorAsync(StoreSilo? sibling, BucketId bucket, ulong id, byte[] envelope) =>
+        calls.Complete(sibling?.Id ?? topology.Local, id, await actors!.CallAsync(sibling, bucket, envelope));
 }
