@@ -17,7 +17,7 @@ internal sealed class InitCommand : CliCommand
         "NAME=HOST,HOST",
         "A new datacenter. Others connect to its first host. It listens on the last IP address of the list, or else on that of the first host.");
 
-    private readonly Option<string[]> _silos = NewOption.Texts("--silo", "DATACENTER=HOST,HOST", "A further silo of a datacenter that uses PostgreSQL.");
+    private readonly Option<string[]> _silos = NewOption.Texts("--silo", "DATACENTER=HOST,HOST", "A further silo of a datacenter.");
 
     private readonly Option<string?> _postgres = NewOption.Text(
         "--postgres", "CONNECTION", "Keep the data of the new datacenters in PostgreSQL. {datacenter} is replaced by the datacenter's name.");
@@ -97,9 +97,10 @@ internal sealed class InitCommand : CliCommand
             yield return $"  ostore-server --config {ShellText.Quote(server.Settings)}    # on {server.Address}, serves {server.Url}";
         }
 
-        foreach (var silo in result.Servers.Where(server => server.Name != server.Datacenter && plan.Existing.Count > 0))
+        foreach (var silo in plan.Added.Where(server => server.Name != server.Datacenter && !server.UsesSeed() && plan.Existing.Count > 0))
         {
-            yield return $"Add \"{silo.Datacenter}={silo.Gateway}\" to Remotes in the settings of the other datacenters, and restart them one at a time.";
+            var gateway = silo.PublicEndpoint(PortKind.Gateway);
+            yield return $"Add \"{silo.Datacenter}={gateway}\" to Remotes in the settings of the other datacenters, and restart them one at a time.";
         }
 
         if (plan.Existing.Count == 0)

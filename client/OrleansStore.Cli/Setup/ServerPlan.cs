@@ -13,6 +13,9 @@ namespace OrleansStore.Cli.Setup;
 internal sealed record ServerPlan(
     string Name, string Datacenter, string[] Hosts, string Address, Dictionary<PortKind, int> Ports, string? Postgres, string? Join)
 {
+    /// <summary>Whether it is a further silo with local disks, which learns the store from the other silos of its datacenter.</summary>
+    public bool UsesSeed() => Postgres is null && Name != Datacenter;
+
     public string PublicUrl() => $"https://{PublicEndpoint(PortKind.Http)}";
 
     public string PublicEndpoint(PortKind kind) => Endpoint(Hosts[0], kind);

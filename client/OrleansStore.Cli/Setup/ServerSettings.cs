@@ -14,15 +14,15 @@ internal static class ServerSettings
 
     public static string Format(ServerPlan server, StorePlan store)
     {
-        var remotes = store.All.Where(other => other.Datacenter != server.Datacenter)
+        var remotes = store.All.Where(other => other.Datacenter != server.Datacenter && !other.UsesSeed())
             .Select(static other => $"{other.Datacenter}={other.PublicEndpoint(PortKind.Gateway)}");
         var settings = new JsonObject
         {
             ["Datacenter"] = server.Datacenter,
             ["Http"] = server.ListenEndpoint(PortKind.Http),
 
-            // The silos of a datacenter must advertise the same URL.
-            ["PublicHttp"] = store.All.First(other => other.Datacenter == server.Datacenter).PublicUrl(),
+            // Silos that share a database must advertise the same URL.
+            ["PublicHttp"] = (server.UsesSeed() ? server : store.All.First(other => other.Datacenter == server.Datacenter)).PublicUrl(),
             ["Advertise"] = server.Address,
             ["GatewayPort"] = server.Ports[PortKind.Gateway],
             ["SiloPort"] = server.Ports[PortKind.Silo],
@@ -39,6 +39,15 @@ internal static class ServerSettings
             ["BackupKeyFile"] = "{config}/backup.key",
             ["BackupTarget"] = ArrayOf(store.Defaults.BackupTargets),
         };
+        if (server.UsesSeed())
+        {
+            var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name);
+            settings.Remove("Remotes");
+            settings["Silo"] = server.Name.Replace('.', '-');
+            settings["PublicGateway"] = server.PublicEndpoint(PortKind.Gateway);
+            settings["Seed"] = string.Join(',', seeds.Select(static other => other.PublicEndpoint(PortKind.Gateway)));
+        }
+
         AddStorage(settings, server);
         foreach (var front in Fronts.Where(server.Ports.ContainsKey))
         {

@@ -37,19 +37,15 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
         Add(name, name, machine, postgres, join);
     }
 
-    /// <exception cref="UsageException">The datacenter is unknown or cannot have several silos, or the server does not fit the others.</exception>
+    /// <exception cref="UsageException">The datacenter is unknown, or the server does not fit the others.</exception>
     public void AddSilo(string datacenter, Machine machine)
     {
         var first = All.FirstOrDefault(server => server.Datacenter == datacenter)
             ?? throw new UsageException($"There is no datacenter {datacenter} to add a silo to. Create it with --datacenter.");
-        if (first.Postgres is null)
-        {
-            throw new UsageException($"{datacenter} keeps its data in files, which silos cannot share. Several silos need a datacenter with --postgres.");
-        }
 
         // The name of a datacenter has no dot, so these names cannot collide with one.
         var name = Enumerable.Range(2, All.Count() + 1).Select(number => $"{datacenter}.{number}").First(free => All.All(server => server.Name != free));
-        Add(name, datacenter, machine, first.Postgres, first.Join);
+        Add(name, datacenter, machine, first.Postgres, first.Postgres is null ? null : first.Join);
     }
 
     private void Add(string name, string datacenter, Machine machine, string? postgres, string? join)

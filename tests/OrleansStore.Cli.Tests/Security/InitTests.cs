@@ -43,6 +43,16 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task SiloWithLocalDisks_GetsSeeds_AndNoOtherServerNamesIt()
+    {
+        (await RunAsync($"{Two} --silo dc1=10.0.1.2")).Ends(ExitCode.Ok);
+
+        Assert.DoesNotContain("Remotes", (await RunAsync("--silo dc1=10.0.1.3")).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
+        Assert.Equal(("dc1-3", "10.0.1.1:5201,10.0.1.2:5201"), (Setting("dc1.3", "Silo"), Setting("dc1.3", "Seed")));
+        Assert.Equal(("https://10.0.1.3:5101", "dc1=10.0.1.1:5201"), (Setting("dc1.3", "PublicHttp"), Setting("dc2", "Remotes")));
+    }
+
+    [Fact]
     public async Task LaterRuns_NeedOnlyTheAuthority_AndChangeNoFile()
     {
         (await RunAsync($"{Two} --postgres Database={{datacenter}} --http-port 443 --backup-target main=s3://backups")).Ends(ExitCode.Ok);
@@ -73,7 +83,6 @@ public sealed class InitTests : IDisposable
     [InlineData("--datacenter Admin=10.0.1.1", "another folder of that name")]
     [InlineData($"{Two} --datacenter dc3=localhost", "loopback")]
     [InlineData($"{Two} --datacenter dc3=10.0.1.1 --http-port 65535", "no port left")]
-    [InlineData($"{Two} --silo dc1=10.0.1.2", "--postgres")]
     [InlineData($"{Two} --silo dc9=10.0.1.2", "no datacenter dc9")]
     [InlineData($"{Two} --postgres Database=one", "its own database")]
     [InlineData($"{Two} --join ticket", "for a new store")]
