@@ -134,6 +134,7 @@ internal static class CliApplication
             new DatacenterCommands(runner),
             new KeyspaceCommands(runner),
             new BucketCommands(runner),
+            new SiloCommands(runner),
             new DiskCommands(runner),
             new BackupCommand(runner),
             new RestoreCommand(runner),

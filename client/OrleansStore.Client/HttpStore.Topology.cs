@@ -54,11 +54,23 @@ public sealed partial class HttpStore
     /// <summary>
     /// Checks whether a datacenter can be stopped, or replaced by an empty one, now. The request goes only to that datacenter, without failover.
     /// </summary>
-    /// <param name="datacenter">The address of the datacenter.</param>
+    /// <param name="datacenter">The address of the datacenter. If it has several silos with local disks, only the one at this address is checked.</param>
     /// <param name="options">The timeout; null for the default.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if a bucket would lose its majority, or if the datacenter cannot determine that.</returns>
     /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>: the datacenter did not respond.</exception>
     public ValueTask<bool> IsOkToStopAsync(Uri datacenter, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         _transport.ExecuteAsync(new Request.CheckStop(Arguments.NotNull(datacenter), options?.Timeout), cancellationToken);
+
+    /// <summary>Returns the silos of the topology, and the progress of their moves.</summary>
+    internal ValueTask<Contract.SiloTopologyAnswer> ListSilosAsync(CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.ListSilos(), cancellationToken);
+
+    /// <summary>Drains, resumes or removes a silo, or declares it lost.</summary>
+    internal ValueTask<Contract.SiloTopologyAnswer> ChangeSiloAsync(string name, string action, bool isDryRun, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.ChangeSilo(name, action, isDryRun), cancellationToken);
+
+    /// <summary>Returns whether a silo may be stopped now. Any endpoint can answer.</summary>
+    internal ValueTask<Contract.SiloStopAnswer> AdviseSiloStopAsync(string name, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.AdviseSiloStop(name), cancellationToken);
 }

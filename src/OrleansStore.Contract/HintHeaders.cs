@@ -9,11 +9,11 @@ internal static class HintHeaders
     /// <summary>The protocol to which the server upgrades connections. It is absent if the server does not.</summary>
     public const string Multiplex = "OrleansStore-Multiplex";
 
-    /// <summary>In the response to a liveness probe: the number of the datacenter.</summary>
+    /// <summary>In the response to a liveness probe: the number of the silo. Clients only compare it with the leader's.</summary>
     public const string Datacenter = "OrleansStore-Datacenter";
 
     /// <summary>
-    /// If another datacenter leads the bucket of the request: its number, the number of the bucket, and the number of buckets, separated by spaces.
+    /// If another silo leads the bucket of the request: its number, the number of the bucket, and the number of buckets, separated by spaces.
     /// </summary>
     public const string Leader = "OrleansStore-Leader";
 }

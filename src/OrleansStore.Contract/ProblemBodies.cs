@@ -19,10 +19,11 @@ namespace OrleansStore.Contract;
 /// <param name="BucketCount">For an ok-to-stop probe: how many buckets would lose their majority.</param>
 /// <param name="Buckets">For an ok-to-stop probe: the first 100 of those buckets.</param>
 /// <param name="Obstacles">For an ok-to-stop probe: the reasons against stopping.</param>
+/// <param name="Silo">For an ok-to-stop probe: the silo that answers, if a datacenter has added silos.</param>
 internal sealed record ProblemAnswer(
     string Type, string Title, int Status, string Detail, string Code, string RequestId, JsonValue? Oldest = null, long? Count = null, string? Pointer = null,
     FailedGuardEntry? FailedGuard = null, Revision? Holder = null, IReadOnlyList<ReasonEntry>? Reasons = null, string? Datacenter = null,
-    int? BucketCount = null, IReadOnlyList<ulong>? Buckets = null, IReadOnlyList<ObstacleEntry>? Obstacles = null);
+    int? BucketCount = null, IReadOnlyList<ulong>? Buckets = null, IReadOnlyList<ObstacleEntry>? Obstacles = null, string? Silo = null);
 
 /// <summary>The members of <see cref="ProblemAnswer"/> that a client uses. Every get of a missing key reads one, so the other members are skipped.</summary>
 internal sealed record ProblemSummary(string Code, string? Detail = null, long? Count = null, FailedGuardEntry? FailedGuard = null);

@@ -57,8 +57,8 @@ internal sealed record ProtectionEntry(
     string Encryption, string Access, bool Tls, bool RequiresClientCertificate, string Release, long MemoryUsedBytes, long? MemoryLimitBytes = null,
     bool? EncryptsBackups = null, WallTime? CertificateExpiry = null);
 
-/// <summary>A link to another datacenter, as a silo sees it.</summary>
-/// <param name="Peer">The name of the other datacenter.</param>
+/// <summary>A link to another silo, as a silo sees it.</summary>
+/// <param name="Peer">The name of the other silo. The founding silo of a datacenter has the datacenter's name.</param>
 /// <param name="State"><c>up</c>, <c>down</c> or <c>refused</c>.</param>
 /// <param name="Reason">Why the link is not up, or null if it is up.</param>
 /// <param name="RoundTripMs">The round-trip time, or null if it was not measured.</param>

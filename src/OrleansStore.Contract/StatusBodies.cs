@@ -31,7 +31,8 @@ internal sealed record ReasonEntry(string Code, string Detail, bool Blocking);
 /// <param name="BucketCount">How many buckets would lose their majority.</param>
 /// <param name="Buckets">The first 100 of those buckets.</param>
 /// <param name="Obstacles">The reasons against stopping; empty if the datacenter may be stopped.</param>
-internal record StopReport(string Datacenter, int BucketCount, IReadOnlyList<ulong> Buckets, IReadOnlyList<ObstacleEntry> Obstacles);
+/// <param name="Silo">The silo that answers, if a datacenter has added silos. The answer is then only about this silo.</param>
+internal record StopReport(string Datacenter, int BucketCount, IReadOnlyList<ulong> Buckets, IReadOnlyList<ObstacleEntry> Obstacles, string? Silo = null);
 
 /// <summary>The datacenter may be stopped.</summary>
 /// <param name="Status">Always <c>ok-to-stop</c>.</param>
@@ -40,9 +41,10 @@ internal record StopReport(string Datacenter, int BucketCount, IReadOnlyList<ulo
 /// <param name="BucketCount">How many buckets would lose their majority.</param>
 /// <param name="Buckets">The first 100 of those buckets.</param>
 /// <param name="Obstacles">Always empty.</param>
+/// <param name="Silo">The silo that answers, if a datacenter has added silos. The answer is then only about this silo.</param>
 internal sealed record OkToStopAnswer(
-    string Status, string Detail, string Datacenter, int BucketCount, IReadOnlyList<ulong> Buckets, IReadOnlyList<ObstacleEntry> Obstacles)
-    : StopReport(Datacenter, BucketCount, Buckets, Obstacles);
+    string Status, string Detail, string Datacenter, int BucketCount, IReadOnlyList<ulong> Buckets, IReadOnlyList<ObstacleEntry> Obstacles, string? Silo = null)
+    : StopReport(Datacenter, BucketCount, Buckets, Obstacles, Silo);
 
 /// <summary>A reason why a datacenter must not be stopped.</summary>
 /// <param name="Code">A stable code for programs.</param>
@@ -62,6 +64,7 @@ internal sealed record ObstacleEntry(string Code, string? Datacenter, int Bucket
 /// <param name="Reasons">Warnings, and the reasons why it is not ready. Release 0.1 omits this member.</param>
 /// <param name="Keyspaces">The keyspaces other than the default one, if there are any.</param>
 /// <param name="Engine">The engine that hosts its buckets, or null if the application did not name it. Release 0.1 omits this member.</param>
+/// <param name="Silo">The silo that answers, if a datacenter has added silos. The links and the states of the buckets are then its own.</param>
 internal sealed record StatusAnswer(
     string Datacenter,
     string? StoreId,
@@ -72,16 +75,18 @@ internal sealed record StatusAnswer(
     bool? Ready = null,
     IReadOnlyList<ReasonEntry>? Reasons = null,
     [property: JsonPropertyOrder(2)] IReadOnlyList<KeyspaceHealthEntry>? Keyspaces = null,
-    [property: JsonPropertyOrder(4), JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Engine = null);
+    [property: JsonPropertyOrder(4), JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Engine = null,
+    string? Silo = null);
 
 /// <summary>A datacenter of the store.</summary>
 /// <param name="Id">Its number.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Weight">Its relative share of the buckets.</param>
-internal sealed record DatacenterEntry(int Id, string Name, uint Weight);
+/// <param name="Silos">The names of its silos, if any datacenter has added silos.</param>
+internal sealed record DatacenterEntry(int Id, string Name, uint Weight, IReadOnlyList<string>? Silos = null);
 
-/// <summary>A link to another datacenter.</summary>
-/// <param name="Peer">The name of the other datacenter.</param>
+/// <summary>A link to another silo.</summary>
+/// <param name="Peer">The name of the other silo. The founding silo of a datacenter has the datacenter's name.</param>
 /// <param name="State"><c>up</c>, <c>down</c> or <c>refused</c>.</param>
 /// <param name="Reason">Why the link is not up, or null if it is up.</param>
 /// <param name="RoundTripMs">The round-trip time, or null if it was not measured.</param>
@@ -114,7 +119,7 @@ internal sealed record BucketEntry(
 /// <param name="Policy">Its settings as text, such as <c>synchronous=dc1,dc2 default-ttl=30s</c>.</param>
 /// <param name="Led">How many of its buckets this datacenter leads.</param>
 /// <param name="WithoutMajority">How many of its buckets have no majority that this datacenter can reach.</param>
-/// <param name="Unreachable">The datacenters that hold its replicas and cannot be reached.</param>
+/// <param name="Unreachable">The silos that hold its replicas and cannot be reached.</param>
 /// <param name="FollowsCallers">Whether the primary moves to the datacenter that gets most requests.</param>
 internal sealed record KeyspaceHealthEntry(
     string Name,

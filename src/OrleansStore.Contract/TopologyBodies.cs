@@ -6,12 +6,14 @@ namespace OrleansStore.Contract;
 /// <param name="Store">The id of the store.</param>
 /// <param name="Datacenter">The datacenter that answers.</param>
 /// <param name="Endpoints">The addresses.</param>
-internal sealed record EndpointsAnswer(string Store, string Datacenter, IReadOnlyList<EndpointEntry> Endpoints);
+/// <param name="Silo">The silo that answers, if a datacenter has added silos.</param>
+internal sealed record EndpointsAnswer(string Store, string Datacenter, IReadOnlyList<EndpointEntry> Endpoints, string? Silo = null);
 
 /// <summary>The client address of a datacenter.</summary>
 /// <param name="Datacenter">Its name.</param>
 /// <param name="Address">Its URL.</param>
-internal sealed record EndpointEntry(string Datacenter, string Address);
+/// <param name="Silo">The silo that announced it, if a datacenter has added silos.</param>
+internal sealed record EndpointEntry(string Datacenter, string Address, string? Silo = null);
 
 /// <summary>The datacenters of the store, and the progress of the bucket moves.</summary>
 /// <param name="Epoch">The version of the topology.</param>

@@ -8,7 +8,7 @@ namespace OrleansStore.Http;
 /// <summary>Adds the <see cref="HintHeaders"/> to the responses of a client that asks for them.</summary>
 internal static class ClientHints
 {
-    /// <summary>Names the leader of the request's bucket if that is another datacenter, and offers the multiplexed transport.</summary>
+    /// <summary>Names the leader of the request's bucket if that is another silo, and offers the multiplexed transport.</summary>
     public static void AddRoutes(Exchange exchange, BucketId bucket)
     {
         if (!AreWanted(exchange))
@@ -28,7 +28,7 @@ internal static class ClientHints
         }
     }
 
-    /// <summary>Names this datacenter, so that the client can tell which of its addresses reaches a leader.</summary>
+    /// <summary>Names this silo, so that the client can tell which of its addresses reaches a leader.</summary>
     public static void AddDatacenter(Exchange exchange)
     {
         if (AreWanted(exchange) && exchange.Store.FindRoute(default) is { Local: var local })

@@ -39,6 +39,7 @@ internal static class StoreRoutes
         MapAdministration(api);
         MapBuckets(data);
         MapEncryption(api);
+        SiloRoutes.Map(api with { Tag = "silos" });
         DiskRoutes.Map(api with { Tag = "disks" });
         BackupRoutes.Map(api with { Tag = "backups" });
         AccessRoutes.Map(api with { Tag = "access" });
@@ -239,7 +240,7 @@ internal static class StoreRoutes
         open.Get("/health/live", "getLive", HealthHandler.LiveAsync, "Checks that the process answers.").Returns<LiveAnswer>();
         optional.Get("/health/ready", "getReady", new HealthHandler(stopping).ReadyAsync, "Checks whether this datacenter should get requests.")
             .Returns<ReadyAnswer>().Fails(Unavailable);
-        api.Get("/health/ok-to-stop", "getOkToStop", StopHandler.HandleAsync, "Checks whether this datacenter can be stopped or replaced now.")
+        api.Get("/health/ok-to-stop", "getOkToStop", StopHandler.HandleAsync, "Checks whether this silo can be stopped or replaced now.")
             .Returns<OkToStopAnswer>(200, "For each bucket, the other datacenters form a majority that has all committed writes.").Fails(Unavailable);
         monitor.Get("/metrics", "getMetrics", metrics.HandleAsync, "Returns metrics in the Prometheus text format.")
             .Returns(200, "OK.", "text/plain");

@@ -10,6 +10,18 @@ namespace OrleansStore.Cli.Tests;
 public sealed class StatusReportTests
 {
     [Fact]
+    public void Text_NamesTheSiloThatAnswers_AndASilentOne()
+    {
+        var status = new StatusAnswer("dc1", "s", 2, [new(1, "dc1", 1, ["dc1-2", "dc1-3"])], [new("dc1-3", "down", "reset", null, null, 0, 0, 0, 0)], []);
+        EndpointStatus own = new(new("http://a"), status with { Silo = "dc1-2" }, null) { Silos = [new("dc1", "dc1-2", 1, true, [], [], [], [], 0)] };
+
+        var text = string.Join('\n', StatusText.Lines([own], withBuckets: false));
+
+        Assert.Matches("dc1-2 to dc1-3 +down", text);
+        Assert.Matches(@"dc1 \(dc1-3\).*no report", text);
+    }
+
+    [Fact]
     public void Report_HasTheReleasedFormat()
     {
         var status = new StatusAnswer(

@@ -69,7 +69,7 @@ internal sealed class DatacenterCommands : CommandGroup
         Add("remove", "Removes a drained datacenter from the store.", [_name, _wait, _dryRun], RemoveAsync, "ostore datacenter remove dc1 --wait 1h");
         Add(
             "ok-to-stop",
-            "Checks whether a datacenter can be stopped now, or replaced by an empty one.\n"
+            "Checks whether all silos of a datacenter can be stopped now, or replaced by empty ones.\n"
                 + "That is safe if the other datacenters have a majority of every bucket, with all committed writes. "
                 + "Exits with 0 if it is safe, 1 if it is not, and 6 if the datacenter does not respond.",
             [_checked],

@@ -35,7 +35,7 @@ internal static class DatacenterRemoval
             {
                 return await store.RemoveDatacenterAsync(name, options, cancellationToken);
             }
-            catch (StoreException reason) when (reason.Code == ErrorCode.Unsafe && reason.Message.Contains("cannot remove itself", StringComparison.Ordinal))
+            catch (StoreException reason) when (IsSelfRemoval(reason))
             {
                 var hint = $"{name} stays drained. Repeat the command with the address of another datacenter in --endpoints.";
                 throw new FailureException(reason.Code, reason.Message, hint);
@@ -47,5 +47,8 @@ internal static class DatacenterRemoval
         }
     }
 
-    private static bool IsTemporary(StoreException reason) => reason.Code is ErrorCode.Unsafe or ErrorCode.Unavailable or ErrorCode.OutcomeUnknown;
+    public static bool IsSelfRemoval(StoreException reason) =>
+        reason.Code == ErrorCode.Unsafe && reason.Message.Contains("cannot remove itself", StringComparison.Ordinal);
+
+    public static bool IsTemporary(StoreException reason) => reason.Code is ErrorCode.Unsafe or ErrorCode.Unavailable or ErrorCode.OutcomeUnknown;
 }

@@ -57,9 +57,9 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
     /// <exception cref="ArgumentException">The client rejects the endpoints.</exception>
     public HttpStore Connection => _connection ??= Connect(endpoints);
 
-    /// <summary>Creates a client that uses only the given endpoints. The caller disposes of it.</summary>
-    public HttpStore Connect(IEnumerable<Uri> addresses) =>
-        new(Security.Apply(new StoreClientOptions { Endpoints = [.. addresses], LearnsEndpoints = false, Timeout = timeout }), host.Time);
+    /// <summary>Creates a client that uses the given endpoints, and optionally those that the store announces. The caller disposes of it.</summary>
+    public HttpStore Connect(IEnumerable<Uri> addresses, bool learnsEndpoints = false) =>
+        new(Security.Apply(new StoreClientOptions { Endpoints = [.. addresses], LearnsEndpoints = learnsEndpoints, Timeout = timeout }), host.Time);
 
     /// <summary>Makes <see cref="Connection"/> send its requests through a handler, which it then owns. Call it before the first use.</summary>
     public void ConnectThrough(HttpMessageHandler handler) => _connection = new(

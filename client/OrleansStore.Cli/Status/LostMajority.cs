@@ -18,14 +18,15 @@ internal static class LostMajority
 
         // One isolated datacenter proves nothing if another one still reaches a majority.
         return answers.Count > 0 && answers.All(IsWithoutMajority)
-            ? string.Join("; ", answers.Select(status => $"{status.Datacenter} cannot reach {string.Join(", ", LostOf(status))}"))
+            ? string.Join("; ", answers.Select(status => $"{status.Name()} cannot reach {string.Join(", ", LostOf(status))}"))
             : null;
     }
 
     private static bool IsWithoutMajority(StatusAnswer status)
     {
         var replicas = Math.Min(status.Datacenters.Count, MaxReplicas);
-        return replicas - LostOf(status).Count() < (replicas / 2) + 1;
+        var lost = status.Datacenters.Count(datacenter => !datacenter.SiloNames().Except(LostOf(status)).Any());
+        return replicas - lost < (replicas / 2) + 1;
     }
 
     private static IEnumerable<string> LostOf(StatusAnswer status) => status.Links.Where(link => link.State != "up").Select(link => link.Peer);

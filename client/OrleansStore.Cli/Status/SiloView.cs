@@ -16,9 +16,13 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
 
     public TablesEntry? Tables { get; init; }
 
-    public string Name => Silo is null || Silo == Datacenter ? Datacenter : $"{Datacenter} ({Silo})";
+    public bool HasReported { get; init; } = true;
 
-    /// <summary>Merges the reports of all endpoints. Every datacenter of the topology gets at least one entry.</summary>
+    public string Name => NameOf(Datacenter, Silo);
+
+    public static string NameOf(string datacenter, string? silo) => silo is null || silo == datacenter ? datacenter : $"{datacenter} ({silo})";
+
+    /// <summary>Merges the reports of all endpoints. Every silo of the topology gets at least one entry.</summary>
     public static List<SiloView> Collect(IReadOnlyList<EndpointStatus> endpoints) =>
     [
         .. endpoints.Where(static each => each.Status is not null).GroupBy(static each => each.Status!.StoreId).SelectMany(static store =>
@@ -28,10 +32,9 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
                 .Select(static silo =>
                     new SiloView(silo.Datacenter, silo.Silo, silo.Reasons, silo.Protection) { Workers = silo.Workers ?? [], Tables = silo.Tables })
                 .ToList();
-            var silent = store.MaxBy(static each => each.Status!.Epoch)!.Status!.Datacenters.Select(static each => each.Name)
-                .Except(reported.Select(static silo => silo.Datacenter));
-            return reported.Concat(silent.Select(static name => new SiloView(name, null, [], null)))
-                .OrderBy(static silo => silo.Datacenter, StringComparer.Ordinal);
+            var silent = store.MaxBy(static each => each.Status!.Epoch)!.Status!.Datacenters.SelectMany(datacenter =>
+                FindSilent(datacenter, reported).Select(silo => new SiloView(datacenter.Name, silo, [], null) { HasReported = false }));
+            return reported.Concat(silent).OrderBy(static silo => silo.Datacenter, StringComparer.Ordinal);
         }),
     ];
 
@@ -40,10 +43,10 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
         var table = new TextTable("datacenter", "encryption", "backups", "access", "clients", "certificates until", "release", "memory");
         foreach (var view in silos)
         {
-            var (name, silo, own) = (view.Name, view.Silo, view.Protection);
+            var (name, own) = (view.Name, view.Protection);
             if (own is null)
             {
-                table.Add(name, "?", "?", "?", "?", "?", "?", silo is null ? "no report" : "not reported by release 0.3");
+                table.Add(name, "?", "?", "?", "?", "?", "?", view.HasReported ? "not reported by release 0.3" : "no report");
                 continue;
             }
 
@@ -62,4 +65,10 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
 
         return table;
     }
+
+    // Processes that share a database are one silo of the topology, and report under names of their own.
+    private static IEnumerable<string?> FindSilent(DatacenterEntry datacenter, List<SiloView> reported) =>
+        datacenter.Silos is { Count: > 1 } names ? names.Except(reported.Select(static silo => silo.Silo))
+        : reported.Exists(silo => silo.Datacenter == datacenter.Name) ? []
+        : [null];
 }

@@ -44,7 +44,8 @@ internal static class StatusReport
             each.Trouble())),
         withBuckets
             ? status.Buckets.Select(static each => new BucketView(each.Id, each.Primary, each.Leader, each.Term, each.Commit, each.Applied, each.State))
-            : null);
+            : null,
+        status.Silo);
 }
 
 // The output has fewer members than the answers of the HTTP API, and scripts depend on its format.
@@ -61,7 +62,8 @@ internal sealed record DatacenterView(
     Dictionary<string, int> Replicas,
     IEnumerable<LinkView> Links,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IEnumerable<KeyspaceView>? Keyspaces,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IEnumerable<BucketView>? Buckets);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IEnumerable<BucketView>? Buckets,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Silo);
 
 internal sealed record FailureView(string Endpoint, string? Problem);
 

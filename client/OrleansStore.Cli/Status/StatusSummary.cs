@@ -5,11 +5,18 @@ namespace OrleansStore.Cli.Status;
 /// <summary>The figures and descriptions that <c>ostore status</c> derives from the status of a datacenter.</summary>
 internal static class StatusSummary
 {
-    /// <summary>Returns how many buckets the datacenter leads.</summary>
+    /// <summary>Returns the name of the silo whose view the status is.</summary>
+    public static string Name(this StatusAnswer status) => status.Silo ?? status.Datacenter;
+
+    /// <summary>Returns the names of the silos of a datacenter.</summary>
+    public static IReadOnlyList<string> SiloNames(this DatacenterEntry datacenter) => datacenter.Silos ?? [datacenter.Name];
+
+    /// <summary>Returns how many buckets the silo leads.</summary>
     public static int LedCount(this StatusAnswer status) => status.Buckets.Count(static bucket => bucket.State == "leader");
 
-    /// <summary>Returns how many buckets the datacenter should lead.</summary>
-    public static int PrimaryCount(this StatusAnswer status) => status.Buckets.Count(bucket => bucket.Primary == status.Datacenter);
+    /// <summary>Returns how many buckets the silo should lead.</summary>
+    public static int PrimaryCount(this StatusAnswer status) =>
+        status.Buckets.Count(bucket => bucket.Primary == status.Datacenter && (status.Silo is null || bucket.State != "absent"));
 
     /// <summary>Returns the number of the datacenter's replicas in each state, ordered by state.</summary>
     public static Dictionary<string, int> States(this StatusAnswer status) =>

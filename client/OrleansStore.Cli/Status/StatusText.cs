@@ -23,7 +23,7 @@ internal static class StatusText
 
         // The datacenter with the latest topology comes first, so its settings of a keyspace are the ones shown.
         var keyspaces = known.OrderByDescending(status => status.Epoch)
-            .SelectMany(status => (status.Keyspaces ?? []).Select(view => (status.Datacenter, View: view))).ToList();
+            .SelectMany(status => (status.Keyspaces ?? []).Select(view => (Datacenter: status.Name(), View: view))).ToList();
         foreach (var same in keyspaces.Where(each => each.View.Trouble() is not null)
             .GroupBy(each => (each.View.Name, Trouble: each.View.Trouble()), each => each.Datacenter))
         {
@@ -54,15 +54,15 @@ internal static class StatusText
 
     /// <summary>Returns a one-line summary, for <c>--watch</c> without a terminal.</summary>
     public static string Line(IReadOnlyList<EndpointStatus> endpoints) => string.Join("; ", endpoints.Select(endpoint => endpoint.Status is { } status
-        ? $"{status.Datacenter} leads {status.LedCount()} of {status.Buckets.Count}, "
+        ? $"{status.Name()} leads {status.LedCount()} of {status.Buckets.Count}, "
             + $"links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready == false ? ", not ready" : "")}"
         : $"{endpoint.Origin} {endpoint.Problem}"));
 
     private static IEnumerable<string> Reasons(List<StatusAnswer> known, List<SiloView> silos)
     {
-        var unreported = known.Where(status => !silos.Exists(silo => silo.Datacenter == status.Datacenter && silo.Silo is not null));
-        return silos.SelectMany(silo => silo.Reasons.Select(reason => Describe(silo.Datacenter, reason)))
-            .Concat(unreported.SelectMany(status => (status.Reasons ?? []).Select(reason => Describe(status.Datacenter, reason))))
+        var unreported = known.Where(status => !silos.Exists(silo => silo.Datacenter == status.Datacenter && silo.HasReported));
+        return silos.SelectMany(silo => silo.Reasons.Select(reason => Describe(silo.Name, reason)))
+            .Concat(unreported.SelectMany(status => (status.Reasons ?? []).Select(reason => Describe(status.Name(), reason))))
             .Distinct();
 
         // Every datacenter reports the same differences, so they are shown once.
@@ -79,7 +79,7 @@ internal static class StatusText
             if (endpoint.Status is { } status)
             {
                 table.Add(
-                    status.Datacenter,
+                    SiloView.NameOf(status.Datacenter, status.Silo),
                     endpoint.Origin,
                     $"{status.Epoch}",
                     $"{status.Buckets.Count}",
@@ -119,7 +119,7 @@ internal static class StatusText
             foreach (var link in status.Links)
             {
                 table.Add(
-                    $"{status.Datacenter} to {link.Peer}", link.State, $"{link.RoundTripMs:F2}", $"{link.SkewMs:F2}", $"{link.QueuedBytes}", link.Reason ?? "");
+                    $"{status.Name()} to {link.Peer}", link.State, $"{link.RoundTripMs:F2}", $"{link.SkewMs:F2}", $"{link.QueuedBytes}", link.Reason ?? "");
             }
         }
 
@@ -129,7 +129,7 @@ internal static class StatusText
     // Each datacenter that responded gets a column with the state and the applied index of its replica.
     private static TextTable Buckets(IReadOnlyList<StatusAnswer> known)
     {
-        var table = new TextTable(["bucket", "primary", "leader", "#term", "#commit", .. known.Select(status => status.Datacenter)]);
+        var table = new TextTable(["bucket", "primary", "leader", "#term", "#commit", .. known.Select(status => status.Name())]);
         var views = known.Select(status => status.Buckets.ToDictionary(bucket => bucket.Id)).ToList();
         foreach (var id in views.SelectMany(view => view.Keys).Distinct().Order())
         {

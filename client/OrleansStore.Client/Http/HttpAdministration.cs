@@ -37,7 +37,11 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         Request.GetTopology get => get.Return<T>(_storeWide.RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology"), get.Timeout, cancellationToken)),
         Request.ChangeDatacenter change =>
             change.Return<T>(_storeWide.RunAsync(TopologyCall.Change(change.Name, change.Action, change.Options), change.Options?.Timeout, cancellationToken)),
-        Request.RemoveDatacenter remove => remove.Return<T>(RemoveDatacenterAsync(remove, CreateRemoval(remove), cancellationToken)),
+        Request.RemoveDatacenter remove =>
+            remove.Return<T>(ChangeMemberAsync(() => TopologyCall.Change(remove.Name, "remove", remove.Options), remove.Options?.Timeout, cancellationToken)),
+        Request.ListSilos silos => silos.Return<T>(_storeWide.RunAsync(SiloCalls.List(), (TimeSpan?)null, cancellationToken)),
+        Request.ChangeSilo silo => silo.Return<T>(ChangeMemberAsync(() => SiloCalls.Change(silo.Name, silo.Action, silo.IsDryRun), null, cancellationToken)),
+        Request.AdviseSiloStop stop => stop.Return<T>(_storeWide.RunAsync(SiloCalls.AdviseStop(stop.Name), (TimeSpan?)null, cancellationToken)),
         Request.CheckStop check => check.Return<T>(CheckStopAsync(check, cancellationToken)),
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };
@@ -54,24 +58,30 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         return lowest;
     }
 
-    private TopologyCall CreateRemoval(Request.RemoveDatacenter remove)
+    private ValueTask<T> ChangeMemberAsync<T>(Func<MembershipCall<T>> create, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var call = TopologyCall.Change(remove.Name, "remove", remove.Options);
-        call.EndpointCount = environment.Endpoints.Current.All.DistinctBy(static endpoint => endpoint.Location).Count();
-        return call;
-    }
+        // The first call is created here, so that an invalid argument throws at once.
+        return RunAsync(Create());
 
-    private async ValueTask<StoreTopology> RemoveDatacenterAsync(Request.RemoveDatacenter remove, TopologyCall first, CancellationToken cancellationToken)
-    {
-        try
+        MembershipCall<T> Create()
         {
-            return await _storeWide.RunAsync(first, remove.Options?.Timeout, cancellationToken).ConfigureAwait(false);
+            var call = create();
+            call.EndpointCount = environment.Endpoints.Current.All.DistinctBy(static endpoint => endpoint.Location).Count();
+            return call;
         }
-        catch (StoreException) when (first.LacksOtherEndpoint && environment.Endpoints.Discovery is { } discovery)
+
+        async ValueTask<T> RunAsync(MembershipCall<T> first)
         {
-            // A new client is still searching for the other datacenters.
-            await discovery.Searching.WaitAsync(cancellationToken).ConfigureAwait(false);
-            return await _storeWide.RunAsync(CreateRemoval(remove), remove.Options?.Timeout, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return await _storeWide.RunAsync(first, timeout, cancellationToken).ConfigureAwait(false);
+            }
+            catch (StoreException) when (first.LacksOtherEndpoint && environment.Endpoints.Discovery is { } discovery)
+            {
+                // A new client is still searching for the other members.
+                await discovery.Searching.WaitAsync(cancellationToken).ConfigureAwait(false);
+                return await _storeWide.RunAsync(Create(), timeout, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 

@@ -96,6 +96,12 @@ internal static class Request
 
     public sealed record AdministerEncryption(bool Rotates) : UnaryRequest<Contract.EncryptionAnswer>;
 
+    public sealed record ListSilos : UnaryRequest<Contract.SiloTopologyAnswer>;
+
+    public sealed record ChangeSilo(string Name, string Action, bool IsDryRun) : UnaryRequest<Contract.SiloTopologyAnswer>;
+
+    public sealed record AdviseSiloStop(string Name) : UnaryRequest<Contract.SiloStopAnswer>;
+
     public sealed record ListDisks : UnaryRequest<Contract.DisksAnswer>;
 
     public sealed record ChangeDisk(string Id, string Action) : UnaryRequest<Contract.DiskEntry>;

@@ -10,8 +10,8 @@ internal static class EndpointsHandler
     public static async Task ReadAsync(Exchange exchange)
     {
         exchange.ReadQuery();
-        var (store, datacenter, endpoints) = await exchange.ExecuteAsync(new EndpointsRequest(), isWrite: false);
-        await Reply.JsonAsync(exchange, new EndpointsAnswer(
-            store.ToString(), datacenter, [.. endpoints.Select(static each => new EndpointEntry(each.Datacenter, each.Address))]));
+        var known = await exchange.ExecuteAsync(new EndpointsRequest(), isWrite: false);
+        var entries = known.Datacenters.Select(static each => new EndpointEntry(each.Datacenter, each.Address, each.Silo));
+        await Reply.JsonAsync(exchange, new EndpointsAnswer(known.StoreId.ToString(), known.Datacenter, [.. entries], known.Silo));
     }
 }

@@ -32,13 +32,22 @@ internal static class StatusHandler
         status.Datacenter,
         status.StoreId == StoreId.None ? null : status.StoreId.ToString(),
         status.Epoch.Value,
-        [.. status.Datacenters.Select(static datacenter => new DatacenterEntry(datacenter.Id.Value, datacenter.Name, datacenter.Weight))],
-        [.. status.Links.Select(link => ToEntry(link, status.Datacenters.FirstOrDefault(each => each.Id == link.Peer)?.Name ?? link.Peer.ToString()))],
+        [.. status.Datacenters.Select(datacenter => ToEntry(datacenter, status))],
+        [.. status.Links.Select(link => ToEntry(link, NameOf(link.Peer, status)))],
         [.. status.Buckets.Select(ToEntry)],
         status.Readiness.IsReady,
         HealthHandler.ReasonsOf(status.Readiness),
         status.Keyspaces.IsEmpty ? null : [.. status.Keyspaces.Select(ToEntry)],
-        engine);
+        engine,
+        status.Silo);
+
+    private static DatacenterEntry ToEntry(DatacenterStatus datacenter, StoreStatus status) => new(
+        datacenter.Id.Value, datacenter.Name, datacenter.Weight,
+        status.Silo is null ? null : [.. status.Silos.Where(silo => silo.Datacenter == datacenter.Id).Select(static silo => silo.Name)]);
+
+    // A service that an application implemented reports only datacenters.
+    private static string NameOf(DatacenterId peer, StoreStatus status) =>
+        status.Silos.FirstOrDefault(each => each.Id == peer).Name ?? status.Datacenters.FirstOrDefault(each => each.Id == peer)?.Name ?? peer.ToString();
 
     private static LinkEntry ToEntry(LinkStatus link, string peer) => new(
         peer, NameOf(link.State), link.Reason, Milliseconds(link.RoundTrip), Milliseconds(link.Skew), link.QueuedBytes, link.Refused,

@@ -41,7 +41,7 @@ internal static class TopologyHandler
     public static async Task ChangeAsync(Exchange exchange)
     {
         var change = ReadChange(exchange);
-        ProblemException.ThrowIfAny(await RefuseUnusedInputAsync(exchange));
+        ProblemException.ThrowIfAny(await RefuseUnusedInputAsync(exchange, "datacenter", "weight=2"));
         var status = await exchange.AdministerAsync(new ChangeDatacenterRequest(change));
         if (!change.IsDryRun)
         {
@@ -52,17 +52,17 @@ internal static class TopologyHandler
     }
 
     /// <summary>Refuses a body or a condition, which a change would otherwise ignore. An empty JSON object counts as no body.</summary>
-    private static async ValueTask<Problem?> RefuseUnusedInputAsync(Exchange exchange)
+    public static async ValueTask<Problem?> RefuseUnusedInputAsync(Exchange exchange, string subject, string example)
     {
         if (exchange.Headers.IfMatch.Count > 0 || exchange.Headers.IfNoneMatch.Count > 0)
         {
-            return Problem.BadRequest("A change of a datacenter takes neither If-Match nor If-None-Match. Nothing was changed.");
+            return Problem.BadRequest($"A change of a {subject} takes neither If-Match nor If-None-Match. Nothing was changed.");
         }
 
         var body = await BodyReader.ReadAsync(exchange, MaxBodyBytes);
         return body.Problem ?? (Encoding.UTF8.GetString(body.Bytes).Trim() is "" or "{}"
             ? null
-            : Problem.BadRequest("A change of a datacenter takes no body. Pass its arguments in the query, as in ?weight=2. Nothing was changed."));
+            : Problem.BadRequest($"A change of a {subject} takes no body. Pass its arguments in the query, as in ?{example}. Nothing was changed."));
     }
 
     private static DatacenterChange ReadChange(Exchange exchange)

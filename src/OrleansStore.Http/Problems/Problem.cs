@@ -54,5 +54,5 @@ internal sealed record Problem(ProblemType Type, string Detail)
     public ProblemAnswer ToAnswer(string requestId) => new(
         Type.Uri, Type.Title, Type.Status, Detail, Type.Code, requestId,
         Oldest is { } revision ? JsonValue.Create(revision.Value) : JsonValue.Create(OldestTime?.ToString()),
-        Count, Pointer, FailedGuard, Holder, Reasons, Stop?.Datacenter, Stop?.BucketCount, Stop?.Buckets, Stop?.Obstacles);
+        Count, Pointer, FailedGuard, Holder, Reasons, Stop?.Datacenter, Stop?.BucketCount, Stop?.Buckets, Stop?.Obstacles, Stop?.Silo);
 }

@@ -16,6 +16,9 @@ public sealed record StopAdvice(int BucketCount, ImmutableArray<BucketId> Bucket
     /// <summary>Whether it may be stopped.</summary>
     public bool IsSafe => Obstacles.IsEmpty;
 
+    /// <summary>The silo that the advice is about; null if it is about the whole datacenter.</summary>
+    internal string? Silo { get; init; }
+
     /// <summary>Creates the advice for the case that safety cannot be determined.</summary>
     /// <param name="reason">The reason, as a sentence.</param>
     public static StopAdvice Unknown(string reason) => new(0, [], [new StopObstacle(StopObstacle.Unknown, null, 0, reason)]);

@@ -1,9 +1,10 @@
 using System.Text;
+using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Service.Fronts;
 
-/// <summary>The addresses at which the datacenters serve one keyspace over one protocol.</summary>
+/// <summary>The addresses at which the silos serve one keyspace over one protocol.</summary>
 /// <remarks>They are system records of the default keyspace, so announcing an address does not create the front's keyspace or change its revision.</remarks>
 /// <param name="store">The service of the default keyspace; not owned.</param>
 /// <param name="protocol">The protocol, in lower case.</param>
@@ -12,14 +13,15 @@ internal sealed class FrontAddresses(IStoreService store, string protocol, strin
 {
     private static readonly TimeSpan AnnounceTimeout = TimeSpan.FromSeconds(5);
 
-    // The name of the datacenter follows it.
+    // The name of the silo follows it.
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes($"A{{fronts}}{protocol}/{keyspace}/");
 
-    /// <summary>Publishes the address of this datacenter, unless the store already has it.</summary>
+    /// <summary>Publishes the address of this silo, unless the store already has it.</summary>
     /// <returns>False if it could not be stored now.</returns>
     public async ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken)
     {
-        var key = new StoreKey(NamespaceId.System, (byte[])[.. _prefix, .. Encoding.UTF8.GetBytes(store.Datacenter)]);
+        var silo = (store as StoreRouter)?.DefaultKeyspace.Routes.Silo ?? store.Datacenter;
+        var key = new StoreKey(NamespaceId.System, (byte[])[.. _prefix, .. Encoding.UTF8.GetBytes(silo)]);
 
         // Clients of etcd need the port even if it is the default of the scheme.
         var value = Encoding.UTF8.GetBytes(address.GetComponents(UriComponents.Scheme | UriComponents.HostAndPort, UriFormat.UriEscaped));
@@ -38,7 +40,7 @@ internal sealed class FrontAddresses(IStoreService store, string protocol, strin
         }
     }
 
-    /// <summary>Returns the addresses by the name of the datacenter, from the nearest replica. The principal must be the store's own.</summary>
+    /// <summary>Returns the addresses by the name of the silo, from the nearest replica. The principal must be the store's own.</summary>
     /// <exception cref="StoreException">No replica responded; transient.</exception>
     public async ValueTask<Dictionary<string, string>> ListAsync(RequestContext context, CancellationToken cancellationToken)
     {

@@ -46,8 +46,9 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     /// <summary>Whether this datacenter is cut off from the leader of an opened keyspace. It sends a read only if it has no links to a majority.</summary>
     public static async ValueTask<bool> LacksLeaderAsync(IStoreService opened, RequestContext context, CancellationToken cancellationToken)
     {
-        var links = ((StoreRouter)opened).DefaultKeyspace.Status.Links();
-        return 2 * links.Count(static link => link.State != LinkState.Up) > links.Length
+        var router = ((StoreRouter)opened).DefaultKeyspace;
+        var (map, bucket) = (router.Map, new BucketId(0) { Keyspace = router.Map.Keyspace });
+        return map.Contains(bucket) && !router.Environment.ReachesMajority(map, bucket)
             && await ReadRevisionAsync(opened, ReadConsistency.Linearizable, context with { Timeout = LeaderTimeout }, cancellationToken) == Revision.None;
     }
 
@@ -101,10 +102,16 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
         return new FrontStatus(
             status.StoreId,
             status.Buckets[0],
-            [.. status.Datacenters.Select(datacenter => new FrontMember(datacenter.Id, datacenter.Name, addresses.GetValueOrDefault(datacenter.Name)))])
+            [.. status.Datacenters.Select(datacenter => new FrontMember(datacenter.Id, datacenter.Name, AddressOf(datacenter.Id)))])
         {
             Links = status.Links,
         };
+
+        // A member is a datacenter. Its address is that of this silo, or else of one that is reachable.
+        string? AddressOf(DatacenterId datacenter) => status.Silos.Where(silo => silo.Datacenter == datacenter)
+            .OrderBy(silo => (silo.Name != status.Silo, status.Links.Any(link => link.Peer == silo.Id && link.State != LinkState.Up)))
+            .Select(silo => addresses.GetValueOrDefault(silo.Name))
+            .FirstOrDefault(static address => address is not null);
     }
 
     /// <summary>As <see cref="GetStatusAsync"/>, for a protocol that shows its leader and members to callers without any right.</summary>

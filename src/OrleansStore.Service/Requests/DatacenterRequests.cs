@@ -17,15 +17,15 @@ internal sealed class StatusRequest : StoreRequest<StoreStatus>
         router.Reporter.GetStatusAsync();
 }
 
-/// <summary>Returns whether this datacenter may be stopped now.</summary>
+/// <summary>Returns whether this silo may be stopped now.</summary>
 internal sealed class StopAdviceRequest : StoreRequest<StopAdvice>
 {
     public override string OperationName => "ok-to-stop";
 
     public override void RequireAccess(AccessCheck access) => access.Monitor();
 
-    public override ValueTask<StopAdvice> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.Status.AdviseStopAsync();
+    public override async ValueTask<StopAdvice> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
+        await router.Status.AdviseStopAsync() with { Silo = router.Routes.Silo };
 }
 
 /// <summary>Returns the running releases and the feature level of the data.</summary>

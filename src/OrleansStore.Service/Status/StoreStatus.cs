@@ -24,4 +24,10 @@ public sealed record StoreStatus(
 
     /// <summary>The keyspaces besides the default one.</summary>
     public ImmutableArray<KeyspaceHealth> Keyspaces { get; init; } = [];
+
+    /// <summary>The silo that answers; null if no datacenter has further silos.</summary>
+    internal string? Silo { get; init; }
+
+    /// <summary>The silos of all datacenters, which are the peers of the links.</summary>
+    internal ImmutableArray<(SiloId Id, DatacenterId Datacenter, string Name)> Silos { get; init; } = [];
 }

@@ -5,6 +5,7 @@ using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Embedded.Tests.Access;
@@ -36,8 +37,8 @@ public sealed class RightsMatrixTests : IDisposable
         ("owner admin", "BreakLock"),
         (Lease, "GrantLease KeepLease KeepLeases GetLease RevokeLease ListLeases"),
         (Lease, "GrantLocalLease"),
-        (Monitor, "Status StopAdvice Version Topology ListKeyspaces KeyspaceUsage BucketStatus EncryptionStatus"),
-        (Operate, "FinalizeUpgrade ChangeDatacenter PutKeyspace DeleteKeyspace AdvanceRevisions BucketSnapshot BucketTransfer RotateDataKey"),
+        (Monitor, "Status StopAdvice Version Topology ListKeyspaces KeyspaceUsage BucketStatus EncryptionStatus SiloTopology SiloStopAdvice"),
+        (Operate, "FinalizeUpgrade ChangeDatacenter ChangeSilo PutKeyspace DeleteKeyspace AdvanceRevisions BucketSnapshot BucketTransfer RotateDataKey"),
         (Admin, "ListUsers GetUser PutUser ChangeUserRoles DeleteUser ListRoles GetRole PutRole GrantRights RevokeRights DeleteRole"),
         (Admin, "ListCredentials GetCredential CreateCredential DeleteCredential GetAccessMode SetAccessMode AccessStatus"),
         ("backup admin", "ListFrontRecords"),
@@ -51,6 +52,7 @@ public sealed class RightsMatrixTests : IDisposable
     private static readonly object[] Arguments =
     [
         KeyRange.Of(NamespaceId.Default, Key.Bytes), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
+        new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
         Key, Token, "unused", 1, 1U, 1UL, false, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
         RequestId.ForKey("id"), Transaction.Of(Operation.Put(Key, default)), new ScanRequest(NamespaceId.Default, Key.Bytes), AccessMode.On,
         new PrefixDeletion(NamespaceId.Default, Key.Bytes), new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), Key.Bytes, new AccessRole("unused"),

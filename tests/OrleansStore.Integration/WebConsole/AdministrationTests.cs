@@ -198,4 +198,20 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await Expect(tab.Main).ToContainTextAsync("87.5 %");
         Assert.Equal(360, await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
     }
+
+    [BrowserFact]
+    public async Task Datacenters_ShowSilosAndWhyAMoveWaits_AlsoOnAPhone()
+    {
+        await using var tab = await console.OpenAsync("datacenters");
+        await tab.Page.SetViewportSizeAsync(360, 740);
+        var answer = JsonNode.Parse((await console.SendAsync("GET", "/v1/topology/silos")).Body)!;
+        var added = answer["silos"]![0]!.DeepClone();
+        (added["name"], added["state"], added["reachable"], added["waitsFor"]) = ("dc1-2", "draining", false, "<b>No silo has free space.");
+        answer["silos"]!.AsArray().Add(added);
+        await tab.Page.RouteAsync("**/v1/topology/silos", route => route.FulfillAsync(new() { ContentType = "application/json", Body = $"{answer}" }));
+
+        await Expect(tab.Main).ToContainTextAsync("<b>No silo has free space.");
+        await Expect(tab.Main).ToContainTextAsync("Declare lost");
+        Assert.Equal(360, await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
+    }
 }

@@ -6,6 +6,7 @@ using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Access;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Tests.Routing;
 
@@ -27,6 +28,7 @@ public sealed class PipelineTests
         new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), ReadOnlyMemory<byte>.Empty, new KeyspaceWish("orders"),
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"), new OrderedTransaction([OrderedStep.Put(Key, default)]),
         KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
+        new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
         new LocalLease(TimeSpan.FromSeconds(30)),
     ];
 

@@ -3,7 +3,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>Discovers datacenters that are not configured, by fetching their addresses from the store while there are requests.</summary>
+/// <summary>Discovers silos that are not configured, by fetching their addresses from the store while there are requests.</summary>
 /// <remarks>
 /// An address is used only after the expected datacenter of the same store has responded there. Behind a proxy or in a container, it may lead nowhere or to
 /// another server. If a configured endpoint uses HTTPS, only HTTPS addresses are accepted. Loopback addresses are accepted only if one is configured. These
@@ -47,7 +47,7 @@ internal sealed class EndpointDiscovery(
 
     private async Task SearchAsync()
     {
-        // The datacenters that a configured address already reaches, under any host name.
+        // The silos that a configured address already reaches, under any host name.
         var reached = new HashSet<string>(StringComparer.Ordinal);
         EndpointsAnswer? known = null;
         foreach (var address in given.Concat(_learnt))
@@ -55,7 +55,7 @@ internal sealed class EndpointDiscovery(
             if ((known is null || given.Contains(address)) && await FetchAsync(address).ConfigureAwait(false) is { } answer)
             {
                 known ??= answer;
-                _ = given.Contains(address) && reached.Add(answer.Datacenter);
+                _ = given.Contains(address) && reached.Add(answer.Silo ?? answer.Datacenter);
             }
         }
 
@@ -65,9 +65,10 @@ internal sealed class EndpointDiscovery(
         }
 
         var found = ImmutableArray.CreateBuilder<Uri>();
-        foreach (var (datacenter, text) in known.Endpoints.Take(MaxLearnt))
+        foreach (var (datacenter, text, silo) in known.Endpoints.Take(MaxLearnt))
         {
-            if (!reached.Contains(datacenter) && Uri.TryCreate(text, UriKind.Absolute, out var address) && IsAcceptable(address) && !given.Contains(address)
+            if (!reached.Contains(silo ?? datacenter)
+                && Uri.TryCreate(text, UriKind.Absolute, out var address) && IsAcceptable(address) && !given.Contains(address)
                 && (_learnt.Contains(address)
                     || (await FetchAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter)))
             {

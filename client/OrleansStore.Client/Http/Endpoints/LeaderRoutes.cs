@@ -4,8 +4,8 @@ using System.Numerics;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>Finds the endpoint that leads the bucket of a key, so that a request needs no hop between datacenters. Safe for concurrent use.</summary>
-/// <remarks>A response names the leader only if it is another datacenter. A wrong entry therefore costs one hop, and that response corrects it.</remarks>
+/// <summary>Finds the endpoint that leads the bucket of a key, so that a request needs no hop between silos. Safe for concurrent use.</summary>
+/// <remarks>A response names the leader only if it is another silo. A wrong entry therefore costs one hop, and that response corrects it.</remarks>
 internal sealed class LeaderRoutes(EndpointDistances distances)
 {
     /// <summary>The forwarded requests after which the endpoints are measured. A program that makes only a few is not worth the probes.</summary>
@@ -13,7 +13,7 @@ internal sealed class LeaderRoutes(EndpointDistances distances)
 
     private const int MaxBuckets = 1 << 16;
 
-    // For each keyspace, the datacenter that leads each bucket; 0 if it is unknown. A lost update costs a hop.
+    // For each keyspace, the silo that leads each bucket; 0 if it is unknown. A lost update costs a hop.
     private readonly ConcurrentDictionary<string, ushort[]> _leaders = new(StringComparer.Ordinal);
     private long _hints;
 

@@ -1,28 +1,14 @@
 using System.Globalization;
 using System.Net;
-using OrleansStore.Client.Http.Answers;
-using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Retries;
 using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads or changes the topology. These requests are idempotent.</summary>
 internal sealed class TopologyCall(HttpMethod method, string target)
-    : AdministrativeCall<StoreTopology>(new("topology", method, target) { Statuses = [HttpStatusCode.OK, HttpStatusCode.Accepted] }, Read)
+    : MembershipCall<StoreTopology>(new("topology", method, target) { Statuses = [HttpStatusCode.OK, HttpStatusCode.Accepted] }, Read)
 {
-    // After a datacenter has refused to remove itself, the other endpoints are preferred for this long.
-    private static readonly TimeSpan SelfRemovalPause = TimeSpan.FromSeconds(5);
-
-    private readonly HashSet<Uri> _leaving = [];
     private readonly bool _isChange = method == HttpMethod.Post;
-    private Uri? _lastEndpoint;
-
-    /// <summary>How many endpoints the call can use. It fails once all of them have turned out to be the datacenter that is to be removed.</summary>
-    public int EndpointCount { get; set; } = 1;
-
-    /// <summary>Whether every endpoint has refused to remove itself.</summary>
-    public bool LacksOtherEndpoint => _leaving.Count >= EndpointCount;
 
     public static TopologyCall Change(string name, string action, TopologyChangeOptions? options)
     {
@@ -38,12 +24,6 @@ internal sealed class TopologyCall(HttpMethod method, string target)
         return new(HttpMethod.Post, $"/v1/datacenters/{Uri.EscapeDataString(name)}/{action}?{query}".TrimEnd('?'));
     }
 
-    public override HttpRequestMessage CreateMessage(Endpoint endpoint)
-    {
-        _lastEndpoint = endpoint.Location;
-        return base.CreateMessage(endpoint);
-    }
-
     public override StoreTopology GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
         fault.Code == ErrorCode.NotFound
             ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this. Upgrade it first.", innerException: fault)
@@ -51,21 +31,6 @@ internal sealed class TopologyCall(HttpMethod method, string target)
             ? new StoreException(
                 ErrorCode.OutcomeUnknown, "No datacenter answered in time. The change may still take effect. It is safe to retry.", isTransient: true, fault)
         : fault);
-
-    protected override Attempt<StoreTopology>? JudgeSpecially(Problem problem)
-    {
-        // Released stores mark this refusal only by its text.
-        if (problem.Code != ErrorCode.Unsafe || !problem.Detail.Contains("cannot remove itself", StringComparison.Ordinal))
-        {
-            return null;
-        }
-
-        _leaving.Add(_lastEndpoint!);
-        var unanswered = new StoreException(ErrorCode.Unavailable, $"{problem.Detail} No other endpoint has answered.", isTransient: true);
-        return LacksOtherEndpoint
-            ? Attempt<StoreTopology>.Refused(new StoreException(ErrorCode.Unsafe, $"{problem.Detail} All known endpoints lead to it."))
-            : Attempt<StoreTopology>.NotServed(Blame.None, unanswered, SelfRemovalPause);
-    }
 
     private static StoreTopology Read(HttpStatusCode status, ReadOnlySpan<byte> body)
     {

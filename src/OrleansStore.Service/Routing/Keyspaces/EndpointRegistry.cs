@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Reads;
@@ -8,13 +9,13 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
-/// <summary>Stores and lists the client addresses of the datacenters. Safe for concurrent use.</summary>
-/// <remarks>Each datacenter has one record, and all are in one bucket. A record remains when its datacenter stops.</remarks>
+/// <summary>Stores and lists the client addresses of the silos. Safe for concurrent use.</summary>
+/// <remarks>Each silo has one record, and all are in one bucket. A record remains when its silo stops.</remarks>
 internal sealed class EndpointRegistry(RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, BucketWriter writer)
 {
     private static readonly TimeSpan AnnounceTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The key prefix of the addresses. The name of the datacenter follows it.</summary>
+    /// <summary>The key prefix of the addresses. The name of the silo follows it.</summary>
     public static readonly byte[] KeyPrefix = [.. "A{endpoints}"u8];
 
     public async ValueTask<StoreEndpoints> ListAsync(RequestContext context, CancellationToken cancellationToken)
@@ -28,18 +29,25 @@ internal sealed class EndpointRegistry(RouterEnvironment environment, KeyspaceRo
             throw new StoreException(ErrorCode.Unavailable, "No replica of the bucket that stores the addresses responded in time.", isTransient: true);
         }
 
-        // Skip the records that removed datacenters have left behind.
-        var names = map.Topology.Datacenters.Select(static datacenter => datacenter.Name).ToHashSet(StringComparer.Ordinal);
-        var known = page.Records.Select(
-            static record => new DatacenterEndpoint(
-                Encoding.UTF8.GetString(record.Key.Bytes.Span[KeyPrefix.Length..]), Encoding.UTF8.GetString(record.Value.Span)));
-        return new StoreEndpoints(environment.Status.StoreId, environment.Datacenter, [.. known.Where(endpoint => names.Contains(endpoint.Datacenter))]);
+        // The topology selects the records, because removed silos leave theirs behind. Silos behind one load balancer announce the same address.
+        var topology = map.Topology;
+        var addresses = page.Records.ToDictionary(
+            static record => Encoding.UTF8.GetString(record.Key.Bytes.Span[KeyPrefix.Length..]), static record => record.GetText());
+        var ranked = topology.Datacenters.SelectMany(datacenter => topology.SilosIn(datacenter.Id)
+            .Where(silo => addresses.ContainsKey(silo.Name))
+            .Select(silo => new DatacenterEndpoint(datacenter.Name, addresses[silo.Name]) { Silo = topology.HasSilos ? silo.Name : null })
+            .DistinctBy(static endpoint => endpoint.Address)
+            .Index());
+
+        // Clients learn a limited number of addresses, so the datacenters take turns.
+        var ordered = ranked.OrderBy(static each => each.Index).ThenBy(static each => each.Item.Datacenter, StringComparer.Ordinal);
+        return new StoreEndpoints(environment.Status.StoreId, environment.Datacenter, [.. ordered.Select(static each => each.Item)]) { Silo = routes.Silo };
     }
 
-    /// <summary>Stores the address of this datacenter if it has changed, and returns whether it is stored now.</summary>
+    /// <summary>Stores the address of this silo if it has changed, and returns whether it is stored now.</summary>
     public async ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken)
     {
-        var key = new StoreKey(NamespaceId.System, (byte[])[.. KeyPrefix, .. Encoding.UTF8.GetBytes(environment.Datacenter)]);
+        var key = new StoreKey(NamespaceId.System, (byte[])[.. KeyPrefix, .. Encoding.UTF8.GetBytes(routes.Silo ?? environment.Datacenter)]);
         var value = Encoding.UTF8.GetBytes(address.GetLeftPart(UriPartial.Authority));
         var map = routes.Map;
         var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);

@@ -27,6 +27,8 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
             environment.Status.Links(),
             buckets.MoveToImmutable())
         {
+            Silo = routes.Silo,
+            Silos = [.. topology.Silos.Select(static silo => (silo.Id, silo.Datacenter, silo.Name))],
             Readiness = environment.Status.Readiness,
             Keyspaces = environment.Status.Removal is null ? [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))] : [],
         };
@@ -49,8 +51,9 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
             KeyspaceStatus.Of(map.Topology, keyspace),
             buckets.Count(bucket => find(bucket)?.State == "leader"),
             buckets.Count(bucket => !environment.ReachesMajority(map, bucket)),
-            [.. keyspace.Layout.All.Where(datacenter => !environment.Client.IsReachable(datacenter))
-                .Select(datacenter => NameOf(map, datacenter)).OfType<string>()]);
+            [.. keyspace.Layout.All.SelectMany(datacenter => map.Topology.SilosIn(datacenter))
+                .Where(silo => !environment.Client.IsReachable(silo.Id) && (!map.Topology.HasSilos || buckets.Any(bucket => map.IsHeldBy(bucket, silo.Id))))
+                .Select(static silo => silo.Name)]);
     }
 
     private BucketStatus StatusOf(PlacementMap map, BucketId bucket, Func<BucketId, LocalReplicaStatus?> find)
@@ -65,7 +68,8 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
         // Without a local replica, only the router's leader hint is available.
         var local = find(bucket)
             ?? new LocalReplicaStatus(routes.FindLeader(bucket), Term.None, LogIndex.None, LogIndex.None, "absent");
-        return new BucketStatus(bucket, names[0], NameOf(map, local.Leader), local.Term, local.Commit, local.Applied, local.State, names.MoveToImmutable());
+        var leader = NameOf(map, map.Topology.HomeOf(local.Leader));
+        return new BucketStatus(bucket, names[0], leader, local.Term, local.Commit, local.Applied, local.State, names.MoveToImmutable());
     }
 
     private static string? NameOf(PlacementMap map, DatacenterId id) => map.Topology.Find(id)?.Name;

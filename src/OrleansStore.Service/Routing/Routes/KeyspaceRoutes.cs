@@ -55,6 +55,9 @@ internal sealed class KeyspaceRoutes
 
     public BucketId BucketOf(StoreKey key) => _map.BucketOf(key.Namespace, key.Bytes.Span);
 
+    /// <summary>The name of this silo; null while each datacenter has only its founding silo, which has the datacenter's name.</summary>
+    public string? Silo => _map.Topology is { HasSilos: true } topology ? topology.FindSilo(_environment.Local)?.Name : null;
+
     /// <summary>Returns the last known leader of a bucket; <see cref="DatacenterId.None"/> if there is none, or the bucket is of another keyspace.</summary>
     public DatacenterId FindLeader(BucketId bucket) => bucket.Keyspace == _map.Keyspace ? _hints.Find(bucket) : DatacenterId.None;
 

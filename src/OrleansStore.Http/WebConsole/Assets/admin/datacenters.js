@@ -10,6 +10,7 @@ import { badge, button, card, code, empty, heading, rowButton, table } from '../
 import { disksCard } from './disks.js';
 import { drawMoves } from './moves.js';
 import { drawProtection } from './protection.js';
+import { silosCard } from './silos.js';
 import { drawTables } from './tables.js';
 import { drawWorkers } from './workers.js';
 
@@ -117,6 +118,7 @@ export function datacentersPage({ signal }) {
   return [
     heading('Datacenters', null, button('Add a datacenter…', add, { kind: 'primary' })),
     h('section.card', { 'aria-label': 'Datacenters' }, datacenters),
+    silosCard(signal),
     card('Protection', null, protection),
     card('Bucket moves', null, moves),
     card('Records on disk', null, tables),

@@ -63,7 +63,7 @@ export function disksCard(signal) {
   ];
   const columns = [
     ['Disk', disk => code(disk.id), 'wide'],
-    ['Datacenter', disk => disk.datacenter],
+    ['Datacenter', disk => [disk.datacenter, disk.silo && disk.silo !== disk.datacenter && muted(` ${disk.silo}`)]],
     ['State', stateOf],
     ['Space', disk => h('div.space', {}, spaceOf([disk], disk.id)), 'wide'],
     ['Blocks', disk => disk.blocks !== undefined && number(disk.blocks), 'wide.number'],

@@ -17,16 +17,27 @@ const STATES = {
 
 const adviceOf = reason => ADVICE.get(reason.code) ?? [reason.blocking ? 'critical' : 'warning', reason.code, null];
 
-/** Lists one link for each pair of datacenters. It is down if either end says so, and unknown if neither has reported. */
-function linksOf(names, silos) {
+/** Lists the silos that have sent no report and that no other silo reaches, in datacenters of which another silo has reported. */
+function findMissingSilos(datacenters, silos) {
+  const isAlive = name => silos.some(silo => silo.silo === name || silo.links.some(link => link.peer === name && link.state === 'up'));
+  return datacenters.filter(each => each.silos?.length > 1 && silos.some(silo => silo.datacenter === each.name))
+    .flatMap(each => each.silos.filter(name => !isAlive(name)).map(name => ({ name, datacenter: each.name })));
+}
+
+/** Lists one link for each pair of datacenters. It is down if either end says so of a silo that is not missing, and unknown if neither has reported. */
+function linksOf(datacenters, silos, missing) {
+  const names = datacenters.map(each => each.name);
+  const homes = new Map(datacenters.flatMap(each => (each.silos ?? [each.name]).map(name => [name, each.name])));
+  missing.forEach(silo => homes.delete(silo.name));
+  const viewsOf = (own, peer) => silos.filter(silo => silo.datacenter === own).flatMap(silo => silo.links).filter(link => homes.get(link.peer) === peer);
   return names.flatMap((from, i) => names.slice(i + 1).map(to => {
-    const views = [[from, to], [to, from]].flatMap(([own, peer]) => silos.find(silo => silo.datacenter === own)?.links.find(link => link.peer === peer) ?? []);
+    const views = [...viewsOf(from, to), ...viewsOf(to, from)];
     const view = views.find(link => link.state !== 'up') ?? views[0];
     return { from, to, state: view?.state ?? 'unknown', reason: view?.reason, roundTripMs: view?.roundTripMs };
   }));
 }
 
-function stateOf(name, silos, links) {
+function stateOf(name, silos, links, missing) {
   const own = silos.filter(silo => silo.datacenter === name);
   if (own.length === 0) {
     return links.some(link => link.state === 'up' && (link.from === name || link.to === name)) ? 'silent' : 'down';
@@ -34,10 +45,11 @@ function stateOf(name, silos, links) {
 
   // Every silo reports the blocks of the whole store, so those warnings say nothing about its own datacenter.
   const isOwn = reason => !SHOWN_ELSEWHERE.includes(reason.code) && !reason.code.startsWith('files-') && adviceOf(reason)[0] !== 'info';
-  return own.some(silo => !silo.ready) ? 'unready' : own.some(silo => silo.reasons.some(isOwn)) ? 'warned' : 'ready';
+  const isWarned = own.some(silo => !silo.ready || silo.reasons.some(isOwn)) || missing.some(silo => silo.datacenter === name);
+  return own.every(silo => !silo.ready) ? 'unready' : isWarned ? 'warned' : 'ready';
 }
 
-function findNetworkProblems(datacenters, links) {
+function findNetworkProblems(datacenters, links, missing) {
   const named = state => datacenters.filter(each => each.state === state).map(each => each.name);
   const [down, silent] = [named('down'), named('silent')];
   const broken = links.filter(link => ['down', 'refused'].includes(link.state) && !down.includes(link.from) && !down.includes(link.to));
@@ -47,6 +59,12 @@ function findNetworkProblems(datacenters, links) {
       title: `${name} is unreachable`,
       detail: links.find(link => link.reason && (link.from === name || link.to === name))?.reason,
       advice: 'Check its process and its network, and stop no other datacenter meanwhile. If its machine is lost, add a replacement under Datacenters.',
+    })),
+    ...missing.map(({ name, datacenter }) => ({
+      level: 'warning',
+      title: `Silo ${name} of ${datacenter} is unreachable`,
+      detail: 'If it stays away, the other silos of its datacenter rebuild its replicas and blocks.',
+      advice: `Check its process and its network. If its machine is lost, run \`ostore silo lost ${name}\` and then remove it.`,
     })),
     ...broken.map(link => ({
       level: 'warning',
@@ -82,13 +100,13 @@ function findKeyspaceProblems(keyspaces = []) {
 
 /** Returns { level, headline, findings, datacenters, links } for the responses of /v1/status and /v1/silos. The worst finding comes first. */
 export function assess(status, silos) {
-  const names = status.datacenters.map(each => each.name);
-  const links = linksOf(names, silos);
-  const datacenters = names.map(name => {
-    const state = stateOf(name, silos, links);
+  const missing = findMissingSilos(status.datacenters, silos);
+  const links = linksOf(status.datacenters, silos, missing);
+  const datacenters = status.datacenters.map(({ name }) => {
+    const state = stateOf(name, silos, links, missing);
     return { name, state, level: STATES[state][0], text: STATES[state][1] };
   });
-  const findings = [...findNetworkProblems(datacenters, links), ...findReportedProblems(silos), ...findKeyspaceProblems(status.keyspaces)]
+  const findings = [...findNetworkProblems(datacenters, links, missing), ...findReportedProblems(silos), ...findKeyspaceProblems(status.keyspaces)]
     .sort((left, right) => LEVELS.indexOf(left.level) - LEVELS.indexOf(right.level));
   const level = findings.length === 0 || findings[0].level === 'info' ? 'good' : findings[0].level;
   const headline = { good: 'The store is healthy', warning: 'The store works, but needs attention', critical: 'The store needs action now' }[level];

@@ -37,7 +37,8 @@ function drawDatacenter(datacenter, { x, y }, { status, topology, traffic }) {
   const entry = topology?.datacenters.find(each => each.name === name);
   const rate = traffic?.byDatacenter.get(name);
   const note = [entry?.region, rate !== undefined && `${number(rate)} req/s`].filter(Boolean).join(' · ');
-  const state = `${datacenter.text}${entry?.state === 'draining' ? ', draining' : ''}`;
+  const silos = status.datacenters.find(each => each.name === name)?.silos?.length;
+  const state = `${datacenter.text}${entry?.state === 'draining' ? ', draining' : silos > 1 ? `, ${silos} silos` : ''}`;
   return svg(`g.node.${datacenter.level}`, { transform: `translate(${x - NODE_WIDTH / 2} ${y - NODE_HEIGHT / 2})` },
     svg('title', {}, `${name}: ${state}`),
     svg('rect.box', { width: NODE_WIDTH, height: NODE_HEIGHT, rx: 9 }),

@@ -28,9 +28,9 @@ function summarize({ health, updated }) {
 
 function drawAlternatives(endpoints, own) {
   // A datacenter announces its own address, so only web addresses become links.
-  const others = endpoints.filter(each => each.datacenter !== own && /^https?:\/\//.test(each.address));
+  const others = endpoints.filter(each => (each.silo ?? each.datacenter) !== own && /^https?:\/\//.test(each.address));
   return others.length > 0 && h('p.alternatives', {}, 'Try the console of another datacenter:',
-    others.map(each => h('a.button.small', { href: `${each.address.replace(/\/$/, '')}/console/` }, each.datacenter)));
+    others.map(each => h('a.button.small', { href: `${each.address.replace(/\/$/, '')}/console/` }, each.silo ?? each.datacenter)));
 }
 
 export function drawVerdict(state, furtherFindings, endpoints) {
@@ -38,5 +38,5 @@ export function drawVerdict(state, furtherFindings, endpoints) {
   return h(`section.verdict.${level}`, { 'aria-label': 'Health' },
     h('header', {}, icon(level), h('div', {}, h('h2', {}, headline), h('p', {}, summarize(state)))),
     findings.length > 0 && h('ul.findings', {}, findings.map(drawFinding)),
-    level === 'unknown' && drawAlternatives(endpoints, state.status?.datacenter));
+    level === 'unknown' && drawAlternatives(endpoints, state.status?.silo ?? state.status?.datacenter));
 }
