@@ -32,6 +32,7 @@ internal sealed class VerifyCommand : CliCommand
             "ostore verify --faults kill,stop,blackhole,pair --clients 128 --load half",
             "ostore verify --secure",
             "ostore verify --faults relocate --duration 2m",
+            "ostore verify --silos 2 --duration 2m",
             "ostore verify --delay 80ms --jitter 10ms --faults none --rate 500",
             "ostore verify --endpoints http://10.0.0.1:5101,http://10.0.1.1:5101 --rate 200 --output json",
             "ostore verify --silo ./OrleansStore.Silo.dll --seed 7") => _options = new VerifyOptions(this);
@@ -106,9 +107,15 @@ internal sealed class VerifyCommand : CliCommand
             using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, AbandonAtSecond);
             using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, AbandonAtSecond);
             var random = new SplitMix64(plan.Run.Seed ^ ulong.MaxValue);
-            await using var cluster = started = plan.Run.Faults.SequenceEqual([FaultKind.Relocate])
-                ? await MovingCluster.StartAsync(options, random, session.Host.Time)
+            await using var cluster = started = plan.Silos > 1 ? new GrowingCluster(options, plan.Silos, random, session.Host.Time)
+                : plan.Run.Faults.SequenceEqual([FaultKind.Relocate]) ? await MovingCluster.StartAsync(options, random, session.Host.Time)
                 : await OwnCluster.StartAsync(options, random, session.Host.Time);
+            if (cluster is GrowingCluster growing)
+            {
+                session.Notify($"ostore: Starting {OwnCluster.Size * plan.Silos} silos.");
+                await growing.StartAsync(cancellationToken);
+            }
+
             secure?.Endpoints = cluster.Endpoints;
             return await VerifyAsync(session, plan, cluster, options.Security, cancellationToken);
 

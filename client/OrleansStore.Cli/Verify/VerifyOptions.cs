@@ -35,6 +35,9 @@ internal sealed class VerifyOptions
     private readonly DefaultedOption<ServerEngine> _engine = ChoiceOf<ServerEngine>.Option(
         "--engine", "The engine of the temporary store. Servers before release 0.4 need embedded.", ServerEngine.Orleans);
 
+    private readonly Option<int?> _silos = CountOption.CreateOptional(
+        "--silos", "The number of silos in each temporary datacenter. Default: 1, or 2 if --faults names a fault of a silo.", 1, GrowingCluster.MaxSilos);
+
     private readonly DefaultedOption<int> _buckets = CountOption.Create(
         "--buckets", "The number of buckets of the temporary store, a power of two.", 64, 1, 65_536);
 
@@ -59,7 +62,8 @@ internal sealed class VerifyOptions
         "--seed", "NUMBER", "The seed for the choice of operations and faults. Default: random. The result shows the seed.");
 
     public VerifyOptions(Command command) => command.AddAll(
-        _duration, _faults, _clients, _keys, _rate, _load, _silo, _engine, _buckets, _delay, _jitter, _bandwidth, _secure, _recovery, _report, _seed);
+        _duration, _faults, _clients, _keys, _rate, _load, _silo, _silos, _engine, _buckets, _delay, _jitter, _bandwidth, _secure, _recovery,
+        _report, _seed);
 
     /// <summary>Reads and validates the settings of the verification.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
@@ -105,6 +109,7 @@ internal sealed class VerifyOptions
             CommandOf(arguments, session, run, isAttached))
         {
             Engine = arguments.Has(_engine) ? _engine.Read(arguments) : null,
+            Silos = isAttached ? 1 : ReadSilos(arguments, run.RequiresAllFaults ? faults : []),
             IsSecure = arguments.GetValue(_secure),
         };
     }
@@ -124,6 +129,23 @@ internal sealed class VerifyOptions
             var seconds = Math.Ceiling(FaultSchedule.TimeFor(wanted).TotalSeconds);
             throw new UsageException($"--duration is {DurationOption.Show(duration)}; {FaultList.Show(wanted)} needs at least {seconds:0}s.");
         }
+    }
+
+    private int ReadSilos(ParseResult arguments, FaultKind[] required)
+    {
+        var silos = arguments.GetValue(_silos) ?? (required.Any(FaultEvent.IsOfOneSilo) ? 2 : 1);
+        if (silos == 1)
+        {
+            return silos;
+        }
+
+        arguments.Refuse("with several silos, whose links pass through no proxy", _delay, _jitter, _bandwidth);
+        if (Array.FindAll(required, static kind => !GrowingCluster.Supports(kind)) is [_, ..] impossible)
+        {
+            throw new UsageException($"--faults names {FaultList.Show(impossible)}, which cannot run with several silos in a datacenter.");
+        }
+
+        return _engine.Read(arguments) == ServerEngine.Orleans ? silos : throw new UsageException("Several silos in a datacenter need --engine orleans.");
     }
 
     private void CheckTogether(ParseResult arguments, bool isAttached)
@@ -147,7 +169,7 @@ internal sealed class VerifyOptions
 
         arguments.Refuse(
             "with --endpoints, because it only applies to a store that verify starts",
-            isAttached ? [_silo, _engine, _buckets, _delay, _jitter, _bandwidth, _secure] : []);
+            isAttached ? [_silo, _silos, _engine, _buckets, _delay, _jitter, _bandwidth, _secure] : []);
     }
 
     // Returns a command line that repeats the run, including its seed.
@@ -163,6 +185,7 @@ internal sealed class VerifyOptions
         Add("--rate", run.Rate is not null, run.Rate);
         Add("--load", run.Rate is null, ChoiceOf<LoadKind>.WordOf(_load.Read(arguments)));
         Add("--engine", arguments.Has(_engine), ChoiceOf<ServerEngine>.WordOf(_engine.Read(arguments)));
+        Add("--silos", arguments.Has(_silos), arguments.GetValue(_silos));
         Add("--buckets", arguments.Has(_buckets), _buckets.Read(arguments));
         Add("--delay", arguments.Has(_delay), DurationOption.Show(_delay.Read(arguments)));
         Add("--jitter", arguments.Has(_jitter), DurationOption.Show(_jitter.Read(arguments)));

@@ -20,4 +20,7 @@ internal sealed record VerifyPlan(
 
     /// <summary>Whether its own cluster runs with TLS, access control and encryption at rest.</summary>
     public bool IsSecure { get; init; }
+
+    /// <summary>The number of silos in each datacenter of its own cluster.</summary>
+    public int Silos { get; init; } = 1;
 }

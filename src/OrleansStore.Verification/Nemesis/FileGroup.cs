@@ -96,6 +96,14 @@ internal sealed class FileGroup : IAsyncDisposable
         {
             await CheckDisksAsync(cluster, cancellationToken).ConfigureAwait(false);
         }
+        else if (checksDisks && _target is GrowingCluster growing)
+        {
+            var check = new DiskCheck(_files[0], growing.ListCopies, [], _clock);
+            if (await AwaitDisksAsync(check, isExact: false, cancellationToken).ConfigureAwait(false))
+            {
+                _findings.Add($"Each datacenter held all {check.Blocks:N0} live blocks");
+            }
+        }
 
         if (_target.KeepsItsData)
         {
@@ -132,10 +140,9 @@ internal sealed class FileGroup : IAsyncDisposable
         return Task.WhenAll(_clients.Take(_files.Count).Select(client => client.ReadBackAsync(_options.RecoveryBound)));
     }
 
-    private async Task CheckDisksAsync(OwnCluster cluster, CancellationToken cancellationToken)
+    private async Task<bool> AwaitDisksAsync(DiskCheck check, bool isExact, CancellationToken cancellationToken)
     {
         // The blocks of a put whose server died are kept for two deadlines, and then wait in the trash.
-        var (check, isExact) = (new DiskCheck(_files[0], cluster, _clock), cluster.CollectsQuickly);
         var timeout = (2 * _options.RecoveryBound) + (isExact ? KeyspacePolicy.MinHistory + (3 * OwnCluster.CopyDeadline) : TimeSpan.Zero);
         var goal = isExact ? "the disks to hold exactly the live blocks" : "every block to have all its copies";
         Awaited = $"{goal}, for at most {timeout.TotalSeconds:0} s";
@@ -146,6 +153,17 @@ internal sealed class FileGroup : IAsyncDisposable
                 _workload.Report($"{timeout.TotalSeconds:0} s after the last write, {difference}.");
             }
 
+            return false;
+        }
+
+        return true;
+    }
+
+    private async Task CheckDisksAsync(OwnCluster cluster, CancellationToken cancellationToken)
+    {
+        var (check, isExact) = (new DiskCheck(_files[0], cluster.Blocks.ListCopies, cluster.Blocks.Flipped, _clock), cluster.CollectsQuickly);
+        if (!await AwaitDisksAsync(check, isExact, cancellationToken).ConfigureAwait(false))
+        {
             return;
         }
 

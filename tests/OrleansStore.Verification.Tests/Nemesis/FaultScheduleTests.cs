@@ -61,7 +61,7 @@ public sealed class FaultScheduleTests
     {
         for (var seed = 0UL; seed < 100; seed++)
         {
-            var schedule = FaultSchedule.Create(All, TimeSpan.Zero, TimeSpan.FromMinutes(10), Datacenters, new SplitMix64(seed));
+            var schedule = FaultSchedule.Create(All, TimeSpan.Zero, TimeSpan.FromMinutes(14), Datacenters, new SplitMix64(seed));
 
             var counts = All.Select(kind => schedule.Count(fault => fault.Kind == kind)).ToList();
             Assert.True(counts.Min() >= 3 && counts.Max() - counts.Min() <= 1, $"seed {seed}: {string.Join(' ', counts)}");
@@ -91,6 +91,7 @@ public sealed class FaultScheduleTests
     [InlineData(FaultKind.Replace, false)]
     [InlineData(FaultKind.Pair, true)]
     [InlineData(FaultKind.SlowClients, true)]
+    [InlineData(FaultKind.KillSilo, true)]
     [InlineData(FaultKind.Relocate, true)]
     public void Fault_SparesWhoeverStillReachesAMajority(FaultKind kind, bool sparesVictim)
     {

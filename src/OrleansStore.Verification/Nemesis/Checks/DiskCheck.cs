@@ -4,7 +4,7 @@ using OrleansStore.Verification.Nemesis.Processes;
 namespace OrleansStore.Verification.Nemesis.Checks;
 
 /// <summary>Compares the blocks of all files with the folders of the tool's own cluster, after the clients have stopped.</summary>
-internal sealed class DiskCheck(StoreFiles files, OwnCluster cluster, NemesisClock clock)
+internal sealed class DiskCheck(StoreFiles files, Func<int, IReadOnlyCollection<string>> listCopies, IEnumerable<string> flipped, NemesisClock clock)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
@@ -64,9 +64,9 @@ internal sealed class DiskCheck(StoreFiles files, OwnCluster cluster, NemesisClo
 
     private string? Compare(int datacenter, bool isExact)
     {
-        var copies = cluster.Blocks.ListCopies(datacenter);
+        var copies = listCopies(datacenter);
         return copies.Count < Blocks || (isExact && copies.Count > Blocks) ? $"dc{datacenter + 1} had {copies.Count} copies for {Blocks} live blocks"
-            : isExact && copies.Intersect(cluster.Blocks.Flipped).FirstOrDefault() is { } damaged ? $"the damaged copy {damaged} had not been replaced"
+            : isExact && copies.Intersect(flipped).FirstOrDefault() is { } damaged ? $"the damaged copy {damaged} had not been replaced"
             : null;
     }
 }

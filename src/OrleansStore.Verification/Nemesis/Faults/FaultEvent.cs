@@ -15,5 +15,8 @@ public sealed record FaultEvent(FaultKind Kind, TimeSpan Start, TimeSpan Duratio
     /// <summary>Returns whether a datacenter must keep serving its clients, because it is running and can reach a majority.</summary>
     /// <param name="datacenter">The zero-based index of the datacenter.</param>
     public bool Spares(int datacenter) =>
-        Kind is FaultKind.Pair or FaultKind.SlowClients or FaultKind.Relocate or FaultKind.Flip || (!StrikesAll && datacenter != Victim);
+        Kind is FaultKind.Pair or FaultKind.SlowClients or FaultKind.Relocate or FaultKind.Flip || IsOfOneSilo(Kind) || (!StrikesAll && datacenter != Victim);
+
+    /// <summary>Returns whether a kind affects one silo, so that the other silos of its datacenter keep serving.</summary>
+    internal static bool IsOfOneSilo(FaultKind kind) => kind is FaultKind.KillSilo or FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo;
 }

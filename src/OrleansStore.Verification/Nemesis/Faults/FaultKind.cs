@@ -50,4 +50,16 @@ public enum FaultKind
 
     /// <summary>Bytes are inverted in the block files of one datacenter, which keeps running.</summary>
     Flip = 14,
+
+    /// <summary>One of several silos of a datacenter is killed with <c>kill -9</c> and restarted.</summary>
+    KillSilo = 15,
+
+    /// <summary>One of several silos of a datacenter is killed with <c>kill -9</c>, and restarted under its name without its data directory.</summary>
+    WipeSilo = 16,
+
+    /// <summary>A silo joins a datacenter and receives its share of the replicas.</summary>
+    AddSilo = 17,
+
+    /// <summary>The oldest silo of a datacenter is drained, removed and stopped.</summary>
+    RemoveSilo = 18,
 }

@@ -21,6 +21,7 @@ public static class FaultSchedule
     [
         FaultKind.Kill, FaultKind.Blackhole, FaultKind.DiskFull, FaultKind.Replace, FaultKind.AllKilled, FaultKind.MemoryFull, FaultKind.OneWay,
         FaultKind.Flip, FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
+        FaultKind.KillSilo, FaultKind.AddSilo, FaultKind.WipeSilo, FaultKind.RemoveSilo,
     ];
 
     /// <summary>Returns the minimum duration in which each of the given kinds can be injected once.</summary>
@@ -123,6 +124,9 @@ public static class FaultSchedule
 
         // Three starts, and all buckets copied three times.
         FaultKind.Relocate => TimeSpan.FromSeconds(45),
+
+        // At most one start, and a part of the buckets copied once.
+        FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo => TimeSpan.FromSeconds(14),
         _ => slot,
     };
 
@@ -131,7 +135,7 @@ public static class FaultSchedule
     private static FaultEvent Draw(FaultKind kind, TimeSpan start, TimeSpan length, int victim, int datacenters, IRandomSource random)
     {
         // These kinds have no set duration: they last until the work is done.
-        var share = kind is FaultKind.Replace or FaultKind.Relocate
+        var share = kind is FaultKind.Replace or FaultKind.Relocate or FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo
             ? 0
             : (kind is FaultKind.AllKilled or FaultKind.MemoryFull ? 0.05 : 0.45) + (0.2 * random.Next(1000) / 1000);
         var peer = kind == FaultKind.Pair ? (victim + 1 + random.Next(datacenters - 1)) % datacenters : victim;

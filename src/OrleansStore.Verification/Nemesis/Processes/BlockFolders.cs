@@ -24,11 +24,14 @@ internal sealed partial class BlockFolders(IReadOnlyList<string> folders, SplitM
     public ConcurrentQueue<(int Datacenter, TimeSpan Time, int Copies)> Refills { get; } = new();
 
     /// <summary>Returns the paths of a datacenter's copies, without those that are being written or lie aside.</summary>
-    public List<string> ListCopies(int datacenter)
+    public List<string> ListCopies(int datacenter) => ListCopiesIn(folders[datacenter]);
+
+    /// <summary>As <see cref="ListCopies"/>, for any data folder.</summary>
+    public static List<string> ListCopiesIn(string folder)
     {
         try
         {
-            return [.. Directory.EnumerateFiles(folders[datacenter], "*", Everywhere).Where(static path => CopyName().IsMatch(Path.GetFileName(path)))];
+            return [.. Directory.EnumerateFiles(folder, "*", Everywhere).Where(static path => CopyName().IsMatch(Path.GetFileName(path)))];
         }
         catch (DirectoryNotFoundException)
         {

@@ -267,7 +267,8 @@ public sealed class OwnCluster : IStartedCluster
     private async Task PrepareDiskAsync()
     {
         Directory.CreateDirectory(_options.Folder);
-        var omitted = new Dictionary<FaultKind, string> { [FaultKind.Relocate] = "it cannot be combined with other faults" };
+        var omitted = Enum.GetValues<FaultKind>().Where(FaultEvent.IsOfOneSilo).ToDictionary(static kind => kind, static _ => "it needs --silos 2 or more");
+        omitted[FaultKind.Relocate] = "it cannot be combined with other faults";
         if (_options.WantsSmallDisk)
         {
             var folder = Directory.CreateDirectory(Path.Combine(_options.Folder, "small-disk")).FullName;

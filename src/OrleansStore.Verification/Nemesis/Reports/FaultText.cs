@@ -24,6 +24,10 @@ internal static class FaultText
         FaultKind.MemoryFull => "a small, full heap everywhere",
         FaultKind.Relocate => "all datacenters replaced by others",
         FaultKind.Flip => $"bytes flipped in the blocks of dc{fault.Victim + 1}",
+        FaultKind.KillSilo => $"kill -9 of a silo of dc{fault.Victim + 1}",
+        FaultKind.WipeSilo => $"a silo of dc{fault.Victim + 1} replaced by an empty one",
+        FaultKind.AddSilo => $"a silo added to dc{fault.Victim + 1}",
+        FaultKind.RemoveSilo => $"a silo removed from dc{fault.Victim + 1}",
         _ => fault.Kind.ToString(),
     };
 

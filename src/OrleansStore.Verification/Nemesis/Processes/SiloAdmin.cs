@@ -1,0 +1,90 @@
+using OrleansStore.Client;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Verification.Nemesis.Processes;
+
+/// <summary>Observes and changes the silos of a store, as an operator does. Each step throws <see cref="TimeoutException"/> if it takes too long.</summary>
+internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity security, TimeProvider time) : IDisposable
+{
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
+    private HttpStore? _store;
+
+    // Created on first use, because the certificates are made when the first process starts.
+    private HttpStore Store => _store ??= new(security.ForOperator(new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false }), time);
+
+    /// <summary>Waits until the given silos are ready, and are the only ones of the store, and until no replica has to move.</summary>
+    public async Task AwaitSettledAsync(IReadOnlyList<Uri> silos, CancellationToken cancellationToken)
+    {
+        using var probe = new ReadinessProbe(silos, new NemesisClock(time), security);
+        await RepeatAsync("the silos did not settle", FindObstacleAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<string?> FindObstacleAsync()
+        {
+            if (await probe.AwaitAllAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false) is [var unready, ..])
+            {
+                return unready;
+            }
+
+            var listed = (await Store.ListSilosAsync(cancellationToken).ConfigureAwait(false)).Silos;
+            return listed.FirstOrDefault(static silo => silo is not { State: SiloTopologyEntry.Active, Reachable: true, MovesLeft: 0 }) is { } busy
+                ? $"{busy.Name} is {(busy.Reachable ? busy.State : "unreachable")} with {busy.MovesLeft} moves left. {busy.WaitsFor}"
+                : listed.Count == silos.Count ? null : $"the store lists {listed.Count} silos instead of {silos.Count}";
+        }
+    }
+
+    public Task AwaitOkToStopAsync(string name, CancellationToken cancellationToken) => RepeatAsync(
+        $"{name} could not be stopped",
+        async () => (await Store.AdviseSiloStopAsync(name, cancellationToken).ConfigureAwait(false)).Obstacles is [var first, ..] ? first.Detail : null,
+        cancellationToken);
+
+    /// <summary>Drains a silo and removes it. No endpoint may lead to it.</summary>
+    public async Task RemoveAsync(string name, CancellationToken cancellationToken)
+    {
+        await RepeatAsync($"{name} could not be drained", () => ChangeAsync("drain"), cancellationToken).ConfigureAwait(false);
+        await RepeatAsync($"{name} could not be removed", () => ChangeAsync("remove"), cancellationToken).ConfigureAwait(false);
+
+        async Task<string?> ChangeAsync(string action)
+        {
+            try
+            {
+                await Store.ChangeSiloAsync(name, action, isDryRun: false, cancellationToken).ConfigureAwait(false);
+            }
+            catch (StoreException refusal) when (refusal.Code == ErrorCode.NotFound && action == "remove")
+            {
+                // An attempt whose response was lost has removed it.
+            }
+
+            return null;
+        }
+    }
+
+    public void Dispose() => _store?.Dispose();
+
+    private async Task RepeatAsync(string complaint, Func<Task<string?>> findObstacle, CancellationToken cancellationToken)
+    {
+        for (var since = time.GetTimestamp(); ; await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false))
+        {
+            string? obstacle;
+            try
+            {
+                obstacle = await findObstacle().ConfigureAwait(false);
+            }
+            catch (StoreException refusal)
+            {
+                obstacle = refusal.Message;
+            }
+
+            if (obstacle is null)
+            {
+                return;
+            }
+
+            if (time.GetElapsedTime(since) >= StepTimeout)
+            {
+                throw new TimeoutException($"For {StepTimeout.TotalSeconds:0} s {complaint}: {obstacle}");
+            }
+        }
+    }
+}
