@@ -32,7 +32,8 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter, bool hasOwnDis
         BackupStorage.CreateFolders(settings.Engine.Store.Backup);
         try
         {
-            return new OrleansEngine(await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers)), settings.Engine.Store.Postgres is null);
+            var started = await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers));
+            return new OrleansEngine(started, hasOwnDisks: settings.Engine.Store.Postgres is null);
         }
         catch (DbException reason) when (settings.Engine.Clustering is not null)
         {

@@ -64,9 +64,12 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
         {
             if (ownsReplica && grains.Replicas is { } replicas)
             {
-                // Cancellation ends only the wait. The replica is still closed.
                 await replicas.CloseAsync(_bucket).WaitAsync(cancellationToken);
             }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // Cancellation ends only the wait. The replica is still closed.
         }
         finally
         {

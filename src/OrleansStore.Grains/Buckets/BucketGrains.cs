@@ -94,8 +94,8 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
         }
     }
 
-    public IBucketAdministration AdministrationOf(BucketId bucket) => IsHere(bucket) || CanExecute
-        ? new GrainAdministration(locator.GrainOf<IBucketReplicaGrain>(grains, bucket), bucket)
+    public IBucketAdministration AdministrationOf(StoreSilo? sibling, BucketId bucket) => IsHere(bucket) || CanExecute
+        ? new GrainAdministration(locator.GrainOf<IBucketReplicaGrain>(grains, bucket, sibling?.Name), bucket)
         : throw new StoreException(
             ErrorCode.NotUpgraded, "A silo of this datacenter runs an older release, or has only just joined. Try again when all its silos are upgraded.");
 

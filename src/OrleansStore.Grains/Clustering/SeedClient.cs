@@ -11,6 +11,7 @@ internal sealed partial class SeedClient(Func<PeerEndpoint, RemoteGateway> dial,
     // The seed may be starting at the same time, and its store may then wait for other datacenters.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan AdmissionTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RejectionTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private volatile JoinRequest? _pending;
@@ -44,18 +45,26 @@ internal sealed partial class SeedClient(Func<PeerEndpoint, RemoteGateway> dial,
         {
             await Task.Delay(RetryDelay / 10, cancellationToken);
 
+            var waited = Stopwatch.GetElapsedTime(began);
             var isForeign = seeds.TrueForAll(static seed => seed.Endpoints.IsOtherCluster);
-            if (isForeign || Stopwatch.GetElapsedTime(began) > ConnectTimeout)
+            var problem = isForeign ? "The seed belongs to another datacenter"
+                : waited > RejectionTimeout && seeds.TrueForAll(IsRejecting) ? "The seed rejects this silo. It may belong to another datacenter or service"
+                : waited > ConnectTimeout ? "No seed could be reached"
+                : null;
+            if (problem is not null && !seeds.Exists(static seed => seed.Connected.IsCompleted))
             {
                 var errors = string.Join("; ", seeds.Select(static seed => $"{seed.Name}: {seed.Endpoints.LastError ?? "no answer"}"));
                 throw new StoreException(
                     isForeign ? ErrorCode.IdentityMismatch : ErrorCode.Unavailable,
-                    $"{(isForeign ? "The seed belongs to another datacenter" : "No seed could be reached")} ({errors}). --seed must name the gateway port " +
+                    $"{problem} ({errors}). --seed must name the gateway port " +
                     $"of a running silo of {datacenter}, and both silos must trust the same certificate authority.",
                     isTransient: false);
             }
         }
     }
+
+    // A gateway closes the connection of a client with another cluster id without a reason, and Orleans has no exception type for that.
+    private static bool IsRejecting(RemoteGateway seed) => seed.Endpoints.LastError?.Contains("terminated prematurely", StringComparison.Ordinal) == true;
 
     private async Task<(string Name, string Join)> RequestAsync(List<RemoteGateway> seeds, string gateway, CancellationToken cancellationToken)
     {

@@ -53,9 +53,7 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
                 (connection.OpenConnectionTimeout, connection.ConnectionRetryDelay) = (ConnectTimeout, RetryDelay));
             client.UseConnectionRetryFilter(async (reason, cancellationToken) =>
             {
-                // Orleans has no exception type for a gateway of another cluster.
                 gateways.LastError = reason.GetBaseException().Message;
-                gateways.IsOtherCluster |= gateways.LastError.Contains("cluster id", StringComparison.OrdinalIgnoreCase);
 
                 // Keep retrying indefinitely, because the datacenter may start much later.
                 await Task.Delay(RetryDelay, cancellationToken);

@@ -28,7 +28,7 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
     /// <summary>Why the last attempt to resolve a name or to connect failed.</summary>
     public string? LastError { get; set; }
 
-    /// <summary>Whether a gateway has answered for another cluster.</summary>
+    /// <summary>Whether a gateway has presented the certificate of another datacenter.</summary>
     public bool IsOtherCluster { get; set; }
 
     public TimeProvider Time => time;

@@ -22,6 +22,7 @@ internal interface IBucketActors
     ValueTask<byte[]?> ExecuteAsync(StoreSilo? sibling, BucketId bucket, byte[] request);
 
     /// <summary>Returns the administration operations of a bucket's actor.</summary>
+    /// <param name="sibling">The silo of the replica, or null for this silo or its shared database.</param>
     /// <param name="bucket">A bucket that has a replica in this datacenter.</param>
-    IBucketAdministration AdministrationOf(BucketId bucket);
+    IBucketAdministration AdministrationOf(StoreSilo? sibling, BucketId bucket);
 }

@@ -450,9 +450,16 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     IBucketAdministration IBucketClient.AdministrationOf(BucketId bucket)
     {
+        var map = Placement;
+        if (Gate.Actors is { } actors && map.Contains(bucket) && !map.IsHeldBy(bucket, Local)
+            && map.Topology.FindSilo(map.SiloOf(bucket, Topology.Home)) is { } sibling && map.IsHeldBy(bucket, sibling.Id) && actors.CanReach(sibling))
+        {
+            return actors.AdministrationOf(sibling, bucket);
+        }
+
         // The constructor checks that the bucket has a replica here. Other buckets must not get an actor.
         var local = new ReplicaAdministration(this, bucket);
-        return Gate.Actors?.AdministrationOf(bucket) ?? local;
+        return Gate.Actors?.AdministrationOf(sibling: null, bucket) ?? local;
     }
 
     internal ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] envelope, CancellationToken unloaded) =>

@@ -110,7 +110,7 @@ public sealed class ActorCallTests
 
         public ValueTask<bool> WakeAsync(BucketId bucket) => new(true);
 
-        public IBucketAdministration AdministrationOf(BucketId bucket) => throw new NotSupportedException();
+        public IBucketAdministration AdministrationOf(StoreSilo? sibling, BucketId bucket) => throw new NotSupportedException();
 
         public bool CanReach(StoreSilo sibling) => false;
 

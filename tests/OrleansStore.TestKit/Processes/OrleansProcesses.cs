@@ -29,6 +29,8 @@ internal sealed class OrleansProcesses : ProcessGroup
         }
     }
 
+    public string GatewayOf(int datacenter) => $"127.0.0.1:{_gatewayPort + datacenter}";
+
     protected override string EngineFlags(int datacenter)
     {
         var remotes = string.Join(',', Others(datacenter).Select(i => $"{Name(i)}=127.0.0.1:{_gatewayPort + i}"));
