@@ -1,4 +1,4 @@
-# For clients. It leads only to datacenters that are ready.
+# For clients. It leads only to silos that are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,7 +9,7 @@ spec:
   ports:
     - {name: https, port: 5101, targetPort: https}
 ---
-# Gives each pod a DNS name. A datacenter becomes ready only after it has reached the others, so the names must exist before that.
+# Gives each pod a DNS name. A silo becomes ready only after it has reached the others, so the names must exist before that.
 apiVersion: v1
 kind: Service
 metadata:

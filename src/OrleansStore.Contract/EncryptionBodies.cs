@@ -1,6 +1,6 @@
 namespace OrleansStore.Contract;
 
-/// <summary>The encryption at rest of the datacenter that answers. Every datacenter has its own keys.</summary>
+/// <summary>The encryption at rest of the silo that answers. Every data folder or database has its own keys.</summary>
 /// <param name="Datacenter">The datacenter that answers.</param>
 /// <param name="State">
 /// <c>off</c>; <c>starting</c>; <c>encrypting</c> while plaintext may remain; <c>rotating</c> while older data keys remain; or <c>encrypted</c>.

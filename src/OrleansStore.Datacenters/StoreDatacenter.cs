@@ -84,7 +84,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _work = new WorkGroup(_silo.Supervisor, _time, environment.TurnScheduler, _background);
         _topology = new FollowedTopology(topology, _time);
         _access = new DatacenterAccess(options, environment, uplink, _silo, _topology);
-        _encryption = new DatacenterEncryption(options.Datacenter, options.Encryption, keys);
+        _encryption = new DatacenterEncryption(options.Datacenter, uplink.Local.Name, options.Encryption, keys);
         _damage = new DamageResponse(_silo, uplink, home, _work, environment);
         var status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, _topology, environment.Time);
         var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, _silo.Supervisor) };

@@ -8,6 +8,7 @@ using OrleansStore.Discovery.Model;
 using OrleansStore.Discovery.State;
 using OrleansStore.Discovery.Views;
 using OrleansStore.Discovery.Writes;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Peers;
@@ -70,11 +71,11 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         {
             var router = _store.Router;
             var distances = router.Status.Links().Where(static link => link.State == LinkState.Up)
-                .ToDictionary(static link => link.Peer, static link => link.RoundTrip);
+                .ToLookup(link => router.Map.Topology.HomeOf(link.Peer), static link => link.RoundTrip);
             return
             [
                 .. from datacenter in router.Map.Topology.Datacenters
-                   orderby datacenter.Name != router.Datacenter, distances.GetValueOrDefault(datacenter.Id) ?? TimeSpan.MaxValue
+                   orderby datacenter.Name != router.Datacenter, distances[datacenter.Id].Min() ?? TimeSpan.MaxValue
                    select datacenter.Name,
             ];
         }
@@ -192,9 +193,16 @@ internal sealed class ServiceRegistry : IAsyncDisposable
     {
         var (router, own) = (_store.Router, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) });
         var addresses = await new FrontAddresses(router.Service, Protocol, Keyspace).ListAsync(own, cancellationToken);
-        var reachable = router.Status.Links().Where(static link => link.State == LinkState.Up)
-            .Select(link => router.Map.Topology.Find(link.Peer)?.Name).Append(router.Datacenter).ToHashSet();
-        return [.. Datacenters.Select(name => new StoreServer(name, addresses.TryGetValue(name, out var url) ? new(url) : null, reachable.Contains(name)))];
+        var (topology, client) = (router.Map.Topology, router.Environment.Client);
+        return [.. Datacenters.Select(Describe)];
+
+        // A datacenter has the address of one of its silos, if possible of a reachable one.
+        StoreServer Describe(string datacenter)
+        {
+            var silos = topology.Silos.Where(silo => topology.HomeNameOf(silo.Id) == datacenter).OrderBy(silo => !client.IsReachable(silo.Id)).ToList();
+            var url = silos.Select(silo => addresses.GetValueOrDefault(silo.Name)).FirstOrDefault(static address => address is not null);
+            return new StoreServer(datacenter, url is null ? null : new(url), silos.Exists(silo => client.IsReachable(silo.Id)));
+        }
     }
 
     /// <summary>Stops the checks and releases their locks, so that another process takes over at once. Call it while the engine still runs.</summary>

@@ -97,7 +97,7 @@ internal static class ClusterCalls
         var running = cluster.Running.ToList();
         running.ForEach(number => cluster.TransfersOf(number).Neighbors.Activate());
         cluster.RunUntil(() => running.TrueForAll(number => running.TrueForAll(other =>
-            cluster.TransfersOf(number).Directory.Routes.Any(route => route.Report.Datacenter == VirtualCluster.IdOf(other)))));
+            cluster.TransfersOf(number).Directory.Routes.Any(route => route.Report.Owner == VirtualCluster.IdOf(other)))));
     }
 
     /// <summary>Lists the files of all copies on the machine of a datacenter, including temporary ones and those that lie aside.</summary>

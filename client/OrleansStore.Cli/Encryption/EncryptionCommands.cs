@@ -20,7 +20,7 @@ internal sealed class EncryptionCommands : CommandGroup
             runner,
             "encryption",
             "Creates a master key for encryption at rest, and shows or rotates the data keys.\n"
-                + "Every datacenter has its own keys, so status and rotate act on each datacenter in --endpoints, and on no other.")
+                + "Every data folder or database has its own keys, so status and rotate act on each silo in --endpoints, and on no other.")
     {
         Add(
             "new-key",

@@ -28,7 +28,7 @@ internal sealed class EncryptionRound
         var round = new EncryptionRound(session, wait, cancellationToken);
         var found = await Task.WhenAll(session.Endpoints.Select(endpoint => round.CallAsync(new Reply(endpoint), rotates: false)));
 
-        // The silos of a datacenter share its keys.
+        // Silos that share a database have the same keys, and report the same name. Every other silo reports its own.
         var datacenters = found.DistinctBy(static reply => reply.Status?.Datacenter ?? reply.Endpoint.AbsoluteUri);
         var exit = ExitCode.Ok;
         foreach (var reply in await Task.WhenAll(datacenters.Select(reply => round.FinishAsync(reply, rotates))))

@@ -6,7 +6,7 @@ spec:
   secretName: orleansstore-dc1-http
   issuerRef: {name: orleansstore-http}
   commonName: orleansstore.orleansstore.svc
-  dnsNames: [orleansstore.orleansstore.svc, orleansstore-dc1-0.orleansstore-pods.orleansstore.svc, localhost]
+  dnsNames: [orleansstore.orleansstore.svc, "*.orleansstore-pods.orleansstore.svc", localhost]
   usages: [digital signature, server auth]
   privateKey: {algorithm: ECDSA}
 ---
@@ -28,7 +28,7 @@ spec:
   secretName: orleansstore-dc2-http
   issuerRef: {name: orleansstore-http}
   commonName: orleansstore.orleansstore.svc
-  dnsNames: [orleansstore.orleansstore.svc, orleansstore-dc2-0.orleansstore-pods.orleansstore.svc, localhost]
+  dnsNames: [orleansstore.orleansstore.svc, "*.orleansstore-pods.orleansstore.svc", localhost]
   usages: [digital signature, server auth]
   privateKey: {algorithm: ECDSA}
 ---
@@ -50,7 +50,7 @@ spec:
   secretName: orleansstore-dc3-http
   issuerRef: {name: orleansstore-http}
   commonName: orleansstore.orleansstore.svc
-  dnsNames: [orleansstore.orleansstore.svc, orleansstore-dc3-0.orleansstore-pods.orleansstore.svc, localhost]
+  dnsNames: [orleansstore.orleansstore.svc, "*.orleansstore-pods.orleansstore.svc", localhost]
   usages: [digital signature, server auth]
   privateKey: {algorithm: ECDSA}
 ---

@@ -4,8 +4,10 @@ kind: StatefulSet
 metadata:
   name: orleansstore
 spec:
-  # More silos in a datacenter need PostgreSQL instead of a volume.
+  # Each pod is a silo with its own volume. Before you lower the count, run `ostore silo remove` for the pods that will go.
   replicas: 1
+  # After an outage, the first pod may need the others to become ready.
+  podManagementPolicy: Parallel
   serviceName: orleansstore-pods
   # Rolling updates of three StatefulSets would restart all datacenters at once.
   updateStrategy: {type: OnDelete}
@@ -33,18 +35,13 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: orleansstore}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels: {app.kubernetes.io/name: orleansstore}
       containers:
         - name: server
           image: orleansstore
           ports:
             - {name: https, containerPort: 5101}
             - {name: gateway, containerPort: 5201}
+            - {name: silo, containerPort: 5301}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -54,6 +51,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - {name: ORLEANSSTORE__HTTP, value: "0.0.0.0:5101"}
             - {name: ORLEANSSTORE__PUBLICHTTP, value: "https://$(POD_NAME).orleansstore-pods.$(POD_NAMESPACE).svc:5101"}
+            - {name: ORLEANSSTORE__PUBLICGATEWAY, value: "$(POD_NAME).orleansstore-pods:5201"}
             - {name: ORLEANSSTORE__GATEWAYPORT, value: "5201"}
             - {name: ORLEANSSTORE__SILOPORT, value: "5301"}
             - {name: ORLEANSSTORE__ACCESS, value: "on"}
@@ -83,7 +81,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
           lifecycle:
-            # Waits until the other datacenters can do without this one. A hook can delay a stop, but not prevent it.
+            # Waits until the store can do without this silo. A hook can delay a stop, but not prevent it.
             preStop:
               exec:
                 command:

@@ -2,6 +2,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../datacenter]
 nameSuffix: -dc1
+replicas:
+  - {name: orleansstore, count: 1}
 patches:
   - patch: |
       apiVersion: apps/v1
@@ -14,10 +16,22 @@ patches:
           metadata:
             labels: {app.kubernetes.io/instance: dc1}
           spec:
+            # A zone should not have silos of two datacenters.
+            affinity:
+              podAntiAffinity:
+                preferredDuringSchedulingIgnoredDuringExecution:
+                  - weight: 100
+                    podAffinityTerm:
+                      topologyKey: topology.kubernetes.io/zone
+                      labelSelector:
+                        matchLabels: {app.kubernetes.io/name: orleansstore}
+                        matchExpressions: [{key: app.kubernetes.io/instance, operator: NotIn, values: [dc1]}]
             containers:
               - name: server
                 env:
                   - {name: ORLEANSSTORE__DATACENTER, value: dc1}
+                  # The first pod ignores its own address, and founds the datacenter.
+                  - {name: ORLEANSSTORE__SEED, value: "orleansstore-dc1-0.orleansstore-pods:5201"}
                   - {name: ORLEANSSTORE__REMOTES, value: "dc2=orleansstore-dc2-0.orleansstore-pods:5201,dc3=orleansstore-dc3-0.orleansstore-pods:5201"}
             volumes:
               - name: tls

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansStore.Files;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Records;
+using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Backup.Cuts;
@@ -54,7 +55,7 @@ internal sealed class BlockReader(KeyspaceRouter router)
         {
             try
             {
-                if (_hasGivenUp && !block.Copies.Any(copy => router.Environment.Client.IsReachable(copy.Datacenter)))
+                if (_hasGivenUp && !block.Copies.Any(MayBeReachable))
                 {
                     throw new StoreException(ErrorCode.Unavailable, "No datacenter with a copy of the block can be reached.", isTransient: true);
                 }
@@ -86,7 +87,7 @@ internal sealed class BlockReader(KeyspaceRouter router)
 
     private async ValueTask ReadSurvivingAsync(BlockHome home, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
     {
-        block = block with { Copies = block.Copies.RemoveAll(copy => !router.Environment.Client.IsReachable(copy.Datacenter)) };
+        block = block with { Copies = block.Copies.RemoveAll(copy => !MayBeReachable(copy)) };
         for (var attempt = 1; attempt <= MaxAttempts && !block.Copies.IsEmpty; attempt++)
         {
             try
@@ -111,6 +112,17 @@ internal sealed class BlockReader(KeyspaceRouter router)
             piece.CopyTo(destination);
             destination = destination[piece.Length..];
         }
+    }
+
+    // A disk that has not reported may belong to any silo of its datacenter that has not reported either.
+    private bool MayBeReachable(BlockCopy copy)
+    {
+        var (reports, topology) = (FileRuntime.Of(router).Disks.Reports, router.Map.Topology);
+        var silos = topology.SilosIn(copy.Datacenter).Select(static silo => silo.Id).ToList();
+        var owners = reports.FirstOrDefault(report => report.Id == copy.Disk) is { } known ? [known.Owner]
+            : silos.Count == 1 ? silos
+            : silos.Except(reports.Select(static report => report.Owner));
+        return owners.Any(router.Environment.Client.IsReachable);
     }
 
     private async ValueTask<BlockRecord> RefreshAsync(StoreKey key, CancellationToken cancellationToken) =>

@@ -40,8 +40,9 @@ internal sealed class Cut : IAsyncDisposable
     /// <summary>The position of a bucket; <see cref="LogIndex.None"/> if it was never written, or its keyspace is not in the cut.</summary>
     public LogIndex IndexOf(BucketId bucket) => Placement.Contains(bucket) && !Unavailable.Contains(bucket.Keyspace) ? _first.CommitOf(bucket) : LogIndex.None;
 
-    /// <summary>The datacenters that should retain the state of a bucket, starting with the local one.</summary>
-    public List<DatacenterId> SourcesOf(BucketId bucket) => [.. _second.EndingAt(bucket, IndexOf(bucket)).OrderBy(source => source != _silo.Local)];
+    /// <summary>The silos that should retain the state of a bucket, starting with those of the local datacenter.</summary>
+    public List<DatacenterId> SourcesOf(BucketId bucket) =>
+        [.. _second.EndingAt(bucket, IndexOf(bucket)).OrderBy(source => Placement.Topology.HomeOf(source) != Placement.Topology.HomeOf(_silo.Local))];
 
     public async ValueTask DisposeAsync()
     {

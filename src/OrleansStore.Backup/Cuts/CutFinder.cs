@@ -75,8 +75,8 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         }
     }
 
-    /// <summary>Queries the positions without a hold, and chooses the datacenters for which the rounds of the hold will wait.</summary>
-    /// <remarks>A datacenter that is far away, or whose database hangs, would use up the hold. It is left out if all buckets can do without it.</remarks>
+    /// <summary>Queries the positions without a hold, and chooses the silos for which the rounds of the hold will wait.</summary>
+    /// <remarks>A silo that is far away, or whose database hangs, would use up the hold. It is left out if all buckets can do without it.</remarks>
     private async Task<(PositionRound All, HashSet<DatacenterId> Awaited)> ProbeAsync(PlacementMap placement, CutMessage mark)
     {
         var since = router.Now;
@@ -139,7 +139,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
                 // This query begins after the instant of the cut. A keyspace that was created before, or a bucket that moved, shows as a later epoch.
                 return await router.Status.FindLatestEpochAsync() <= placement.Topology.Epoch
                     ? (new Cut(silo, mark, first, second) { Time = time, Placement = placement, Unavailable = _unavailable }, null)
-                    : (null, "the datacenters or keyspaces changed.");
+                    : (null, "the datacenters, silos or keyspaces changed.");
             }
 
             if (comparison == LogComparison.TooFewVoters)

@@ -3,7 +3,7 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Backup.Cuts;
 
-/// <summary>The log positions that the datacenters reported to one query. Immutable, and does no IO.</summary>
+/// <summary>The log positions that the silos reported to one query. Immutable, and does no IO.</summary>
 /// <remarks>
 /// Two rounds prove a cut. Take an instant after the first has ended and before the second has begun. Each entry up to <see cref="CommitOf"/> of the first was
 /// committed by then. A later entry was not, because a majority of the voters would still hold it, and <see cref="Compare"/> of the second found a majority
@@ -17,12 +17,12 @@ internal sealed class PositionRound
     public PositionRound(PlacementMap placement, IEnumerable<(DatacenterId From, PositionReport? Report)> reports)
     {
         _placement = placement;
-        foreach (var (datacenter, report) in reports)
+        foreach (var (silo, report) in reports)
         {
             // In another topology, the buckets may have other voters.
             if (report?.Epoch == placement.Topology.Epoch)
             {
-                _reports.Add(datacenter.Value, report);
+                _reports.Add(silo.Value, report);
             }
         }
     }
@@ -56,9 +56,9 @@ internal sealed class PositionRound
         return within > voters.Length / 2 ? LogComparison.Confirmed : heard > voters.Length / 2 ? LogComparison.Longer : LogComparison.TooFewVoters;
     }
 
-    /// <summary>The datacenters whose log of a bucket ended exactly at an index.</summary>
+    /// <summary>The silos whose log of a bucket ended exactly at an index.</summary>
     public IEnumerable<DatacenterId> EndingAt(BucketId bucket, LogIndex index) =>
         _reports.Where(each => each.Value[bucket].Last == index).Select(static each => new DatacenterId(each.Key));
 
-    private PositionReport? ReportOf(DatacenterId datacenter) => _reports.GetValueOrDefault(datacenter.Value);
+    private PositionReport? ReportOf(DatacenterId silo) => _reports.GetValueOrDefault(silo.Value);
 }

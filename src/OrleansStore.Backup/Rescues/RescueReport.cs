@@ -12,11 +12,11 @@ internal sealed class RescueReport(Topology topology, IReadOnlyList<SurvivingBuc
 {
     private const int MaxListed = 20;
 
-    public IEnumerable<string> Summarize(IReadOnlyList<Datacenter> unreachable, TransactionDecisions transactions)
+    public IEnumerable<string> Summarize(IReadOnlyList<StoreSilo> unreachable, TransactionDecisions transactions)
     {
         yield return unreachable.Count == 0
             ? "All datacenters answer. If the store works, take a consistent backup with 'ostore backup create' instead."
-            : $"Out of reach: {string.Join(", ", unreachable.Select(static each => each.Name))}. Writes that reached only those datacenters are lost.";
+            : $"Out of reach: {string.Join(", ", unreachable.Select(static each => each.Name))}. Writes that reached only those silos are lost.";
         foreach (var sentence in buckets.GroupBy(static bucket => bucket.Keyspace).SelectMany(keyspace => Summarize(keyspace.Key, [.. keyspace])))
         {
             yield return sentence;
@@ -42,7 +42,7 @@ internal sealed class RescueReport(Topology topology, IReadOnlyList<SurvivingBuc
     /// <summary>Returns one line for each bucket that was ever written, or may have been.</summary>
     public IEnumerable<string> ListBuckets() => buckets.Where(static bucket => bucket.Log is null || bucket.Revision != Revision.None).Select(bucket =>
         $"Bucket {bucket}: " + (bucket.Log is { } log
-            ? $"{log.Records} records from {topology.Find(bucket.Source)?.Name}, last write {log.Time}, {log.Uncommitted} entries not known to be committed."
+            ? $"{log.Records} records from {topology.NameOf(bucket.Source)}, last write {log.Time}, {log.Uncommitted} entries not known to be committed."
             : bucket.Filling is { } saved ? $"{saved.Records} records from the backup." : "lost."));
 
     private static string NumbersOf(List<SurvivingBucket> some) =>

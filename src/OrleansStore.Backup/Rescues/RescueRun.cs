@@ -47,7 +47,7 @@ internal sealed class RescueRun
         var buckets = await SurveyAsync(cancellationToken);
         var transactions = await TransactionDecisions.MakeAsync(_survivors, buckets, cancellationToken);
         var report = new RescueReport(_topology, buckets, _filling?.Manifest.Summary.Id);
-        notes.InsertRange(0, report.Summarize([.. _topology.Datacenters.Where(each => !_router.Environment.Client.IsReachable(each.Id))], transactions));
+        notes.InsertRange(0, report.Summarize([.. _topology.Silos.Where(each => !_router.Environment.Client.IsReachable(each.Id))], transactions));
         notes.ForEach(operation.AddNote);
         if (startWriter is null)
         {

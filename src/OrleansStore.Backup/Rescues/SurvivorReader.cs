@@ -21,18 +21,18 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Finds the replica that Raft would elect among the survivors: the one whose log ends with the highest term and index.</summary>
-    /// <exception cref="StoreException">A datacenter is reachable and should have the bucket, but does not answer.</exception>
+    /// <exception cref="StoreException">A silo is reachable and should have the bucket, but does not answer.</exception>
     public async Task<SurvivingBucket> FindAsync(BucketId id, string keyspace, CancellationToken cancellationToken)
     {
         var best = new SurvivingBucket(id, keyspace);
 
-        // After a change of the topology, any datacenter may still have the bucket.
-        foreach (var datacenter in map.Topology.Datacenters.Select(static each => each.Id).Where(each => map.HasChanged || map.IsHeldBy(id, each)))
+        // After a change of the topology, any silo may still have the bucket.
+        foreach (var silo in map.Topology.Silos.Select(static each => each.Id).Where(each => map.HasChanged || map.IsHeldBy(id, each)))
         {
-            var answer = await TryAskAsync(datacenter, id, RequestOf(CutQuery.LogEnd), isExpected: map.IsHeldBy(id, datacenter), cancellationToken);
+            var answer = await TryAskAsync(silo, id, RequestOf(CutQuery.LogEnd), isExpected: map.IsHeldBy(id, silo), cancellationToken);
             if (answer?.Log is { } log && (best.Log is not { } known || log.Term > known.Term || (log.Term == known.Term && log.Last > known.Last)))
             {
-                best = best with { Source = datacenter, Log = log, Revision = answer.Revision };
+                best = best with { Source = silo, Log = log, Revision = answer.Revision };
             }
         }
 
@@ -86,13 +86,13 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
     private async Task<CutAnswer> AskAsync(SurvivingBucket bucket, CutRequest request, CancellationToken cancellationToken) =>
         await TryAskAsync(bucket.Source, bucket.Id, request, isExpected: true, cancellationToken) ?? throw Silent(bucket.Source, bucket.Id);
 
-    /// <returns>Null if the datacenter is unreachable, or has no replica with records.</returns>
-    private async Task<CutAnswer?> TryAskAsync(DatacenterId datacenter, BucketId bucket, CutRequest request, bool isExpected, CancellationToken token)
+    /// <returns>Null if the silo is unreachable, or has no replica with records.</returns>
+    private async Task<CutAnswer?> TryAskAsync(DatacenterId silo, BucketId bucket, CutRequest request, bool isExpected, CancellationToken token)
     {
-        for (var attempt = 1; router.Environment.Client.IsReachable(datacenter); attempt++)
+        for (var attempt = 1; router.Environment.Client.IsReachable(silo); attempt++)
         {
             var context = new RequestContext(CallTimeout, InternalPrincipal.Store);
-            var call = await router.Environment.Client.CallAsync(datacenter, bucket, request with { Deadline = router.Now + CallTimeout }, context, token);
+            var call = await router.Environment.Client.CallAsync(silo, bucket, request with { Deadline = router.Now + CallTimeout }, context, token);
             var reply = call.Reply;
             if (reply.Cut is { Status: not CutStatus.Unavailable } answer)
             {
@@ -105,14 +105,14 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
             }
 
             // Reporting the bucket as lost would hide records that exist.
-            await Task.Delay(attempt < MaxAttempts ? RetryDelay : throw Silent(datacenter, bucket), router.Time, token);
+            await Task.Delay(attempt < MaxAttempts ? RetryDelay : throw Silent(silo, bucket), router.Time, token);
         }
 
         return null;
     }
 
-    private StoreException Silent(DatacenterId datacenter, BucketId bucket) => new(
+    private StoreException Silent(DatacenterId silo, BucketId bucket) => new(
         ErrorCode.Unavailable,
-        $"{map.Topology.Find(datacenter)?.Name} does not answer for bucket {bucket}. Try again when it has started, or stop it to rescue without it.",
+        $"{map.Topology.NameOf(silo)} does not answer for bucket {bucket}. Try again when it has started, or stop it to rescue without it.",
         isTransient: true);
 }

@@ -12,7 +12,7 @@ internal sealed class AccessModeRaiser(
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    // Datacenters that start together propose one after the other, because competing proposals delay each other by a second.
+    // Silos that start together propose one after the other, because competing proposals delay each other by a second.
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(250);
 
     // The process obeys its setting in any case, so a missing majority delays its start only by this time.

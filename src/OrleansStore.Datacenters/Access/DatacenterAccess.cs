@@ -94,7 +94,7 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
 
     public async ValueTask<AccessModeStatus> ReadAsync()
     {
-        ImmutableArray<string> pending = [.. (await _stored.ListPendingAsync()).Select(static datacenter => datacenter.Name)];
+        ImmutableArray<string> pending = [.. (await _stored.ListPendingAsync()).Select(static silo => silo.Name)];
         return new AccessModeStatus(_options.Datacenter, _control.Mode, _stored.Current, pending, [.. ListWarnings().Select(static warning => warning.Text)]);
     }
 

@@ -7,7 +7,7 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Datacenters.Access;
 
-/// <summary>Follows and changes the access mode in the topology, and tracks which datacenters have stored it. Safe for concurrent use.</summary>
+/// <summary>Follows and changes the access mode in the topology, and tracks which silos have stored it. Safe for concurrent use.</summary>
 internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
     // A new store reaches the feature level of its release within moments.
@@ -17,8 +17,8 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
     private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);
     private readonly Lock _lock = new();
 
-    // The highest epoch that each datacenter has reported to this process.
-    private readonly Dictionary<DatacenterId, Epoch> _epochs = [];
+    // The highest epoch that each silo has reported to this process.
+    private readonly Dictionary<SiloId, Epoch> _epochs = [];
     private AccessMode _mode = uplink.Topology.AccessMode;
 
     // The first epoch at which this process saw the current mode. None if the mode has been off since the start, so that no datacenter is pending.
@@ -43,15 +43,15 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
         }
     }
 
-    /// <summary>Lists the datacenters that are not known to have stored the current mode.</summary>
+    /// <summary>Lists the silos that are not known to have stored the current mode.</summary>
     public async ValueTask<ImmutableArray<StoreSilo>> ListPendingAsync()
     {
         var answers = await silo.AskEpochsAsync();
         lock (_lock)
         {
-            foreach (var (datacenter, epoch) in answers)
+            foreach (var (peer, epoch) in answers)
             {
-                _epochs[datacenter] = epoch;
+                _epochs[peer] = epoch;
             }
 
             var others = uplink.Topology.LivingSilos().Where(each => each.Id != uplink.Local.Id);
@@ -59,7 +59,7 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
         }
     }
 
-    /// <summary>Sets the mode, and waits briefly until the reachable datacenters obey it.</summary>
+    /// <summary>Sets the mode, and waits briefly until the reachable silos obey it.</summary>
     /// <exception cref="StoreException">The data is not upgraded, or too few datacenters responded in time.</exception>
     public Task SetAsync(AccessMode mode, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {

@@ -37,7 +37,8 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         Node = new TransferNode(new TransferEnvironment
         {
             Local = uplink.Local,
-            Silo = (uplink as SharedUplink)?.Silo.Text ?? options.Datacenter,
+            Silo = (uplink as SharedUplink)?.Silo.Text ?? uplink.Local.Name,
+            CapacityBytes = options.Buckets.CapacityBytes,
             Topology = topology,
             Network = Network,
             Pool = new BlockPool(poolBytes, environment.Time),
@@ -52,8 +53,11 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         Router = router;
         Keeping = new KeepingService(
             new KeepingEnvironment(
-                uplink.Local.Id, router, silo.Contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random,
-                environment.Logger),
+                uplink.Local, router, silo.Contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random,
+                environment.Logger)
+            {
+                BlockBytes = options.Blocks.Requests.BlockBytes,
+            },
             options.Blocks.Keeping,
             silo.Supervisor);
         Runtime = new FileRuntime(Node.Blocks, Node.Control, options.Blocks.Requests, environment.Random, environment.Logger)
@@ -63,7 +67,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             MemoryBytes = memoryBytes,
         };
         _uplink = uplink;
-        var known = new DatacenterDisks(Node, Keeping.Registry, () => uplink.FeatureFloor >= FeatureLevels.Restore, () => router.Status.NotReadyReason is null);
+        var known = new SiloDisks(Node, Keeping.Registry, () => uplink.FeatureFloor >= FeatureLevels.Restore, () => router.Status.NotReadyReason is null);
         var catalog = new RoutedBlockCatalog(router, options.Blocks.Upkeep.RequestTimeout);
         var rewriting = new BlockRewriting(
             async (keyspace, key, token) => await Keeping.Context.Encryptor.EncryptAsync(await catalog.OpenAsync(keyspace, token), key, token),

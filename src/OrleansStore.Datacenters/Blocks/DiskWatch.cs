@@ -12,12 +12,12 @@ namespace OrleansStore.Datacenters.Blocks;
 internal sealed class DiskWatch : IDisposable
 {
     private readonly LocalDisks _local;
-    private readonly DatacenterDisks _known;
+    private readonly SiloDisks _known;
     private readonly string _dataFolder;
     private readonly Meter _meter;
     private volatile Findings _latest = new([], [], 0);
 
-    public DiskWatch(DatacenterOptions options, LocalDisks local, DatacenterDisks known)
+    public DiskWatch(DatacenterOptions options, LocalDisks local, SiloDisks known)
     {
         (_local, _known, _dataFolder) = (local, known, Path.GetFullPath(FilePath.Join(options.DataDirectory, options.Datacenter)));
         _meter = new Meter(UpkeepMetrics.MeterName, version: null, tags: [new("datacenter", options.Datacenter)]);
@@ -48,7 +48,7 @@ internal sealed class DiskWatch : IDisposable
             string.Join(' ', texts) is { Length: > 0 } text ? [new ReadinessReason(code, text, IsBlocking: false)] : [];
     }
 
-    /// <summary>Sums the plaintext on all disks of the datacenter, which has a master key. It performs no IO.</summary>
+    /// <summary>Sums the plaintext on all disks of the silo, which has a master key. It performs no IO.</summary>
     public BlockEncryption CountPlaintext()
     {
         var (sum, isCounted) = (default(PlaintextCount), !_local.MayHaveUnknownDisk);

@@ -10,11 +10,11 @@ namespace OrleansStore.Datacenters.Blocks;
 /// <remarks>An unmounted volume leaves an empty folder. So a folder becomes a new disk only if no absent disk can belong there.</remarks>
 /// <param name="environment">The dependencies of a disk.</param>
 /// <param name="paths">The disks that the folders held.</param>
-/// <param name="known">The disks of the datacenter.</param>
+/// <param name="known">The disks of the silo.</param>
 /// <param name="serveAsync">Takes over an open disk.</param>
 /// <param name="stopping">Is cancelled when the process stops.</param>
 internal sealed partial class FolderOpener(
-    DiskEnvironment environment, DiskPaths paths, DatacenterDisks known, Func<IDisk, Task> serveAsync, CancellationToken stopping)
+    DiskEnvironment environment, DiskPaths paths, SiloDisks known, Func<IDisk, Task> serveAsync, CancellationToken stopping)
 {
     private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(3);

@@ -14,7 +14,7 @@ namespace OrleansStore.Datacenters.Blocks;
 /// <summary>Opens the disks of this process, hands them to its transfers, and starts their upkeep.</summary>
 /// <remarks>The disk in the data folder or database is created at the first use of files, so the data of a store without files stays as it was.</remarks>
 internal sealed class LocalDisks(
-    DatacenterOptions options, DatacenterEnvironment environment, TransferNode node, IBlockCatalog catalog, DatacenterDisks known) : IAsyncDisposable
+    DatacenterOptions options, DatacenterEnvironment environment, TransferNode node, IBlockCatalog catalog, SiloDisks known) : IAsyncDisposable
 {
     private const string FolderName = "blocks";
 
@@ -35,7 +35,7 @@ internal sealed class LocalDisks(
     /// <inheritdoc cref="FolderOpener.Problems"/>
     public IEnumerable<string> Problems => _folders?.Problems ?? [];
 
-    /// <summary>Whether the datacenter may have a disk that <see cref="DatacenterDisks.List"/> does not show yet.</summary>
+    /// <summary>Whether the silo may have a disk that <see cref="SiloDisks.List"/> does not show yet.</summary>
     public bool MayHaveUnknownDisk => _folders is not { HasPending: false } || _isDatabasePending || _areRecordsPending;
 
     private WorkGroup Work => node.Context.Tasks;

@@ -4,11 +4,12 @@ using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Datacenters.Encryption;
 
-/// <summary>The encryption at rest of a datacenter: runs its background work, and answers the operator's requests.</summary>
-/// <param name="datacenter">The name of the datacenter.</param>
+/// <summary>The encryption at rest of a silo: runs its background work, and answers the operator's requests.</summary>
+/// <param name="datacenter">The name of its datacenter, for metrics.</param>
+/// <param name="silo">The name of the silo, which has its own keys. Silos that share a database and its keys have the name of the datacenter.</param>
 /// <param name="options">The options.</param>
 /// <param name="keys">The keys with which the storage was unlocked, or null if encryption is off.</param>
-internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions options, InitialKeys? keys) : IEncryptionControl, IDisposable
+internal sealed class DatacenterEncryption(string datacenter, string silo, EncryptionOptions options, InitialKeys? keys) : IEncryptionControl, IDisposable
 {
     private volatile Running? _running;
     private EncryptionMetrics? _metrics;
@@ -37,7 +38,7 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
 
     public async ValueTask<EncryptionStatus> GetStatusAsync(CancellationToken cancellationToken) => _running is { Job: var job }
         ? await DescribeAsync(job, job.CountAsync())
-        : new EncryptionStatus(datacenter, keys is null ? EncryptionState.Off : EncryptionState.Starting);
+        : new EncryptionStatus(silo, keys is null ? EncryptionState.Off : EncryptionState.Starting);
 
     public async ValueTask<EncryptionStatus> RotateAsync(CancellationToken cancellationToken)
     {
@@ -45,11 +46,11 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed,
-                $"{datacenter} does not encrypt its data, so it has no key to rotate. Restart it with --encryption-key-file or --encryption-key-command.");
+                $"{silo} does not encrypt its data, so it has no key to rotate. Restart it with --encryption-key-file or --encryption-key-command.");
         }
 
         var (job, watch) = _running ?? throw new StoreException(
-            ErrorCode.Unavailable, $"{datacenter} has not opened its storage yet. Try again when it is ready.", isTransient: true);
+            ErrorCode.Unavailable, $"{silo} has not opened its storage yet. Try again when it is ready.", isTransient: true);
         if (!await watch.TryReloadAsync())
         {
             throw new StoreException(ErrorCode.PreconditionFailed, $"No data key was added. {watch.Problem}");
@@ -69,11 +70,11 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
         catch (Exception reason) when (reason is MasterKeyException or CorruptionException or IOException or OperationCanceledException
             or StoreException { Code: not (ErrorCode.DiskFull or ErrorCode.Throttled) })
         {
-            throw new StoreException(ErrorCode.Unavailable, $"{datacenter} cannot use its keyring: {reason.Message}", isTransient: true, reason);
+            throw new StoreException(ErrorCode.Unavailable, $"{silo} cannot use its keyring: {reason.Message}", isTransient: true, reason);
         }
 
         var blocks = Blocks();
-        return new EncryptionStatus(datacenter, StateOf(usage, blocks))
+        return new EncryptionStatus(silo, StateOf(usage, blocks))
         {
             MasterKey = usage.MasterKeyId,
             Keys = [.. usage.Keys.Select(static key => new DataKeyStatus(key.Id, key.CreatedAt, key.Bytes))],

@@ -45,6 +45,10 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
         {
             await RequireUnneededAsync(before, SiloRules.Find(before, change.Name), cancellationToken);
         }
+        else if (change.Kind == SiloChangeKind.Lost)
+        {
+            await files.RequireOtherCopiesAsync(SiloRules.Find(before, change.Name).Id, cancellationToken);
+        }
 
         return await ListAsync(change.IsDryRun ? next : await AgreeAsync(Apply, cancellationToken));
 

@@ -6,6 +6,13 @@ namespace OrleansStore.Files.Copies;
 /// <param name="Silo">The name of the silo that serves it.</param>
 internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Silo)
 {
+    /// <summary>The number of the silo that serves the disk. Release 0.3 does not report it, and has only founding silos.</summary>
+    public SiloId Owner
+    {
+        get;
+        init => field = value == SiloId.None ? Datacenter : value;
+    } = Datacenter;
+
     /// <summary>Whether this process can reach the disk now.</summary>
     public bool IsReachable { get; init; }
 
@@ -19,6 +26,12 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
     public long OpenedAt { get; init; }
 
     public long CapacityBytes { get; init; }
+
+    /// <summary>The disk's part of the capacity that its silo was given; null if the silo uses the size of its volumes.</summary>
+    public long? AllottedBytes { get; init; }
+
+    /// <summary>The weight of the disk in the draw for a new copy: its free space, scaled to its allotted capacity.</summary>
+    public long Weight => AllottedBytes is { } allotted && CapacityBytes > 0 ? (long)((double)FreeBytes / CapacityBytes * allotted) : FreeBytes;
 
     /// <summary>The space that copies may still use, without the reserve.</summary>
     public long FreeBytes { get; init; }

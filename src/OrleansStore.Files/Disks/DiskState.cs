@@ -32,6 +32,9 @@ internal sealed class DiskState(string location)
 
     public string Location => location;
 
+    /// <summary>The size of the volume at the latest measurement.</summary>
+    public long CapacityBytes => Volatile.Read(ref _capacityBytes);
+
     /// <summary>Whether this process created the disk, so that no copy can have gone missing while it was closed.</summary>
     public bool IsNew { get; set; }
 

@@ -15,6 +15,9 @@ internal sealed record KeepingOptions
     /// <summary>The age up to which a block may lack copies without counting as degraded.</summary>
     public TimeSpan YoungBlockAge { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a datacenter must have had the same silos before blocks are spread. Blocks then move once if several silos are added.</summary>
+    public TimeSpan SpreadDelay { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>How often a process looks for buckets that need a keeper, and keepers look for work.</summary>
     public TimeSpan TickInterval { get; init; } = TimeSpan.FromSeconds(1);
 

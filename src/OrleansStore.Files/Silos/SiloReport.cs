@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -13,7 +14,7 @@ namespace OrleansStore.Files.Silos;
 /// <param name="Silo">Its name in that datacenter.</param>
 /// <param name="UptimeMs">The time that its counts cover.</param>
 /// <param name="Reasons">Its warnings, and the reasons why it is not ready.</param>
-/// <param name="Links">The links of its datacenter.</param>
+/// <param name="Links">Its links, or those that it shares with the other silos on its database.</param>
 /// <param name="Reads">The number of reads of each duration.</param>
 /// <param name="Writes">The number of writes of each duration.</param>
 /// <param name="Failed">How many of those requests failed because of the store.</param>
@@ -34,7 +35,7 @@ internal sealed record SiloReport(
     {
         var (topology, totals) = (router.Map.Topology, router.Metrics.Totals);
         var links = router.Status.Links().Select(link => new ReportedLink(
-            topology.Find(link.Peer)?.Name ?? link.Peer.ToString(), link.State, link.Reason, link.RoundTrip?.TotalMilliseconds));
+            topology.FindSilo(link.Peer)?.Name ?? link.Peer.ToString(), link.State, link.Reason, link.RoundTrip?.TotalMilliseconds));
         return new(
             router.Datacenter, silo, (long)uptime.TotalMilliseconds, [.. router.Status.Readiness.Reasons], [.. links], totals.Reads, totals.Writes,
             totals.Failed)

@@ -38,7 +38,7 @@ internal sealed class BlockReplication
         var (environment, topology) = (context.Environment, context.Environment.Topology.Current);
         var backlog = Math.Min(MaxBacklogBytes, context.Pool.CapacityBytesOf(PoolShare.Hop) / 2);
         _policy = WritePolicy.Of(topology, home.Keyspace);
-        _placer = new CopyPlacer(_policy, topology, environment.Local.Id, context.Pace, environment.Random, backlog);
+        _placer = new CopyPlacer(_policy, topology, environment.Local.Datacenter, context.Pace, environment.Random, backlog);
         _attempts = new CopyAttempts(context.Time);
     }
 
@@ -185,9 +185,9 @@ internal sealed class BlockReplication
     }
 
     // Disks at a similar distance change places. Only a disk that comes last can be seen to be slow, because it delays all that follow it.
-    private double BlurredDistanceOf(DiskReport disk) => disk.Datacenter == _context.Environment.Local.Id
+    private double BlurredDistanceOf(DiskReport disk) => disk.Datacenter == _context.Environment.Local.Datacenter
         ? 0
-        : (_context.Environment.Network.RoundTripTo(disk.Datacenter).TotalMilliseconds + 5) * (100 + _context.Environment.Random.Next(50));
+        : (_context.Environment.Network.RoundTripTo(disk.Owner).TotalMilliseconds + 5) * (100 + _context.Environment.Random.Next(50));
 
     private void StartChain(DiskReport[] disks)
     {

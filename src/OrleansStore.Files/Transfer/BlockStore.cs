@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Copies;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Files.Transfer;
 
@@ -14,7 +15,7 @@ internal sealed class BlockStore(TransferContext context) : IBlockStore
             context.Pool.ThrowIfExhausted(PoolShare.Upload);
         }
 
-        return CreateDraft(keyspace, maxBytes, MayReachEncryptedDatacenter());
+        return CreateDraft(keyspace, maxBytes, MayReachEncryptedSilo());
     }
 
     public IBlockDraft BeginEncrypted(KeyspaceId keyspace, int maxBytes) => CreateDraft(keyspace, maxBytes, encrypt: true);
@@ -50,12 +51,12 @@ internal sealed class BlockStore(TransferContext context) : IBlockStore
         }
     }
 
-    // All copies have the same bytes, so a block stays in plaintext only if every datacenter is known to have no master key.
-    private bool MayReachEncryptedDatacenter()
+    // All copies have the same bytes, so a block stays in plaintext only if every silo is known to have no master key.
+    private bool MayReachEncryptedSilo()
     {
         var (environment, disks) = (context.Environment, context.Directory.Reports);
-        return environment.Encrypts || environment.Topology.Current.Datacenters.Any(other => other.Id != environment.Local.Id
-            && !disks.Any(disk => disk.Datacenter == other.Id && disk is { IsReachable: true, Encrypts: false }));
+        return environment.Encrypts || environment.Topology.Current.LivingSilos().Any(other => other.Id != environment.Local.Id
+            && !disks.Any(disk => disk.Owner == other.Id && disk is { IsReachable: true, Encrypts: false }));
     }
 
     private Draft CreateDraft(KeyspaceId keyspace, int maxBytes, bool encrypt)

@@ -62,13 +62,13 @@ internal sealed class CopyPlacer(WritePolicy policy, Topology topology, Datacent
 
     private long LoadOf(DiskReport disk) => disk.BusyBytes + pace.BacklogOf(disk.Id);
 
-    /// <summary>Draws a disk with a probability in proportion to its free space.</summary>
+    /// <summary>Draws a disk with a probability in proportion to its weight.</summary>
     private DiskReport Draw(DiskReport[] disks)
     {
-        var point = disks.Length == 1 ? 0 : disks.Sum(static disk => (double)disk.FreeBytes) * random.Next(1 << 30) / (1 << 30);
+        var point = disks.Length == 1 ? 0 : disks.Sum(static disk => (double)disk.Weight) * random.Next(1 << 30) / (1 << 30);
         foreach (var disk in disks)
         {
-            point -= disk.FreeBytes;
+            point -= disk.Weight;
             if (point < 0)
             {
                 return disk;

@@ -16,7 +16,8 @@ internal sealed class CopySources(TransferContext context, IEnumerable<BlockCopy
         .ThenBy(static source => source.Copy.IsDamaged || source.BadFrame is not null)
         .ThenBy(source => context.Directory.Find(source.Copy.Disk)?.Local is null)
         .ThenBy(static source => source.WasSilent)
-        .ThenBy(source => context.Directory.Find(source.Copy.Disk)?.Local is null ? context.Environment.Network.RoundTripTo(source.Copy.Datacenter) : default)
+        .ThenBy(source => source.Copy.Datacenter != context.Environment.Local.Datacenter)
+        .ThenBy(source => context.Directory.Find(source.Copy.Disk) is { } route ? context.Environment.Network.RoundTripTo(route.Report.Owner) : default)
         .FirstOrDefault();
 
     /// <summary>Returns whether it is worth leaving a copy that is silent.</summary>

@@ -9,8 +9,8 @@ namespace OrleansStore.Files.Transfer;
 
 /// <summary>Knows the disks of the store from their reports, and the way to each. Safe for concurrent use.</summary>
 /// <remarks>
-/// A process reports the disks of its datacenter to other datacenters. To the other silos, it reports its own disks and those of other datacenters. So a route
-/// crosses one link at most, and never runs in a circle.
+/// Over its links, a process reports its own disks and those of the silos that share its database. To those silos, it reports its own disks and those behind
+/// its links. So a route crosses one link at most, and never runs in a circle.
 /// </remarks>
 internal sealed partial class DiskDirectory(TransferEnvironment environment)
 {
@@ -45,6 +45,8 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
             }
         }
     }
+
+    private long VolumeBytes => _disks.Sum(static each => each.Disk.State.CapacityBytes);
 
     public DiskRoute? Find(DiskId disk) => _routes.GetValueOrDefault(disk) is { } route && IsOpen(route) ? route : null;
 
@@ -115,21 +117,27 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
         }
     }
 
-    /// <summary>Lists the reports for another silo of this datacenter, or for another datacenter.</summary>
+    /// <summary>Lists the reports for a silo that shares the database, or for one behind a link.</summary>
     public DiskReport[] ListFor(bool isSilo)
     {
         lock (_gate)
         {
             var relayed = _reported.Where(each => each.Key.IsSilo != isSilo).SelectMany(static each => each.Value);
-            return [.. _local.Concat(relayed.Where(route => (route.Report.Datacenter == environment.Local.Id) != isSilo)).Select(static route => route.Report)];
+            return [.. _local.Concat(relayed.Where(route => (route.Report.Owner == environment.Local.Id) != isSilo)).Select(static route => route.Report)];
         }
     }
 
     // A channel closes a moment before its reports are removed.
     private static bool IsOpen(DiskRoute route) => route.Channel is not { IsClosed: true };
 
-    private DiskReport Describe(IDisk disk, long openedAt) => disk.State.Describe(
-        new DiskReport(disk.Id, environment.Local.Id, environment.Silo) { IsReachable = true, IsShared = disk.IsShared, OpenedAt = openedAt });
+    private DiskReport Describe(IDisk disk, long openedAt) => disk.State.Describe(new DiskReport(disk.Id, environment.Local.Datacenter, environment.Silo)
+    {
+        Owner = environment.Local.Id,
+        IsReachable = true,
+        IsShared = disk.IsShared,
+        OpenedAt = openedAt,
+        AllottedBytes = (long?)(environment.CapacityBytes * ((double)disk.State.CapacityBytes / Math.Max(1, VolumeBytes))),
+    });
 
     private void Rebuild()
     {

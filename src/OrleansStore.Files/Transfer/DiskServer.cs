@@ -6,7 +6,7 @@ namespace OrleansStore.Files.Transfer;
 /// <summary>Serves the streams that one neighbor opens. A request for a disk of another process is passed on.</summary>
 /// <param name="context">The transfers of this process.</param>
 /// <param name="control">Carries out orders.</param>
-/// <param name="isSilo">Whether the neighbor is a silo of this datacenter.</param>
+/// <param name="isSilo">Whether the neighbor is a silo that shares the database of this one.</param>
 internal sealed class DiskServer(TransferContext context, DiskControl control, bool isSilo)
 {
     // It is shorter than the timeout of the process that asks.

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Channels;
+using OrleansStore.Placement;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files.Transfer;
@@ -69,7 +70,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
         }
     }
 
-    /// <summary>Lists the channels that are connected, either to other silos or to other datacenters.</summary>
+    /// <summary>Lists the channels that are connected, either to the silos that share the database or to those behind links.</summary>
     public List<BlockChannel> ListChannels(bool toSilos)
     {
         lock (_gate)
@@ -98,10 +99,10 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
         }
     }
 
-    /// <summary>Returns whether each silo has reported, and each datacenter whose link is up has a reachable disk.</summary>
+    /// <summary>Returns whether each neighbor has reported, and each silo whose link is up has a reachable disk.</summary>
     public bool HaveAllReported() =>
-        environment.Network.ListNeighbors().All(directory.HasReported) && environment.Topology.Current.Datacenters.All(datacenter =>
-            !environment.Network.IsUp(datacenter.Id) || directory.Routes.Any(route => route.Report.Datacenter == datacenter.Id));
+        environment.Network.ListNeighbors().All(directory.HasReported) && environment.Topology.Current.Silos.All(silo =>
+            !environment.Network.IsUp(silo.Id) || directory.Routes.Any(route => route.Report.Owner == silo.Id));
 
     /// <summary>Runs a channel until its connection ends.</summary>
     public async Task RunAsync(BlockChannel channel)
@@ -169,7 +170,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
 
     private async Task KeepConnectedAsync(Neighbor neighbor)
     {
-        var name = neighbor.IsSilo ? $"Silo {neighbor.Silo}" : $"Datacenter {environment.NameOf(neighbor.Datacenter)}";
+        var name = $"Silo {neighbor.Silo ?? environment.Topology.Current.NameOf(neighbor.Peer)}";
         var (delay, lastWorkedAt, isLogged) = (MinRedialDelay, _time.GetTimestamp(), false);
         try
         {

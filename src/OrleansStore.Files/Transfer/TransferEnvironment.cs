@@ -9,7 +9,7 @@ namespace OrleansStore.Files.Transfer;
 /// <summary>The dependencies of the transfers of one process. They are injected so that a simulated run can control all of them.</summary>
 internal sealed record TransferEnvironment
 {
-    /// <summary>The datacenter of this process.</summary>
+    /// <summary>The silo of this process.</summary>
     public required StoreSilo Local { get; init; }
 
     /// <summary>The name of this process in its datacenter.</summary>
@@ -30,6 +30,9 @@ internal sealed record TransferEnvironment
     public required IRandomSource Random { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    /// <summary>The capacity that the silo was given, or null for the size of its volumes.</summary>
+    public long? CapacityBytes { get; init; }
 
     /// <summary>Whether new blocks are encrypted.</summary>
     public bool Encrypts { get; init; }

@@ -13,7 +13,7 @@ internal sealed class TransferMetrics : IDisposable
 
     public TransferMetrics(TransferEnvironment environment)
     {
-        _datacenter = new("datacenter", environment.Local.Name);
+        _datacenter = new("datacenter", environment.NameOf(environment.Local.Datacenter));
         Written = Count("written", "By", "Bytes of blocks that this silo stored for its callers.");
         Read = Count("read", "By", "Bytes of blocks that this silo read for its callers.");
         Received = Count("received", "By", "Encoded bytes that other silos sent to be stored or passed on.");

@@ -21,7 +21,7 @@ internal sealed class TransferNode : IAsyncDisposable
 
     /// <summary>Takes over a connection that a neighbor has opened, or returns false if this process is stopping.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="isSilo">Whether the neighbor is a silo of this datacenter.</param>
+    /// <param name="isSilo">Whether the neighbor is a silo that shares the database of this one.</param>
     public bool TryAccept(IBlockConnection connection, bool isSilo)
     {
         if (Context.Tasks.Stopping.IsCancellationRequested)

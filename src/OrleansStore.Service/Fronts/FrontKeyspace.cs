@@ -104,7 +104,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
             status.Buckets[0],
             [.. status.Datacenters.Select(datacenter => new FrontMember(datacenter.Id, datacenter.Name, AddressOf(datacenter.Id)))])
         {
-            Links = status.Links,
+            Links = [.. status.Links.Join(status.Silos, link => link.Peer, silo => silo.Id, (link, silo) => link with { Peer = silo.Datacenter })],
         };
 
         // A member is a datacenter. Its address is that of this silo, or else of one that is reachable.

@@ -10,6 +10,6 @@ namespace OrleansStore.Service.Fronts;
 /// <param name="Members">All datacenters of the store.</param>
 internal sealed record FrontStatus(StoreId StoreId, BucketStatus Bucket, ImmutableArray<FrontMember> Members)
 {
-    /// <summary>The links to the other datacenters, with the shortages that those report.</summary>
+    /// <summary>The links to the other silos, with the shortages that those report. The peer of each is the datacenter of its silo.</summary>
     public ImmutableArray<LinkStatus> Links { get; init; } = [];
 }

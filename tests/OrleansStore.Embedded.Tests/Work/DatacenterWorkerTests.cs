@@ -16,8 +16,8 @@ public sealed class DatacenterWorkerTests
     // The other workers run only at the start of a datacenter, after a fault, or after hours.
     private static readonly string[] RegularWorkers =
     [
-        "block-census", "block-channel-ticks", "block-drops", "block-keeper-placement", "disk-records", "disk-usage", "disk-warnings", "free-space",
-        "master-key", "record-encryption", "removal", "restore-markers", "silo-comparison", "topology",
+        "block-census", "block-channel-ticks", "block-drops", "block-keeper-placement", "block-spread", "disk-records", "disk-usage", "disk-warnings",
+        "free-space", "master-key", "record-encryption", "removal", "restore-markers", "silo-comparison", "topology",
     ];
 
     [Fact]

@@ -35,6 +35,9 @@ public sealed class BlockHealthTests
         Assert.Equal("6400000102030405060708", Convert.ToHexString(DiskRecord.KeyOf(record.Id).Bytes.Span));
         Assert.Equal("0102020000010000000000007331", Convert.ToHexString(record.Encode()));
         Assert.Equal(record, DiskRecord.Decode(DiskRecord.KeyOf(record.Id).Bytes.Span, record.Encode()));
+        var ofAddedSilo = record with { Owner = Dc(7) };
+        Assert.Equal("02020200000100000000000007007331", Convert.ToHexString(ofAddedSilo.Encode()));
+        Assert.Equal(ofAddedSilo, DiskRecord.Decode(DiskRecord.KeyOf(record.Id).Bytes.Span, ofAddedSilo.Encode()));
         Assert.All(["", "01020200", "020202000001000000000000", "010402000001000000000000"], value =>
             Assert.Throws<InvalidDataException>(() => DiskRecord.Decode(DiskRecord.KeyOf(record.Id).Bytes.Span, Convert.FromHexString(value))));
     }

@@ -14,15 +14,16 @@ internal sealed class RestoreScene(MasterKeys? keys = null) : IDisposable
     public MemoryBackupTarget Target { get; } = new();
 
     /// <summary>Starts a store. Each has its own virtual clock, which is first advanced to that of the previous store unless it is to stay behind.</summary>
-    public VirtualCluster Start(int datacenters = 3, int buckets = 4, bool isClockBehind = false)
+    public VirtualCluster Start(int datacenters = 3, int buckets = 4, bool isClockBehind = false, Func<ClusterSettings, ClusterSettings>? adapt = null)
     {
-        var store = new VirtualCluster(new ClusterSettings
+        var settings = new ClusterSettings
         {
             Datacenters = datacenters,
             BucketCount = buckets,
             Seed = (ulong)_stores.Count + 1,
             Backup = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { ["only"] = Target }, Keys = keys },
-        });
+        };
+        var store = new VirtualCluster(adapt?.Invoke(settings) ?? settings);
         if (_stores is [.., var previous] && previous.Now > store.Now && !isClockBehind)
         {
             store.World.RunFor(previous.Now - store.Now);

@@ -93,6 +93,22 @@ public sealed class KubernetesTests
         }
     }
 
+    [ProgramFact("kubectl", "curl"), Trait("Category", "Slow"), Trait("Category", "Long")]
+    public async Task SecondReplica_JoinsItsDatacenter_AlsoIfItStartsFirst()
+    {
+        var sets = OfKind(await RenderAsync(), "StatefulSet");
+        await using var pods = new LoopbackDeployment([.. sets.Select(ToServer), ToPod(sets[0], 0, ordinal: 1)]);
+        await pods.InstallCertificatesAsync();
+
+        Array.ForEach([3, 0, 1, 2], pod => pods.Start(pod));
+        await Until.TrueAsync("the second pod is ready", async () =>
+            (await pods.RunAsync(3, "curl", "-skf", "--noproxy", "*", "https://127.0.0.1:5101/health/ready")).ExitCode == 0);
+        await MountMonitorTokenAsync(pods, sets[0]);
+
+        var silos = await pods.RunAsync(3, "ostore", "silo", "list", "--token-file", "admin.token", "--timeout", "60s");
+        Assert.Matches("dc1-2 .*active", silos.Output);
+    }
+
     /// <summary>Runs the commands that the deployment guide runs in the pod, and puts the last token where the secret would be.</summary>
     private static async Task MountMonitorTokenAsync(LoopbackDeployment pods, JsonNode set)
     {
@@ -105,9 +121,11 @@ public sealed class KubernetesTests
         File.Copy(Path.Combine(pods.Folder, "monitor.token"), Path.Combine(Directory.CreateDirectory(pods.Translate(0, mount)).FullName, "token"));
     }
 
-    private static DeployedServer ToServer(JsonNode set, int index)
+    private static DeployedServer ToServer(JsonNode set, int index) => ToPod(set, index, ordinal: 0);
+
+    private static DeployedServer ToPod(JsonNode set, int index, int ordinal)
     {
-        var (name, space, address) = ($"{set.Text("metadata.name")}-0", set.Text("metadata.namespace"), $"10.244.0.{index + 1}");
+        var (name, space, address) = ($"{set.Text("metadata.name")}-{ordinal}", set.Text("metadata.namespace"), $"10.244.{ordinal}.{index + 1}");
         var fields = new Dictionary<string, string> { ["metadata.name"] = name, ["metadata.namespace"] = space, ["status.podIP"] = address };
         var variables = Containerfile.Variables;
         foreach (var variable in set.Items($"{Container}.env"))

@@ -36,7 +36,7 @@ internal sealed partial class LoopbackDeployment(IReadOnlyList<DeployedServer> s
     /// <summary>Makes certificates with <c>ostore</c>, and puts them into the folder that the settings of each server name.</summary>
     public async Task InstallCertificatesAsync()
     {
-        var (exitCode, output) = await RunAsync(0, ["ostore", "certificates", "tls", .. servers.Select(server => $"--datacenter={server.Name}")]);
+        var (exitCode, output) = await RunAsync(0, ["ostore", "certificates", "tls", .. servers.Select(server => $"--datacenter={server.Name}").Distinct()]);
         Assert.True(exitCode == 0, output);
         for (var i = 0; i < servers.Count; i++)
         {
@@ -75,7 +75,7 @@ internal sealed partial class LoopbackDeployment(IReadOnlyList<DeployedServer> s
     /// <summary>Returns the text of a setting or command as it applies to a server of this test.</summary>
     public string Translate(int server, string text)
     {
-        text = SystemPath().Replace(text, match => Path.Combine(Folder, servers[server].Name) + match.Value);
+        text = SystemPath().Replace(text, match => Path.Combine(Folder, $"server{server}") + match.Value);
         text = OwnHttpAddress().Replace(text, match => $"127.0.0.1{match.Groups[1].Value}{HttpPort(server)}");
         for (var i = 0; i < servers.Count; i++)
         {

@@ -37,24 +37,28 @@ internal sealed class BlockHealth(IEnumerable<BlockGroup> groups, DiskView view)
         return (named.Sum(static group => group.Blocks), named.Sum(static group => group.Bytes));
     }
 
-    /// <summary>Counts the blocks that have an intact copy in a datacenter, and would keep too few without it. One is enough for a young block.</summary>
-    public long CountAtRiskWithout(DatacenterId datacenter) => _groups.Where(each => HasIntactCopyIn(each.Group.Copies, datacenter)).Sum(each =>
+    /// <summary>Counts the blocks that have an intact copy in a silo, and would keep too few without it. One is enough for a young block.</summary>
+    public long CountAtRiskWithout(SiloId silo) => _groups.Where(each => HasIntactCopyIn(each.Group.Copies, silo)).Sum(each =>
     {
-        var others = view.FindSources(each.Group.Copies).Count(disk => disk.Datacenter != datacenter && disk.IsSwept);
+        var others = view.FindSources(each.Group.Copies).Count(disk => disk.Owner != silo && disk.IsSwept);
         return others >= each.Policy.SafeCopies ? 0 : each.Group.Blocks - (others > 0 ? each.Group.YoungBlocks : 0);
     });
 
-    /// <summary>Counts the blocks that have an intact copy in a datacenter.</summary>
-    public long CountIn(DatacenterId datacenter) => Count((copies, _) => HasIntactCopyIn(copies, datacenter));
+    /// <summary>Counts the blocks that have an intact copy in a silo.</summary>
+    public long CountIn(SiloId silo) => Count((copies, _) => HasIntactCopyIn(copies, silo));
 
-    /// <summary>Counts the blocks that have lost a copy in a datacenter and can get a new one. A block that cannot must not hold up a join forever.</summary>
-    public long CountRestorableIn(DatacenterId datacenter) => Count((copies, policy) =>
-        copies.Places.Any(place => place.Datacenter == datacenter && view.IsDead(place)) && !IsDamaged(copies)
+    /// <summary>Counts the blocks whose intact copies are all in one silo.</summary>
+    public long CountOnlyIn(SiloId silo) =>
+        Count((copies, _) => !IsDamaged(copies) && copies.Places.All(place => view.IsDead(place) || view.DiskOf(place).Owner == silo));
+
+    /// <summary>Counts the blocks that have lost a copy in a silo and can get a new one. A block that cannot must not hold up a join forever.</summary>
+    public long CountRestorableIn(SiloId silo) => Count((copies, policy) =>
+        copies.Places.Any(place => view.DiskOf(place).Owner == silo && view.IsDead(place)) && !IsDamaged(copies)
         && (view.FindSources(copies).Count == 0 || CopyPlanner.Plan(copies, policy, view) is { Targets.IsEmpty: false }));
 
     private bool IsDamaged(CopySet copies) => copies.Places.All(view.IsDead);
 
-    private bool HasIntactCopyIn(CopySet copies, DatacenterId datacenter) => copies.Places.Any(place => place.Datacenter == datacenter && !view.IsDead(place));
+    private bool HasIntactCopyIn(CopySet copies, SiloId silo) => copies.Places.Any(place => view.DiskOf(place).Owner == silo && !view.IsDead(place));
 
     private long Count(Func<CopySet, CopyPolicy, bool> isCounted) =>
         _groups.Where(each => isCounted(each.Group.Copies, each.Policy)).Sum(static each => each.Group.Blocks);

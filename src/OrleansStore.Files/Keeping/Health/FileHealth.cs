@@ -3,18 +3,19 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Files.Keeping.Registry;
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Files.Keeping.Health;
 
-/// <summary>Says what the blocks mean for the readiness, the stop, the join and the removal of a datacenter. Safe for concurrent use.</summary>
-/// <param name="local">The datacenter of this process.</param>
+/// <summary>Says what the blocks mean for the readiness, the stop, the join and the removal of a silo. Safe for concurrent use.</summary>
+/// <param name="local">The silo of this process.</param>
 /// <param name="registry">The disks.</param>
 /// <param name="census">Counts the blocks.</param>
 /// <param name="disks">The source of the reports.</param>
 /// <param name="hasFiles">Returns whether the feature level of the data allows files.</param>
 /// <param name="logger">The logger.</param>
-internal sealed partial class FileHealth(DatacenterId local, DiskRegistry registry, CensusTaker census, IDiskControl disks, Func<bool> hasFiles, ILogger logger)
+internal sealed partial class FileHealth(SiloId local, DiskRegistry registry, CensusTaker census, IDiskControl disks, Func<bool> hasFiles, ILogger logger)
 {
     private volatile Summary _summary = new(0, 0, 0);
     private volatile string? _joinObstacle;
@@ -69,9 +70,9 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
         return reasons == readiness.Reasons ? readiness : new Readiness(reasons);
     }
 
-    /// <summary>Returns whether this datacenter may be stopped, for its records and for its blocks.</summary>
+    /// <summary>Returns whether this silo may be stopped, for its records and for its blocks.</summary>
     /// <param name="adviseForRecords">Returns the advice for the records.</param>
-    /// <param name="isOnlySilo">Whether this process has all disks of the datacenter. If they are empty, no bucket needs to wake.</param>
+    /// <param name="isOnlySilo">Whether no other process shares its database. If its disks are then empty, no bucket needs to wake.</param>
     /// <param name="cancellationToken">Ends the check.</param>
     public async ValueTask<StopAdvice> AdviseStopAsync(Func<ValueTask<StopAdvice>> adviseForRecords, bool isOnlySilo, CancellationToken cancellationToken)
     {
@@ -83,10 +84,12 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
 
         try
         {
-            var count = (await MeasureAsync(cancellationToken))?.CountAtRiskWithout(local) ?? 0;
-            var text = $"Without this datacenter, {count} blocks of files would have too few copies within reach. See `ostore disk list`.";
+            var health = await MeasureAsync(cancellationToken);
+            var count = health?.CountAtRiskWithout(local) ?? 0;
+            var subject = health is { View.Topology.HasSilos: true } ? health.View.Topology.NameOf(local) : "this datacenter";
+            var text = $"Without {subject}, {count} blocks of files would have too few copies within reach. See `ostore disk list`.";
 
-            // Counting takes a while, and another datacenter may have begun to stop meanwhile.
+            // Counting takes a while, and another silo may have begun to stop meanwhile.
             return count == 0 ? await adviseForRecords() : new StopAdvice(0, [], [new StopObstacle(StopObstacle.TooFewCopies, null, 0, text)]);
         }
         catch (StoreException failure)
@@ -95,17 +98,17 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
         }
     }
 
-    /// <summary>Refuses to remove a datacenter whose disks are still needed, or are still being emptied.</summary>
+    /// <summary>Refuses to remove a silo whose disks are still needed, or are still being emptied.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.Unsafe"/>, or a bucket could not be read.</exception>
-    public async ValueTask RequireEmptyAsync(DatacenterId datacenter, CancellationToken cancellationToken)
+    public async ValueTask RequireEmptyAsync(SiloId silo, CancellationToken cancellationToken)
     {
         if (await MeasureAsync(cancellationToken) is not { } health)
         {
             return;
         }
 
-        var name = health.View.NameOf(datacenter);
-        if (health.CountIn(datacenter) is > 0 and var count)
+        var name = health.View.Topology.NameOf(silo);
+        if (health.CountIn(silo) is > 0 and var count)
         {
             throw new StoreException(
                 ErrorCode.Unsafe,
@@ -114,7 +117,7 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
         }
 
         // A copy that no record names yet may belong to an upload that is under way.
-        var unfinished = disks.Reports.FirstOrDefault(report => report.Datacenter == datacenter && report is { IsReachable: true, IsEmpty: false }
+        var unfinished = disks.Reports.FirstOrDefault(report => report.Owner == silo && report is { IsReachable: true, IsEmpty: false }
             && health.View.Find(report.Id)?.Status != DiskStatus.Lost);
         if (unfinished is not null)
         {
@@ -122,8 +125,21 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
         }
     }
 
+    /// <summary>Refuses to declare a silo lost that has the last intact copy of a block.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Unsafe"/>, or a bucket could not be read.</exception>
+    public async ValueTask RequireOtherCopiesAsync(SiloId silo, CancellationToken cancellationToken)
+    {
+        if (await MeasureAsync(cancellationToken) is { } health && health.CountOnlyIn(silo) is > 0 and var count)
+        {
+            throw new StoreException(
+                ErrorCode.Unsafe,
+                $"{health.View.Topology.NameOf(silo)} has the last copy of {count} blocks of files. Bring it back and drain it. "
+                + "To give up those files, first declare its disks lost with `ostore disk lost`.");
+        }
+    }
+
     /// <summary>
-    /// Declares the former disks of this datacenter lost, and returns whether their blocks are restored. It is for a datacenter that has come back empty.
+    /// Declares the former disks of this silo lost, and returns whether their blocks are restored. It is for a silo that has come back empty.
     /// </summary>
     public async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
     {
@@ -138,7 +154,7 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
         }
     }
 
-    [LoggerMessage(9303, LogLevel.Warning, "Disk {Disk} is lost, because its datacenter has come back without it. Its blocks are restored from other copies")]
+    [LoggerMessage(9303, LogLevel.Warning, "Disk {Disk} is lost, because its silo has come back without it. Its blocks are restored from other copies")]
     private static partial void LogLost(ILogger logger, DiskId disk);
 
     private async Task<string?> FindJoinObstacleAsync(CancellationToken cancellationToken)
@@ -152,7 +168,7 @@ internal sealed partial class FileHealth(DatacenterId local, DiskRegistry regist
         ImmutableArray<KnownDisk> own =
         [
             .. health.View.Disks.Concat(health.Places.Select(health.View.DiskOf)).DistinctBy(static disk => disk.Id)
-                .Where(disk => disk.Datacenter == local && disk.Status != DiskStatus.Lost),
+                .Where(disk => disk.Owner == local && disk.Status != DiskStatus.Lost),
         ];
         if (own.Any(static disk => disk is { Presence: Presence.JustLeft } or { IsPresent: true, IsSwept: false }))
         {

@@ -16,6 +16,7 @@ namespace OrleansStore.Files.Keeping.Hosting;
 internal sealed partial class KeepingService : IKeeping, IDisposable
 {
     private readonly KeepingEnvironment _environment;
+    private readonly BlockSpreader _spreader;
 
     // Set when another silo asks for a count, which shows that the store has blocks or disk records.
     private volatile bool _wasAsked;
@@ -31,7 +32,9 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
             BackupTime = () => environment.Feed.BackupTime,
         };
         Keepers = new KeeperHost(router, Context, supervisor.RecordOf("block-keeper", isRepeated: false));
-        Health = new FileHealth(environment.Local, Registry, new CensusTaker(router, disks, options), disks, environment.HasFiles, environment.Logger);
+        var census = new CensusTaker(router, disks, options);
+        _spreader = new BlockSpreader(environment, Context, census);
+        Health = new FileHealth(environment.Local.Id, Registry, census, disks, environment.HasFiles, environment.Logger);
         Checks = new FileCheckRunner(Registry, options, environment.Random);
         environment.Feed.Changed += Keepers.OnChanged;
         disks.SiloAnswer = () =>
@@ -67,6 +70,7 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
         // These wait for other processes, so none of them may delay another.
         work.Repeat("disk-records", Options.RefreshInterval, FollowDisksAsync);
         work.Repeat("block-census", Options.RefreshInterval, token => Registry.IsInUse ? Health.RefreshAsync(token) : Task.CompletedTask);
+        work.Repeat("block-spread", Options.RefreshInterval, token => Registry.IsInUse ? _spreader.StepAsync(token) : Task.CompletedTask);
         work.Repeat("block-drops", Options.RefreshInterval, Context.Dropper.RepeatMissedAsync);
     }
 

@@ -15,7 +15,14 @@ internal sealed partial class BlockMover(FileRecords records, KeeperContext cont
 
     /// <summary>Reads a block's record, and makes the move that it needs now.</summary>
     /// <returns>False if the move failed in a way that would also affect other blocks.</returns>
-    public async Task<bool> TryMoveAsync(StoreKey key, CancellationToken cancellationToken)
+    public Task<bool> TryMoveAsync(StoreKey key, CancellationToken cancellationToken) => TryMoveAsync(key, planned: null, cancellationToken);
+
+    /// <summary>Makes a move that was planned from a record. It does nothing if the record has changed since.</summary>
+    /// <returns>False if the move failed in a way that would also affect other blocks.</returns>
+    public Task<bool> TryMoveAsync(StoreRecord record, CopyMove move, CancellationToken cancellationToken) =>
+        TryMoveAsync(record.Key, (record.ModifyRevision, move), cancellationToken);
+
+    private async Task<bool> TryMoveAsync(StoreKey key, (Revision Revision, CopyMove Move)? planned, CancellationToken cancellationToken)
     {
         CopyMove? move = null;
 
@@ -25,14 +32,15 @@ internal sealed partial class BlockMover(FileRecords records, KeeperContext cont
         try
         {
             var view = context.View();
-            if (await records.GetAsync(key, either.Token) is not { } record || CopyPolicy.Of(view.Topology, records.Keyspace) is not { } policy)
+            if (await records.GetAsync(key, either.Token) is not { } record || CopyPolicy.Of(view.Topology, records.Keyspace) is not { } policy
+                || (planned is not null && planned.Value.Revision != record.ModifyRevision))
             {
                 return true;
             }
 
             var block = new Block(record, BlockRecord.Decode(record.Value), new BlockHome(records.Keyspace, ContentKeys.ContentOf(key.Bytes.Span)));
             var copies = CopySet.Of(block.Value);
-            move = CopyPlanner.Plan(copies, policy, view);
+            move = planned?.Move ?? CopyPlanner.Plan(copies, policy, view);
             if (move is { Surplus: { } surplus })
             {
                 await TrimAsync(block, move, surplus, either.Token);

@@ -20,7 +20,7 @@ internal enum MoveReason
     /// <summary>The block has all its copies without this one.</summary>
     Surplus = 5,
 
-    /// <summary>A copy is on a disk that is much fuller than another.</summary>
+    /// <summary>A copy is on a disk that is much fuller than another, or on a silo that has more than its share.</summary>
     Balance = 6,
 }
 
@@ -48,6 +48,6 @@ internal sealed record CopyMove(MoveReason Reason, int Sources, ImmutableArray<C
         var left = (long)(random.NextUInt64() % (ulong)Targets.Sum(WeightOf));
         return Targets.First(target => (left -= WeightOf(target)) < 0);
 
-        static long WeightOf(CopyTarget target) => Math.Max(1, target.Disk.FreeBytes >> 20);
+        static long WeightOf(CopyTarget target) => Math.Max(1, target.Disk.Weight >> 20);
     }
 }

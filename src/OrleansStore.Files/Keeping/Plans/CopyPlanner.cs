@@ -31,6 +31,8 @@ internal sealed class CopyPlanner
     private IEnumerable<KnownDisk> FreeDisks =>
         _view.Disks.Where(disk => disk.TakesCopies && !_copies.Places.Any(place => place.Disk == disk.Id && !place.IsDamaged));
 
+    private bool AreAllSound => _sources.Count == _copies.Places.Length && _holding.Count == _copies.Places.Length;
+
     private bool IsEndangered => _sources.Count < Math.Min(2, _policy.Copies);
 
     /// <summary>Returns the next move, or null if there is nothing to do until the copies or the view change.</summary>
@@ -58,6 +60,13 @@ internal sealed class CopyPlanner
         }
 
         return null;
+    }
+
+    /// <summary>Lists the disks to which a copy can move without harm. There are none while the block needs a repair or has a surplus copy.</summary>
+    public static IEnumerable<KnownDisk> ListSubstitutes(CopyPlace place, CopySet copies, CopyPolicy policy, DiskView view)
+    {
+        var planner = new CopyPlanner(copies, policy, view);
+        return planner.AreAllSound && (planner.Add() ?? planner.Trim()) is null ? planner.ListSubstitutes(place) : [];
     }
 
     private static List<KnownDisk> Best<TRank>(IEnumerable<KnownDisk> disks, Func<KnownDisk, TRank> rank) =>
@@ -118,7 +127,7 @@ internal sealed class CopyPlanner
 
     private CopyMove? Balance()
     {
-        if (_sources.Count != _copies.Places.Length || _holding.Count != _copies.Places.Length)
+        if (!AreAllSound)
         {
             return null;
         }
@@ -126,8 +135,7 @@ internal sealed class CopyPlanner
         foreach (var place in _holding.OrderByDescending(place => _view.DiskOf(place).FillPercent))
         {
             var full = _view.DiskOf(place);
-            var emptier = FreeDisks.Where(disk => full.FillPercent - disk.FillPercent > MaxFillDifference && _policy.Includes(disk.Datacenter)
-                && SpreadOf([.. _holders.Where(holder => holder.Id != full.Id), disk]) == _spread);
+            var emptier = ListSubstitutes(place).Where(disk => _view.FillDifference(full, disk) > MaxFillDifference);
             if (Best(emptier, disk => disk.Datacenter == full.Datacenter) is [_, ..] best)
             {
                 return new CopyMove(MoveReason.Balance, _sources.Count, [.. best.Select(disk => new CopyTarget(disk, place))]);
@@ -136,6 +144,9 @@ internal sealed class CopyPlanner
 
         return null;
     }
+
+    private IEnumerable<KnownDisk> ListSubstitutes(CopyPlace place) =>
+        FreeDisks.Where(disk => _policy.Includes(disk.Datacenter) && SpreadOf([.. _holders.Where(holder => holder.Id != place.Disk), disk]) == _spread);
 
     /// <summary>Returns the copy that a new one on a disk replaces. An endangered block keeps its last source.</summary>
     private CopyPlace? FindReplaced(KnownDisk target) => _copies.Places

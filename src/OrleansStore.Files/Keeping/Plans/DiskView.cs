@@ -10,14 +10,20 @@ internal sealed class DiskView
     private readonly Dictionary<DiskId, KnownDisk> _byId;
     private readonly Presence _unknown;
 
+    // It has only the datacenters whose disks belong to several silos.
+    private readonly Dictionary<DatacenterId, int> _meanFills;
+
     /// <param name="topology">The topology.</param>
-    /// <param name="disks">The disks that have a report or a record. The state of their datacenter is applied to them.</param>
+    /// <param name="disks">The disks that have a report or a record. The states of their datacenter and silo are applied to them.</param>
     /// <param name="unknown">The presence of a disk that has neither.</param>
     public DiskView(Topology topology, IEnumerable<KnownDisk> disks, Presence unknown)
     {
         (Topology, _unknown) = (topology, unknown);
-        Disks = [.. disks.Select(FollowDatacenter).OrderBy(static disk => (disk.Datacenter.Value, disk.Id.Value))];
+        Disks = [.. disks.Select(FollowTopology).OrderBy(static disk => (disk.Datacenter.Value, disk.Id.Value))];
         _byId = Disks.ToDictionary(static disk => disk.Id);
+        _meanFills = Disks.Where(static disk => disk.IsServing).GroupBy(static disk => disk.Datacenter)
+            .Where(static same => same.DistinctBy(static disk => disk.Owner).Count() > 1)
+            .ToDictionary(static same => same.Key, static same => (int)same.Average(static disk => disk.FillPercent));
     }
 
     public Topology Topology { get; }
@@ -27,8 +33,18 @@ internal sealed class DiskView
 
     public KnownDisk? Find(DiskId disk) => _byId.GetValueOrDefault(disk);
 
-    public KnownDisk DiskOf(CopyPlace place) =>
-        Find(place.Disk) ?? FollowDatacenter(new KnownDisk(place.Disk, place.Datacenter, string.Empty) { Presence = _unknown, IsSwept = false });
+    public KnownDisk DiskOf(CopyPlace place) => Find(place.Disk) ?? FollowTopology(new KnownDisk(place.Disk, place.Datacenter, string.Empty)
+    {
+        Owner = Topology.SilosIn(place.Datacenter).ToList() switch { [] => place.Datacenter, [var only] => only.Id, _ => SiloId.None },
+        Presence = _unknown,
+        IsSwept = false,
+    });
+
+    /// <summary>Returns by how many percentage points one disk is fuller than another, as far as that is a reason to move a copy.</summary>
+    /// <remarks><see cref="SiloShares"/> balances the silos of a datacenter. They all count with their mean fill here, or the two rules could fight.</remarks>
+    public int FillDifference(KnownDisk full, KnownDisk empty) => full.Owner == empty.Owner
+        ? full.FillPercent - empty.FillPercent
+        : _meanFills.GetValueOrDefault(full.Datacenter, full.FillPercent) - _meanFills.GetValueOrDefault(empty.Datacenter, empty.FillPercent);
 
     /// <summary>Whether a copy is damaged or on a lost disk.</summary>
     public bool IsDead(CopyPlace place) => place.IsDamaged || DiskOf(place).Status == DiskStatus.Lost;
@@ -42,16 +58,27 @@ internal sealed class DiskView
 
     public string NameOf(DatacenterId datacenter) => Topology.Find(datacenter)?.Name ?? $"removed datacenter {datacenter.Value}";
 
-    /// <summary>Whether both views lead to the same decisions. Free bytes only weigh the draw among equally good disks.</summary>
+    /// <summary>Whether both views lead to the same decisions. Weights only affect the draw among equally good disks.</summary>
     public bool IsEquivalentTo(DiskView other) =>
         ReferenceEquals(Topology, other.Topology) && _unknown == other._unknown
-        && Disks.Select(static disk => disk with { FreeBytes = 0 }).SequenceEqual(other.Disks.Select(static disk => disk with { FreeBytes = 0 }));
+        && Disks.Select(static disk => disk with { Weight = 0 }).SequenceEqual(other.Disks.Select(static disk => disk with { Weight = 0 }));
 
-    private KnownDisk FollowDatacenter(KnownDisk disk) => Topology.Find(disk.Datacenter) switch
+    private KnownDisk FollowTopology(KnownDisk disk)
     {
-        // A higher number than any in this topology belongs to a datacenter that this process has not learned of yet.
-        null when disk.Datacenter <= Topology.LastDatacenter => disk with { Status = DiskStatus.Lost },
-        { IsDraining: true } when disk.Status == DiskStatus.Active => disk with { Status = DiskStatus.Draining },
-        _ => disk,
-    };
+        var (datacenter, silo) = (Topology.Find(disk.Datacenter), Topology.FindSilo(disk.Owner));
+        if ((datacenter is null && WasGivenOut(disk.Datacenter)) || (silo is null ? WasGivenOut(disk.Owner) : silo.State == SiloState.Lost))
+        {
+            return disk with { Status = DiskStatus.Lost };
+        }
+
+        var isDraining = datacenter is { IsDraining: true } || silo is { State: SiloState.Draining };
+        return disk with
+        {
+            Status = isDraining && disk.Status == DiskStatus.Active ? DiskStatus.Draining : disk.Status,
+            Presence = silo is { IsAbsent: true } && !disk.IsPresent ? Presence.LongAway : disk.Presence,
+        };
+    }
+
+    // A higher number than any in this topology belongs to a datacenter or silo that this process has not learned of yet.
+    private bool WasGivenOut(DatacenterId number) => number != DatacenterId.None && number <= Topology.LastDatacenter;
 }

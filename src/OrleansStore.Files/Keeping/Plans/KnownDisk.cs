@@ -22,6 +22,9 @@ internal enum Presence
 /// <param name="Silo">The silo that serves it; empty if that is not known.</param>
 internal sealed record KnownDisk(DiskId Id, DatacenterId Datacenter, string Silo)
 {
+    /// <summary>The number of its silo, or <see cref="SiloId.None"/> if that is not known. The silos that share a database have one number.</summary>
+    public SiloId Owner { get; init; } = Datacenter;
+
     public DiskStatus Status { get; init; } = DiskStatus.Active;
 
     public Presence Presence { get; init; } = Presence.Present;
@@ -35,9 +38,15 @@ internal sealed record KnownDisk(DiskId Id, DatacenterId Datacenter, string Silo
     /// <summary>The share of its volume that copies cannot use, from 0 to 100.</summary>
     public int FillPercent { get; init; }
 
-    public long FreeBytes { get; init; }
+    /// <summary>Its part of the capacity of its silo.</summary>
+    public long CapacityBytes { get; init; }
+
+    /// <inheritdoc cref="DiskReport.Weight"/>
+    public long Weight { get; init; }
 
     public bool IsPresent => Presence == Presence.Present;
 
-    public bool TakesCopies => IsPresent && HasSpace && Status == DiskStatus.Active;
+    public bool IsServing => IsPresent && Status == DiskStatus.Active;
+
+    public bool TakesCopies => IsServing && HasSpace;
 }

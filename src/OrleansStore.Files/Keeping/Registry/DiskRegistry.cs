@@ -55,6 +55,7 @@ internal sealed class DiskRegistry(FileRecords records, IDiskControl disks, Keep
                 static record => record.Id,
                 record => new KnownDisk(record.Id, record.Datacenter, record.Silo)
                 {
+                    Owner = record.Owner,
                     Status = record.Status,
                     Presence = AbsenceOf(record.Id, now),
                     IsSwept = false,
@@ -119,7 +120,7 @@ internal sealed class DiskRegistry(FileRecords records, IDiskControl disks, Keep
     {
         var capacity = disks.Reports.FirstOrDefault(report => report.Id == disk.Id)?.CapacityBytes
             ?? Records.FirstOrDefault(record => record.Id == disk.Id)?.CapacityBytes ?? 0;
-        return Operation.Put(DiskRecord.KeyOf(disk.Id), new DiskRecord(disk.Id, disk.Datacenter, disk.Silo, capacity, status).Encode());
+        return Operation.Put(DiskRecord.KeyOf(disk.Id), new DiskRecord(disk.Id, disk.Datacenter, disk.Silo, capacity, status) { Owner = disk.Owner }.Encode());
     }
 
     private KnownDisk Describe(DiskReport report, DiskStatus status, MonotonicTime now)
@@ -131,12 +132,14 @@ internal sealed class DiskRegistry(FileRecords records, IDiskControl disks, Keep
 
         return new KnownDisk(report.Id, report.Datacenter, report.Silo)
         {
+            Owner = report.Owner,
             Status = status,
             Presence = report.IsReachable ? Presence.Present : AbsenceOf(report.Id, now),
             HasSpace = report.AcceptsCopies,
             IsSwept = report.IsSwept,
             FillPercent = report.CapacityBytes > 0 ? (int)Math.Round(100 * (1 - ((double)report.FreeBytes / report.CapacityBytes))) : 0,
-            FreeBytes = report.FreeBytes,
+            CapacityBytes = report.AllottedBytes ?? report.CapacityBytes,
+            Weight = report.Weight,
         };
     }
 

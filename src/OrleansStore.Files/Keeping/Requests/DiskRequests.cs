@@ -1,6 +1,7 @@
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
@@ -83,6 +84,10 @@ internal sealed class ChangeDiskRequest(DiskId id, DiskAction action) : StoreReq
         (DiskAction.Resume or DiskAction.Drain, null) => $"The datacenter of disk {id} has been removed.",
         (DiskAction.Resume, { IsDraining: true } datacenter) =>
             $"Disk {id} drains with its datacenter. Run `ostore datacenter resume {datacenter.Name}` first.",
+        (DiskAction.Resume or DiskAction.Drain, _) when disk.Owner != SiloId.None && view.Topology.FindSilo(disk.Owner) is null or { State: SiloState.Lost } =>
+            $"The silo of disk {id} is lost or has been removed.",
+        (DiskAction.Resume, _) when view.Topology.FindSilo(disk.Owner) is { State: SiloState.Draining } silo =>
+            $"Disk {id} drains with its silo. Run `ostore silo resume {silo.Name}` first.",
         _ => null,
     };
 }

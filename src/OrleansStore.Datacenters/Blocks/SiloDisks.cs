@@ -3,24 +3,26 @@ using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Files.Keeping.Registry;
 using OrleansStore.Files.Transfer;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Blocks;
 
-/// <summary>The disks of this datacenter according to their records and reports, including those that this process lacks. Safe for concurrent use.</summary>
+/// <summary>The disks of this silo according to their records and reports, including those that this process lacks. Safe for concurrent use.</summary>
+/// <remarks>The processes that share a database count as one silo.</remarks>
 /// <param name="node">The source of the reports.</param>
 /// <param name="registry">The disk records.</param>
 /// <param name="hasFiles">Returns whether the feature level of the data allows files.</param>
 /// <param name="isReady">Returns whether the datacenter serves, and therefore knows that level.</param>
-internal sealed class DatacenterDisks(TransferNode node, DiskRegistry registry, Func<bool> hasFiles, Func<bool> isReady)
+internal sealed class SiloDisks(TransferNode node, DiskRegistry registry, Func<bool> hasFiles, Func<bool> isReady)
 {
-    private DatacenterId Local => node.Context.Environment.Local.Id;
+    private StoreSilo Local => node.Context.Environment.Local;
 
     /// <summary>Lists the disks with their latest reports, if any, except those that are lost and gone.</summary>
     public List<(DiskId Id, DiskReport? Report)> List()
     {
         var directory = node.Context.Directory;
         var local = directory.LocalDisks.ToList();
-        var reports = directory.Reports.Where(report => report.Datacenter == Local).ToDictionary(static report => report.Id);
+        var reports = directory.Reports.Where(report => report.Owner == Local.Id).ToDictionary(static report => report.Id);
         foreach (var disk in local)
         {
             // A disk of this process is more recent than its report. But another silo may know of plaintext on a shared one.
@@ -29,7 +31,7 @@ internal sealed class DatacenterDisks(TransferNode node, DiskRegistry registry, 
 
         return
         [
-            .. registry.Records.Where(record => record.Datacenter == Local).Select(static record => record.Id).Union(reports.Keys)
+            .. registry.Records.Where(record => record.Owner == Local.Id).Select(static record => record.Id).Union(reports.Keys)
                 .Select(id => (Id: id, Report: reports.GetValueOrDefault(id)))
                 .Where(disk => disk.Report is { IsReachable: true } || !IsLost(disk.Id)),
         ];
@@ -53,7 +55,7 @@ internal sealed class DatacenterDisks(TransferNode node, DiskRegistry registry, 
             await registry.ReadAsync(cancellationToken);
             if (absent is { } id && registry.Records.All(record => record.Id != id))
             {
-                await registry.RegisterAsync(new KnownDisk(id, Local, node.Context.Environment.Silo), cancellationToken);
+                await registry.RegisterAsync(new KnownDisk(id, Local.Datacenter, node.Context.Environment.Silo) { Owner = Local.Id }, cancellationToken);
             }
 
             await (List().Exists(static disk => disk.Report is null) ? node.Control.ConnectAsync(cancellationToken) : default);
