@@ -65,7 +65,8 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition Buckets = new(
         "Buckets", "N", "The number of buckets of a new store: a power of two up to 65536. Cannot be changed later. Default: 64.");
     public static readonly SettingDefinition Primary = new(
-        "Primary", "NAME", "The primary datacenter of all buckets of a new store. Cannot be changed later. Default: leaders are spread over all datacenters.");
+        "Primary", "NAME", "The primary datacenter of all buckets of a new store. Cannot be changed later. Default: leaders are spread over all datacenters, "
+            + "and follow a sustained load. With ring, they stay spread.");
     public static readonly SettingDefinition PeerCertificate = new(
         "PeerCertificate", "FILE", "This datacenter's certificate (PEM). It must have the datacenter's name as a DNS subject alternative name.");
     public static readonly SettingDefinition PeerKey = new("PeerKey", "FILE", "The private key of that certificate (PEM).");

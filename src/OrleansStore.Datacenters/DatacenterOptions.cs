@@ -8,6 +8,7 @@ using OrleansStore.Diagnostics;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Status;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Postgres;
 
@@ -38,7 +39,7 @@ public sealed class DatacenterOptions
 
     /// <summary>
     /// The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store. An existing store with a
-    /// different primary is refused.
+    /// different primary is refused. Without a primary, the leaders follow a sustained load, unless this is <c>ring</c>.
     /// </summary>
     public string? Primary { get; init; }
 
@@ -93,7 +94,8 @@ public sealed class DatacenterOptions
         List<string> errors = [];
         var names = string.Join(", ", Datacenters.Order(StringComparer.Ordinal));
         errors.Require(Datacenters.Contains(Datacenter), $"The peers ({names}) must include this datacenter, {Datacenter}.");
-        errors.Require(Primary is null || Datacenters.Contains(Primary), $"The primary datacenter {Primary} must be one of the peers ({names}).");
+        errors.Require(
+            Primary is null or KeyspaceWish.Ring || Datacenters.Contains(Primary), $"The primary datacenter {Primary} must be one of the peers ({names}).");
         errors.Require(
             BucketCount is not { } count || Placement.BucketCount.TryCreate(count, out _),
             $"The bucket count {BucketCount} must be a power of two in [{Placement.BucketCount.Min}, {Placement.BucketCount.Max}].");

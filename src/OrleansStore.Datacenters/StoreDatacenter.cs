@@ -71,6 +71,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
                 Gate = gate,
                 ListReplicasAsync = uplink.ListReplicasAsync,
                 CallTag = callTag,
+                KeepsRingLeaders = options.Primary == KeyspaceWish.Ring,
                 SupportedLevel = environment.Program.Supported,
                 Scheduler = environment.TurnScheduler,
                 BackgroundScheduler = _background,

@@ -41,6 +41,9 @@ public sealed record KeyspaceRules
     /// <summary>How many bytes all files may have together.</summary>
     public long QuotaFileBytes { get; init; }
 
+    /// <summary>Whether the leaders follow a sustained load, while the ring places the replicas. Such rules need feature level 4.</summary>
+    internal bool HasAutomaticLeaders { get; init; }
+
     /// <summary>Whether a setting of files differs from its default. Such rules need feature level 3.</summary>
     internal bool HasFileSettings => (FileCopies, InlineBytes, SkipsCompression, QuotaFileBytes) != (0, 0, false, 0);
 

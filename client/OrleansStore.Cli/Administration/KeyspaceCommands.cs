@@ -24,8 +24,8 @@ internal sealed class KeyspaceCommands : CommandGroup
     private readonly Option<string?> _primary = NewOption.Text(
         "--primary",
         "NAME",
-        "The datacenter that leads the buckets. Or ring (spread the leaders; the default for a new keyspace), here (the datacenter that receives this "
-            + "command), or follow-callers (the datacenter that sends most requests).");
+        "The datacenter that leads the buckets. Or auto (the leaders follow a sustained load; the default for a new keyspace), ring (spread the leaders), "
+            + "here (the datacenter that receives this command), or follow-callers (the datacenter that sends most requests).");
 
     private readonly Option<bool> _usage = NewOption.Flag("--usage", "Also show the number and size of records and files. This wakes idle buckets.");
     private readonly Option<bool> _force = NewOption.Flag(

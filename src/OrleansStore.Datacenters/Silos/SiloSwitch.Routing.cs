@@ -23,7 +23,8 @@ public sealed partial class SiloSwitch
 
                 // Any silo can collect the positions from all silos.
                 WireKind.PositionsQuestion or WireKind.SiloCall => Deliver(from, linkClass, payload),
-                WireKind.Cut => RouteToAll(from, linkClass, hops, header.Epoch, payload),
+                WireKind.Cut => RouteToAll(from, linkClass, hops, payload, WithoutQuery(header.Epoch, payload)),
+                WireKind.Load => RouteToAll(from, linkClass, hops, payload, payload),
                 WireKind.Heartbeats => RouteHeartbeats(from, linkClass, hops, header.Epoch, payload),
                 _ => RouteTo(header.Bucket, from, linkClass, hops, payload),
             };
@@ -42,19 +43,24 @@ public sealed partial class SiloSwitch
     }
 
     /// <summary>Passes a step of a backup's cut to every silo. Only this one responds to it.</summary>
-    private bool RouteToAll(DatacenterId from, LinkClass linkClass, byte hops, Epoch epoch, ReadOnlySpan<byte> payload)
+    private bool RouteToAll(DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> forOthers)
     {
         if (hops == 0)
         {
-            var copy = new ArrayBufferWriter<byte>();
-            CutCodec.Encode(epoch, CutCodec.Decode(payload) with { CorrelationId = null }, copy);
             foreach (var silo in _cluster.Members.Remove(_cluster.Self))
             {
-                Forward(silo, from, linkClass, hops, copy.WrittenSpan);
+                Forward(silo, from, linkClass, hops, forOthers);
             }
         }
 
         return Deliver(from, linkClass, payload);
+    }
+
+    private static ReadOnlySpan<byte> WithoutQuery(Epoch epoch, ReadOnlySpan<byte> cut)
+    {
+        var copy = new ArrayBufferWriter<byte>();
+        CutCodec.Encode(epoch, CutCodec.Decode(cut) with { CorrelationId = null }, copy);
+        return copy.WrittenSpan;
     }
 
     private bool RouteReply(ulong correlationId, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload)
@@ -175,6 +181,7 @@ public sealed partial class SiloSwitch
         {
             var header = PayloadHeader.Read(payload);
             return header.Kind is WireKind.Reply or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions or WireKind.Cut or WireKind.SiloCall
+                or WireKind.Load
                 ? null
                 : header.Bucket;
         }

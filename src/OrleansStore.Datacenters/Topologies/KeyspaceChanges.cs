@@ -34,7 +34,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
                 return topology;
             }
 
-            var granted = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
+            var granted = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
             if (granted.FindKeyspace(spec.Name) is { Rules.HasFileSettings: true } && uplink.FeatureFloor < FeatureLevels.Restore)
             {
                 throw new StoreException(

@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Status;
 
@@ -12,8 +13,9 @@ internal static class KeyspacePlan
     /// <param name="topology">The topology.</param>
     /// <param name="spec">The requested state of the keyspace.</param>
     /// <param name="replicaOf">Returns the current replica of a datacenter.</param>
+    /// <param name="level">The feature level of the data.</param>
     /// <exception cref="StoreException">The spec is refused. <see cref="Service.IStoreService.PutKeyspaceAsync"/> lists the codes.</exception>
-    public static Topology Put(Topology topology, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)
+    public static Topology Put(Topology topology, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
     {
         var found = FindServing(topology, spec.Name);
         var isThere = found is not null || spec.Name == Keyspace.DefaultName;
@@ -40,7 +42,7 @@ internal static class KeyspacePlan
 
         try
         {
-            return Grant(topology, found, spec, replicaOf);
+            return Grant(topology, found, spec, replicaOf, level);
         }
         catch (ArgumentException reason)
         {
@@ -92,17 +94,28 @@ internal static class KeyspacePlan
                 $"{KeyspaceWish.Ring} to spread the leaders over all of them."),
     };
 
-    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)
+    private static bool HasAutomaticLeaders(Topology topology, Keyspace? found, string? primary, ushort level) => primary switch
+    {
+        null => found?.Rules.HasAutomaticLeaders ?? level >= FeatureLevels.Trimming,
+        _ when primary != KeyspaceWish.Automatic || topology.Datacenters.Any(datacenter => datacenter.Name == primary) => false,
+        _ when level >= FeatureLevels.Trimming => true,
+        _ => throw new StoreException(
+            ErrorCode.NotUpgraded,
+            $"The primary {primary} needs feature level {FeatureLevels.Trimming}, but the data are at level {level}. Finalize the upgrade first."),
+    };
+
+    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
     {
         var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, spec.Policy);
         var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, spec.Policy);
         rules = spec.Primary is null || spec.KeepsFollowing ? rules : rules with { FollowsCallers = spec.Primary == KeyspaceWish.FollowCallers };
+        rules = rules with { HasAutomaticLeaders = HasAutomaticLeaders(topology, found, spec.Primary, level) };
 
         // A primary that was chosen automatically to follow the callers must not block a layout change by an operator.
         var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary))
             ? DatacenterId.None
             : found.Primary;
-        var primary = FindPrimary(topology, spec.Primary) ?? present;
+        var primary = rules.HasAutomaticLeaders ? DatacenterId.None : FindPrimary(topology, spec.Primary) ?? present;
         return found is null ? topology.AddKeyspace(spec.Name, new BucketCount(spec.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
             : (found.Primary, found.Layout, found.Rules) == (primary, layout, rules) ? topology
             : topology.ChangeKeyspace(found.Name, primary, layout, rules);

@@ -23,7 +23,7 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
         {
             try
             {
-                topology = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
+                topology = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
             }
             catch (StoreException refusal)
             {
@@ -62,7 +62,7 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
 
         var next = spec.Name == Keyspace.DefaultName || spec.MustExist
             ? topology.Renew()
-            : KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
+            : KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
         return next.AmendWithRestore(new RestoreMark(next.FindKeyspace(spec.Name)?.Id ?? KeyspaceId.Default, next.Epoch, backup, source));
     }
 

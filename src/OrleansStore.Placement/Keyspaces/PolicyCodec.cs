@@ -7,14 +7,17 @@ namespace OrleansStore.Placement.Keyspaces;
 /// <code>
 /// length of what follows (4)
 /// for each keyspace that has a policy, or ever named datacenters, by ascending number:
-///   number (4), fewest voters (1), layout, layout at its creation, follows callers (1), awaits all voters (1),
+///   number (4), fewest voters (1), layout, layout at its creation, leaders (1), awaits all voters (1),
 ///   default time to live in ms (8), history in ms (8), history in bytes (8), quota in bytes (8), quota in requests (4)
 /// layout: number of synchronous datacenters (1), each (2), number of asynchronous ones (1), each (2), witness or 0 (2)
+/// leaders: 0 if they are fixed, 1 if the primary follows the callers, or 2 if they are automatic (from feature level 4 on)
 /// </code>
 /// </remarks>
 internal static class PolicyCodec
 {
     private const int FixedBytes = 51;
+    private const byte FollowsCallers = 1;
+    private const byte AutomaticLeaders = 2;
 
     public static bool HasPolicy(Keyspace keyspace) => keyspace.FewestVoters > 0 || keyspace.Rules != KeyspaceRules.None;
 
@@ -29,7 +32,7 @@ internal static class PolicyCodec
             Write(writer, keyspace.Layout);
             Write(writer, keyspace.FoundingLayout);
             var rules = keyspace.Rules;
-            writer.Write(rules.FollowsCallers);
+            writer.Write(rules.FollowsCallers ? FollowsCallers : rules.HasAutomaticLeaders ? AutomaticLeaders : (byte)0);
             writer.Write(rules.AwaitsAllVoters);
             writer.Write((long)rules.DefaultTimeToLive.TotalMilliseconds);
             writer.Write((long)rules.HistoryAge.TotalMilliseconds);
@@ -52,7 +55,7 @@ internal static class PolicyCodec
                 FewestVoters = reader.ReadByte(),
                 Layout = ReadLayout(reader),
                 FoundingLayout = ReadLayout(reader),
-                Rules = ReadRules(reader)
+                Rules = ReadRules(leaders: reader.ReadByte(), reader)
             });
         }
 
@@ -80,9 +83,10 @@ internal static class PolicyCodec
     private static ImmutableArray<DatacenterId> ReadList(BinaryReader reader) =>
         [.. Enumerable.Range(0, reader.ReadByte()).Select(_ => new DatacenterId(reader.ReadUInt16()))];
 
-    private static KeyspaceRules ReadRules(BinaryReader reader) => new()
+    private static KeyspaceRules ReadRules(byte leaders, BinaryReader reader) => new()
     {
-        FollowsCallers = reader.ReadBoolean(),
+        FollowsCallers = leaders == FollowsCallers,
+        HasAutomaticLeaders = leaders == AutomaticLeaders,
         AwaitsAllVoters = reader.ReadBoolean(),
         DefaultTimeToLive = TimeSpan.FromMilliseconds(reader.ReadInt64()),
         HistoryAge = TimeSpan.FromMilliseconds(reader.ReadInt64()),

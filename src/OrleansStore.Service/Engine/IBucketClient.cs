@@ -41,6 +41,11 @@ public interface IBucketClient
     {
     }
 
+    /// <summary>Counts a caller's request that needs a leader, so that the leaders can follow the callers.</summary>
+    internal void CountLoad(KeyspaceId keyspace)
+    {
+    }
+
     /// <summary>Returns the administration operations for this datacenter's replica of a bucket.</summary>
     /// <exception cref="StoreException">The bucket does not exist, or has no replica in this datacenter.</exception>
     internal IBucketAdministration AdministrationOf(BucketId bucket) =>

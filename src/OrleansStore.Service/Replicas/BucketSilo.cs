@@ -442,6 +442,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.Calls.AbandonAll();
     }
 
+    void IBucketClient.CountLoad(KeyspaceId keyspace) => _parts.Loads.Count(keyspace);
+
     void IPeerHandler.OnBatchEnd() => _parts.Dispatcher.OnBatchEnd();
 
     void ILogCompletions.OnBatchEnd() => _parts.Scheduler.Wake();
@@ -496,6 +498,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
             Cuts.DiscardOutdated();
         }
 
+        _parts.Loads.Tick(Now);
         _parts.Cluster.CheckClock();
         _parts.Cluster.Refresh();
         _parts.Quorums.Tick();

@@ -60,4 +60,7 @@ public sealed record SiloEnvironment
 
     /// <summary>The logger for operator messages.</summary>
     public required ILogger Logger { get; init; }
+
+    /// <summary>Whether this process never claims the leaders of the default keyspace for its callers.</summary>
+    internal bool KeepsRingLeaders { get; init; }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Replicas.Activation;
+using OrleansStore.Service.Replicas.Callers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Cuts;
@@ -70,6 +71,7 @@ internal sealed class SiloParts
         PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
         PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);
         CutAnnouncer = new CutAnnouncer(Cuts, PeerPositions, localPositions, Messenger, Peers, Topology, gate, Clock);
+        Loads = new LoadExchange(Topology, Cluster, Messenger, gate, mayClaimDefault: !environment.KeepsRingLeaders);
         Dispatcher = CreateDispatcher(logger);
 
         // Upkeep and health.
@@ -159,6 +161,8 @@ internal sealed class SiloParts
 
     public CutAnnouncer CutAnnouncer { get; }
 
+    public LoadExchange Loads { get; }
+
     public PeerDispatcher Dispatcher { get; }
 
     public BucketWaker Waker { get; }
@@ -233,6 +237,7 @@ internal sealed class SiloParts
         PeerPositions = PeerPositions,
         PositionResponder = PositionResponder,
         Cuts = Cuts,
+        Loads = Loads,
         Hosts = Hosts,
         Storage = Storage,
         Clock = Clock,

@@ -13,6 +13,9 @@ public sealed record KeyspaceWish(string Name)
     /// <summary>The <see cref="Primary"/> value that follows the datacenter from which most requests come.</summary>
     public const string FollowCallers = "follow-callers";
 
+    /// <summary>The <see cref="Primary"/> value that starts like <see cref="Ring"/>, and lets the leaders follow a sustained load.</summary>
+    internal const string Automatic = "auto";
+
     /// <summary>The number of buckets, a power of two. It cannot be changed later. With one bucket, the changes of all keys are totally ordered.</summary>
     public int? Buckets { get; init; }
 

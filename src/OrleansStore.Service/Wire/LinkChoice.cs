@@ -26,7 +26,8 @@ public static class LinkChoice
     {
         WireKind.Request or WireKind.Reply or WireKind.SiloCall => payloadBytes > WireLimits.MaxControlForwardBytes ? LinkClass.Bulk : LinkClass.Control,
         WireKind.SnapshotOffer or WireKind.SnapshotChunk => LinkClass.Bulk,
-        WireKind.SnapshotProgress or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions or WireKind.Cut => LinkClass.Control,
+        WireKind.SnapshotProgress or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions => LinkClass.Control,
+        WireKind.Cut or WireKind.Load => LinkClass.Control,
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "The link for this kind depends on the message type."),
     };
 }

@@ -35,4 +35,7 @@ public enum WireKind : byte
 
     /// <summary>A call to a silo as a whole, or its reply. Requires feature level 5.</summary>
     SiloCall = 11,
+
+    /// <summary>The load of a silo on a keyspace, for all silos of the datacenter: <see cref="LoadReportCodec"/>. Requires data of level 4.</summary>
+    Load = 12,
 }

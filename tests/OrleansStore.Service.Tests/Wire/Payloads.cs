@@ -71,6 +71,7 @@ internal static class Payloads
         WireKind.Heartbeats => RandomHeartbeats(random),
         WireKind.PositionsQuestion => EncodeQuestion(RandomMessages.Epoch(random), random.Number()),
         WireKind.Positions => Encode(RandomMessages.Epoch(random), RandomPositions(random)),
+        WireKind.Load => Encode(RandomMessages.Epoch(random), new LoadReport(new KeyspaceId(7), (int)(random.Number() % 99_999), random.Number() % 2 == 0)),
         WireKind.Cut => Encode(RandomMessages.Epoch(random), RandomCuts.Message(random)),
         _ => Encode(RandomMessages.Progress(random)),
     };
@@ -89,6 +90,7 @@ internal static class Payloads
             WireKind.Heartbeats => RecodeHeartbeats(header.Epoch, payload),
             WireKind.PositionsQuestion => EncodeQuestion(header.Epoch, PositionsCodec.DecodeQuestion(payload)),
             WireKind.Positions => Encode(header.Epoch, PositionsCodec.Decode(payload)),
+            WireKind.Load => Encode(header.Epoch, LoadReportCodec.Decode(payload)),
             WireKind.Cut => Encode(header.Epoch, CutCodec.Decode(payload)),
             _ => Encode(SnapshotTransferCodec.DecodeProgress(payload)),
         };
@@ -98,6 +100,13 @@ internal static class Payloads
     {
         var output = new ArrayBufferWriter<byte>();
         CutCodec.Encode(epoch, message, output);
+        return output.WrittenSpan.ToArray();
+    }
+
+    public static byte[] Encode(Epoch epoch, LoadReport report)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        LoadReportCodec.Encode(epoch, report, output);
         return output.WrittenSpan.ToArray();
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Service.Peers;
@@ -48,6 +49,9 @@ internal sealed class ClusterView
     /// <summary>The status with which writes are refused; null if they are accepted.</summary>
     public WriteStatus? RefusesWritesWith { get; }
 
+    /// <inheritdoc cref="SiloTopology.Claimants"/>
+    public ImmutableDictionary<KeyspaceId, DatacenterId> Claimants { get; private init; } = [];
+
     /// <summary>Reads the present state.</summary>
     /// <param name="last">The last view; null for none.</param>
     /// <param name="topology">The datacenters and their incarnations.</param>
@@ -73,10 +77,11 @@ internal sealed class ClusterView
             seen[i] = new DatacenterView(id, members[i].Datacenter, isReachable, topology.Members.Current(id), isLocal ? condition : links.ConditionOf(id));
         }
 
-        var floor = topology.Members.FeatureFloor;
+        var (floor, claimants) = (topology.Members.FeatureFloor, topology.Claimants);
         var isSame = last is not null && last.Epoch == epoch && last.FeatureFloor == floor && last.IsMemoryShort == isMemoryShort && last.MayLead == mayLead
-            && last.RefusesWritesWith == refusesWritesWith && last.Space == space && last._datacenters.AsSpan().SequenceEqual(seen);
-        return isSame ? last! : new ClusterView(epoch, seen, isMemoryShort, mayLead, refusesWritesWith, space, floor);
+            && last.RefusesWritesWith == refusesWritesWith && last.Space == space && last._datacenters.AsSpan().SequenceEqual(seen)
+            && ReferenceEquals(last.Claimants, claimants);
+        return isSame ? last! : new ClusterView(epoch, seen, isMemoryShort, mayLead, refusesWritesWith, space, floor) { Claimants = claimants };
     }
 
     /// <summary>Whether a datacenter can be reached without the help of another; true for the local one.</summary>

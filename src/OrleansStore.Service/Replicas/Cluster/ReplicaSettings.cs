@@ -64,19 +64,32 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     }
 
     /// <summary>
-    /// Returns the replica in the primary datacenter. If the bucket is about to leave this datacenter, returns the first eligible replica that stays, so that
-    /// the local one can give up leadership.
+    /// Returns the replica next to most callers, or else the one in the primary datacenter. If the bucket is about to leave this datacenter, returns the first
+    /// eligible replica that stays, so that the local one can give up leadership.
     /// </summary>
     private ReplicaId FindPreferredLeader(ClusterView view, GroupConfig config, StatelessMembers logOnly)
     {
         var ring = topology.LeadersOf(bucket);
+        if (view.Claimants.TryGetValue(bucket.Keyspace, out var claimant) && topology.Placement.SiloOf(bucket, claimant) is var near && ring.Contains(near))
+        {
+            if (IsEligible(near) && cluster.HasRoom(near))
+            {
+                return view.Current(near);
+            }
+
+            // The bucket may be moving to a sibling. Its leader then stays in the datacenter.
+            if (claimant == topology.Home && near != topology.Local)
+            {
+                return ReplicaId.None;
+            }
+        }
 
         // During a move to a sibling, the leader stays until it has sent the copy, which then does not cross between datacenters.
         if (!ring.Contains(topology.Placement.SiloOf(bucket, topology.Home)))
         {
             foreach (var datacenter in ring)
             {
-                if (view.IsReachable(datacenter) && config.IsVoter(view.Current(datacenter)) && !logOnly.Contains(view.Current(datacenter)))
+                if (IsEligible(datacenter))
                 {
                     return view.Current(datacenter);
                 }
@@ -84,5 +97,8 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         }
 
         return view.Current(ring[0]);
+
+        bool IsEligible(DatacenterId datacenter) =>
+            view.IsReachable(datacenter) && config.IsVoter(view.Current(datacenter)) && !logOnly.Contains(view.Current(datacenter));
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 
@@ -16,6 +17,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     // The last known voters of the buckets that are still moving.
     private readonly ConcurrentDictionary<BucketId, DatacenterId[]> _voters = new();
     private volatile PlacementMap _placement = initial;
+    private volatile ImmutableDictionary<KeyspaceId, DatacenterId> _claimants = [];
 
     /// <summary>The silo of this process.</summary>
     public SiloId Local => local;
@@ -33,6 +35,13 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
 
     /// <summary>The buckets that have moved away from this datacenter.</summary>
     public IEnumerable<BucketId> Departed => _departed.Keys;
+
+    /// <summary>The datacenters that have claimed the leaders of keyspaces for their callers. The object is replaced only if a claim changes.</summary>
+    public ImmutableDictionary<KeyspaceId, DatacenterId> Claimants => _claimants;
+
+    /// <summary>Changes <see cref="Claimants"/>. Calls must not overlap.</summary>
+    public void SetClaimant(KeyspaceId keyspace, DatacenterId claimant) =>
+        _claimants = claimant == DatacenterId.None ? _claimants.Remove(keyspace) : _claimants.SetItem(keyspace, claimant);
 
     /// <summary>Adopts a topology if its epoch is higher (invariant "epochs only rise").</summary>
     /// <param name="next">The new topology.</param>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Replicas.Callers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cuts;
 using OrleansStore.Service.Replicas.Hosts;
@@ -29,6 +30,8 @@ internal sealed class PeerDispatcher
     public required PositionResponder PositionResponder { private get; init; }
 
     public required CutTable Cuts { private get; init; }
+
+    public required LoadExchange Loads { private get; init; }
 
     public required HostTable Hosts { private get; init; }
 
@@ -103,6 +106,9 @@ internal sealed class PeerDispatcher
                 break;
             case WireKind.SiloCall:
                 SiloCalls.OnMessage(from, SiloMessage.Decode(payload));
+                break;
+            case WireKind.Load:
+                Loads.OnReport(from, LoadReportCodec.Decode(payload));
                 break;
             case WireKind.Cut:
                 OnCutMessage(from, CutCodec.Decode(payload));

@@ -125,6 +125,9 @@ internal sealed class PeerMessenger(IPeerLinks links)
     public bool TrySendPositionQuery(DatacenterId to, ulong id) =>
         TrySend(to, LinkClass.Control, (Epoch, Id: id), static (query, buffer) => PositionsCodec.EncodeQuestion(query.Epoch, query.Id, buffer));
 
+    public bool TrySend(DatacenterId to, LoadReport report) =>
+        TrySend(to, LinkClass.Control, (Epoch, Report: report), static (load, buffer) => LoadReportCodec.Encode(load.Epoch, load.Report, buffer));
+
     public bool TrySend(DatacenterId to, CutMessage message) =>
         TrySend(to, LinkClass.Control, (Epoch, Message: message), static (cut, buffer) => CutCodec.Encode(cut.Epoch, cut.Message, buffer));
 

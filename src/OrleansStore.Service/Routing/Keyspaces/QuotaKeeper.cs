@@ -16,6 +16,11 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
     /// <returns>False if the keyspace has exceeded its request rate.</returns>
     public bool TryTake(NamespaceId space, bool needsLeader)
     {
+        if (needsLeader && space != NamespaceId.Contents)
+        {
+            environment.Client.CountLoad(routes.Map.Keyspace);
+        }
+
         if (routes.Definition is not { Rules: var rules } keyspace)
         {
             return true;
@@ -34,7 +39,7 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
     }
 
     /// <inheritdoc cref="TryTake(NamespaceId, bool)"/>
-    public bool TryTake(Transaction transaction) => routes.Definition is null || TryTake(
+    public bool TryTake(Transaction transaction) => TryTake(
         transaction.AllOperations is [var only] ? only.Key.Namespace
         : transaction.UsesFiles && transaction.AllOperations.All(static step => step.Key.Namespace == NamespaceId.Contents) ? NamespaceId.Contents
         : NamespaceId.Default,
