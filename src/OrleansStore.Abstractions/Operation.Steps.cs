@@ -12,22 +12,22 @@ public sealed partial class Operation
     public bool IsDeletion => Kind is OperationKind.Delete or OperationKind.DeleteRange;
 
     /// <summary>The amount that an increment adds; 0 for other kinds.</summary>
-    public long By { get; private init; }
+    public long By { get => _rare.By; private init => _rare = value == By ? _rare : _rare with { By = value }; }
 
     /// <summary>The lowest result that an increment allows.</summary>
-    public long Min { get; private init; } = long.MinValue;
+    public long Min { get => _rare.Min; private init => _rare = value == Min ? _rare : _rare with { Min = value }; }
 
     /// <summary>The highest result that an increment allows.</summary>
-    public long Max { get; private init; } = long.MaxValue;
+    public long Max { get => _rare.Max; private init => _rare = value == Max ? _rare : _rare with { Max = value }; }
 
     /// <summary>
     /// The maximum number of records that a <see cref="OperationKind.GetRange"/> returns or a <see cref="OperationKind.DeleteRange"/> removes. It is 0 for a
     /// range that is only counted, and for other kinds.
     /// </summary>
-    public int Limit { get; private init; }
+    public int Limit { get => _rare.Limit; private init => _rare = value == Limit ? _rare : _rare with { Limit = value }; }
 
     /// <summary>The keys of a step that was created for a <see cref="KeyRange"/>; null for a key or a prefix. <see cref="Key"/> is then its start.</summary>
-    public KeyRange? Range { get; private set; }
+    public KeyRange? Range { get => _rare.Range; private set => _rare = _rare with { Range = value }; }
 
     /// <summary>The keys that the step covers, whether it names a key, a prefix or a range.</summary>
     internal KeyRange Keys => Range ?? (Kind is OperationKind.GetRange or OperationKind.DeleteRange ? KeyRange.Of(Key.Namespace, Key.Bytes) : KeyRange.Of(Key));

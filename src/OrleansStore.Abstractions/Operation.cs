@@ -3,6 +3,8 @@ namespace OrleansStore;
 /// <summary>One step of a <see cref="Transaction"/>. Immutable; created only by the factory methods, which validate.</summary>
 public sealed partial class Operation
 {
+    private RareMembers _rare = RareMembers.None;
+
     private Operation(OperationKind kind, StoreKey key)
     {
         if (key.IsDefault)
@@ -30,13 +32,13 @@ public sealed partial class Operation
     public Expiry Expiry { get; private init; }
 
     /// <summary>The lease or intent that the record of a put belongs to; null for none.</summary>
-    public RecordOwner? Owner { get; private init; }
+    public RecordOwner? Owner { get => _rare.Owner; private init => _rare = value == Owner ? _rare : _rare with { Owner = value }; }
 
     /// <summary>Opaque bits that a put stores with the record. The store does not interpret them.</summary>
     public uint Flags { get; private set; }
 
     /// <summary>The upper half of <see cref="WideFlags"/>.</summary>
-    internal uint UpperFlags { get; private set; }
+    internal uint UpperFlags { get => _rare.UpperFlags; private set => _rare = value == UpperFlags ? _rare : _rare with { UpperFlags = value }; }
 
     /// <summary>The 64-bit flags of a Consul record. <see cref="Flags"/> is their lower half.</summary>
     internal ulong WideFlags => ((ulong)UpperFlags << 32) | Flags;
@@ -91,7 +93,7 @@ public sealed partial class Operation
     public static Operation Delete(StoreKey key) => new(OperationKind.Delete, key);
 
     /// <summary>The keyspace of <see cref="Key"/>; null for the keyspace of the store that executes the transaction.</summary>
-    public string? Keyspace { get; private set; }
+    public string? Keyspace { get => _rare.Keyspace; private set => _rare = value == Keyspace ? _rare : _rare with { Keyspace = value }; }
 
     /// <summary>Returns a copy that refers to the key in another keyspace, so that one transaction can span several keyspaces.</summary>
     /// <param name="keyspace">The keyspace name; null for the keyspace of the store that executes the transaction.</param>
@@ -138,5 +140,27 @@ public sealed partial class Operation
         var moved = (Operation)MemberwiseClone();
         moved.Key = key;
         return moved;
+    }
+
+    /// <summary>The members that a plain put or delete lacks. They are kept apart, because every replica decodes each operation.</summary>
+    private sealed record RareMembers
+    {
+        public static readonly RareMembers None = new();
+
+        public RecordOwner? Owner { get; init; }
+
+        public string? Keyspace { get; init; }
+
+        public uint UpperFlags { get; init; }
+
+        public long By { get; init; }
+
+        public long Min { get; init; } = long.MinValue;
+
+        public long Max { get; init; } = long.MaxValue;
+
+        public int Limit { get; init; }
+
+        public KeyRange? Range { get; init; }
     }
 }

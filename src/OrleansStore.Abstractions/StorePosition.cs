@@ -125,7 +125,7 @@ public sealed class StorePosition
             }
 
             // The index that the caller saw is unknown, so only a linearizable read is sure to include it.
-            Remove(_seen.FindIndex(each => each.Bucket == bucket));
+            Remove(IndexOf(bucket));
             (_hasForgotten, _text) = (true, null);
         }
     }
@@ -177,7 +177,7 @@ public sealed class StorePosition
 
     private void Add(BucketId bucket, LogIndex index)
     {
-        var known = _seen.FindLastIndex(each => each.Bucket == bucket);
+        var known = IndexOf(bucket);
         if (known >= 0 && known == _seen.Count - 1 && _seen[known].Index >= index)
         {
             return;
@@ -194,6 +194,17 @@ public sealed class StorePosition
             Remove(0);
             _hasForgotten = true;
         }
+    }
+
+    private int IndexOf(BucketId bucket)
+    {
+        var place = _seen.Count - 1;
+        while (place >= 0 && _seen[place].Bucket != bucket)
+        {
+            place--;
+        }
+
+        return place;
     }
 
     private void Remove(int place)

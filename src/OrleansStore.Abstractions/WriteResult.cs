@@ -10,8 +10,10 @@ namespace OrleansStore;
 /// </param>
 public sealed record WriteResult(WriteStatus Status, Revision Revision)
 {
+    private readonly RareMembers _rare = RareMembers.None;
+
     /// <summary>The index of the first guard that failed; null unless the status is <see cref="WriteStatus.PreconditionFailed"/>.</summary>
-    public int? FailedGuard { get; init; }
+    public int? FailedGuard { get => _rare.FailedGuard; init => _rare = value == FailedGuard ? _rare : _rare with { FailedGuard = value }; }
 
     /// <summary>
     /// One outcome per operation, in their order; empty unless the status is <see cref="WriteStatus.Applied"/> or <see cref="WriteStatus.NotFound"/>.
@@ -22,27 +24,27 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     public bool Succeeded { get; init; } = true;
 
     /// <summary>The results of reads and increments, one element per operation; empty if the transaction has no such steps.</summary>
-    public ImmutableArray<StepResult> Steps { get; init; } = [];
+    public ImmutableArray<StepResult> Steps { get => _rare.Steps; init => _rare = value == Steps ? _rare : _rare with { Steps = value }; }
 
     /// <summary>
     /// The index of the step that could not be performed; null unless the status is <see cref="WriteStatus.OutOfRange"/> or
     /// <see cref="WriteStatus.NotANumber"/>.
     /// </summary>
-    public int? FailedStep { get; init; }
+    public int? FailedStep { get => _rare.FailedStep; init => _rare = value == FailedStep ? _rare : _rare with { FailedStep = value }; }
 
     /// <summary>The number of full replicas that had stored the write durably when it was acknowledged; 0 if unknown.</summary>
     public int DurableCopies { get; init; }
 
     /// <summary>The suggested delay before a retry, counted from the response; null if there is no suggestion.</summary>
-    public TimeSpan? RetryAfter { get; init; }
+    public TimeSpan? RetryAfter { get => _rare.RetryAfter; init => _rare = value == RetryAfter ? _rare : _rare with { RetryAfter = value }; }
 
     /// <summary>The memory of the process that refused the write; null unless the status is <see cref="WriteStatus.MemoryFull"/>.</summary>
-    public MemoryUsage? Memory { get; init; }
+    public MemoryUsage? Memory { get => _rare.Memory; init => _rare = value == Memory ? _rare : _rare with { Memory = value }; }
 
     /// <summary>
     /// The expiry time of the record that a single put wrote; null if the record has no expiry, no longer exists, or the response omits the time.
     /// </summary>
-    public WallTime? ExpiresAt { get; init; }
+    public WallTime? ExpiresAt { get => _rare.ExpiresAt; init => _rare = value == ExpiresAt ? _rare : _rare with { ExpiresAt = value }; }
 
     /// <summary>The results of the steps of an ordered transaction that was applied or whose steps failed; otherwise null.</summary>
     internal OrderedResult? Ordered { get; init; }
@@ -65,4 +67,22 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
 
     /// <inheritdoc/>
     public override int GetHashCode() => unchecked(((int)Status * 397) ^ (int)Revision.Value ^ (Operations.Length << 16));
+
+    /// <summary>The members that the result of a plain write lacks. They are kept apart, because every replica creates such a result.</summary>
+    private sealed record RareMembers
+    {
+        public static readonly RareMembers None = new();
+
+        public int? FailedGuard { get; init; }
+
+        public int? FailedStep { get; init; }
+
+        public ImmutableArray<StepResult> Steps { get; init; } = [];
+
+        public TimeSpan? RetryAfter { get; init; }
+
+        public MemoryUsage? Memory { get; init; }
+
+        public WallTime? ExpiresAt { get; init; }
+    }
 }

@@ -8,6 +8,7 @@ using OrleansStore.Etcd.Protocol;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
+using OrleansStore.Service.Pooling;
 
 namespace OrleansStore.Etcd;
 
@@ -78,7 +79,7 @@ internal static class MethodBinder
     }
 
     /// <summary>Reads the only request of a call within the budget for bodies, and then admits the call.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private static async ValueTask<T> ReadOneAsync<T>(EtcdRequest exchange, bool isJson)
         where T : IMessage, new()
     {

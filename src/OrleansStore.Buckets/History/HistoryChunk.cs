@@ -1,12 +1,12 @@
 namespace OrleansStore.Buckets.History;
 
 /// <summary>Some consecutive change events.</summary>
-internal sealed class HistoryChunk(long era)
+internal sealed class HistoryChunk(long era, int initialSize = 4)
 {
     public const int Capacity = 32;
 
     // The array grows on demand, because most of the thousands of buckets see few changes. A reader of the old array sees the same events.
-    private ChangeEvent[] _events = new ChangeEvent[4];
+    private ChangeEvent[] _events = new ChangeEvent[initialSize];
 
     /// <summary>The era of the log in which the chunk was made; views of later eras may see it.</summary>
     public long Era { get; } = era;

@@ -68,7 +68,7 @@ internal sealed class HistoryLog
     {
         if (_last.Count == HistoryChunk.Capacity)
         {
-            _last = _last.Next = new HistoryChunk(_era);
+            _last = _last.Next = new HistoryChunk(_era, HistoryChunk.Capacity);
         }
 
         _last.Add(change);

@@ -48,8 +48,8 @@ internal readonly struct TreeView<TKey>
     /// <summary>The item with the lowest key; null if there is none.</summary>
     public byte[]? First()
     {
-        var cursor = Seek([]);
-        return cursor.MoveNext() ? cursor.Current : null;
+        // Every command and every turn looks at the indexes by time, which are often empty.
+        return Count > 0 && Seek([]) is var cursor && cursor.MoveNext() ? cursor.Current : null;
     }
 
     /// <summary>A cursor before the first item whose key is not below <paramref name="start"/>.</summary>

@@ -101,7 +101,8 @@ internal sealed class Proposer(
         }
 
         var first = log.LastIndex.Next;
-        var entries = new Entry[proposals.Length];
+        var only = default(Entry);
+        var entries = proposals.Length == 1 ? new Span<Entry>(ref only) : new Entry[proposals.Length];
         var isRefused = false;
         var lastConfigChange = pendingConfig.Index;
         for (var i = 0; i < proposals.Length; i++)

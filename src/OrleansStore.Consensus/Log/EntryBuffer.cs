@@ -9,7 +9,8 @@ namespace OrleansStore.Consensus.Log;
 /// </remarks>
 internal sealed class EntryBuffer
 {
-    private const int MinCapacity = 16;
+    // A busy log is trimmed when it has doubled. With these slots, it need not grow just before that.
+    private const int SpareSlots = 16;
 
     private Entry[] _items = [];
 
@@ -62,7 +63,7 @@ internal sealed class EntryBuffer
     /// <summary>Copies a range of entries to a new array with a capacity of at least <paramref name="room"/>, and discards the other entries.</summary>
     private void Keep(int first, int count, int room)
     {
-        var capacity = room == 0 ? 0 : Math.Max(MinCapacity, (int)Math.Min(Array.MaxLength, room + ((long)room / 2)));
+        var capacity = room == 0 ? 0 : (int)Math.Min(Array.MaxLength, (2L * room) + SpareSlots);
         var items = capacity == 0 ? [] : new Entry[capacity];
         _items.AsSpan(first, count).CopyTo(items);
         _items = items;

@@ -42,7 +42,7 @@ public sealed partial class SiloSwitch
         return _buckets is not null;
     }
 
-    /// <summary>Passes a step of a backup's cut to every silo. Only this one responds to it.</summary>
+    /// <summary>Passes a payload to every silo. The others may get another form, so that only this one responds.</summary>
     private bool RouteToAll(DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> forOthers)
     {
         if (hops == 0)

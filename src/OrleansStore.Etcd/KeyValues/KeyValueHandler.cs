@@ -4,6 +4,7 @@ using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Protocol;
 using OrleansStore.Http.Fronts;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Etcd.KeyValues;
@@ -11,7 +12,7 @@ namespace OrleansStore.Etcd.KeyValues;
 /// <summary>Serves the calls that can change keys. Each is one ordered transaction.</summary>
 internal static class KeyValueHandler
 {
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public static async ValueTask<PutResponse> PutAsync(EtcdCall call, PutRequest request)
     {
         var result = await PerformAsync(call, request, Steps.Of(request));
@@ -60,7 +61,7 @@ internal static class KeyValueHandler
     }
 
     /// <returns>A result that has the outcomes of the steps.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private static async ValueTask<WriteResult> PerformAsync(EtcdCall call, IMessage request, OrderedStep step)
     {
         if (request.CalculateSize() > EtcdLimits.MaxWriteBytes)

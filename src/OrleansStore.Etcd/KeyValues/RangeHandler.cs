@@ -3,6 +3,7 @@ using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Protocol;
 using OrleansStore.Http.Fronts;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Scans;
 using static OrleansStore.Etcd.Protocol.RangeRequest.Types;
@@ -15,7 +16,7 @@ internal static class RangeHandler
     private static readonly Comparer<ReadOnlyMemory<byte>> ByteOrder =
         Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public static async ValueTask<RangeResponse> RangeAsync(EtcdCall call, RangeRequest request)
     {
         var consistency = request.Serializable ? await OwnWrites.Of(call).ChooseConsistencyAsync(call) : ReadConsistency.Linearizable;
@@ -24,7 +25,7 @@ internal static class RangeHandler
             : await ReadRangeAsync(call, request, consistency);
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private static async ValueTask<RangeResponse> ReadKeyAsync(EtcdCall call, RangeRequest request, ReadConsistency consistency)
     {
         var result = (await call.ExecuteAsync(new GetRequest(Translation.KeyOf(request.Key), consistency))).Result;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
 
@@ -29,7 +30,30 @@ internal static class BodyReader
 
         return declared > maxBytes
             ? new ValueTask<BodyResult>(new BodyResult([], Problem.ValueTooLarge(maxBytes)))
+            : declared is { } length && TakeIfArrived(exchange, length) is { } whole ? new ValueTask<BodyResult>(new BodyResult(whole, null))
             : ReadAsync(exchange, (int?)declared, maxBytes, timeout ?? exchange.Remaining);
+    }
+
+    /// <summary>Returns a body that has arrived completely, and so needs neither a deadline nor a growing buffer. Otherwise it consumes nothing.</summary>
+    private static byte[]? TakeIfArrived(Exchange exchange, long length)
+    {
+        var (reader, body) = (exchange.Http.Request.BodyReader, exchange.Body);
+        body.IsStarted = true;
+        if (!reader.TryRead(out var result))
+        {
+            return null;
+        }
+
+        if (result.IsCanceled || result.Buffer.Length != length || !body.TryTake(length))
+        {
+            reader.AdvanceTo(result.Buffer.Start);
+            return null;
+        }
+
+        var bytes = result.Buffer.ToArray();
+        reader.AdvanceTo(result.Buffer.End);
+        (body.BytesRead, body.IsCompleted) = (length, true);
+        return bytes;
     }
 
     // If the length is known, reading stops at the last byte. Otherwise it stops at the end of the body or when the limit is exceeded.

@@ -10,23 +10,23 @@ namespace OrleansStore.Http.KeyValue;
 /// <summary>GET and HEAD of a key.</summary>
 internal static class ReadHandler
 {
-    public static async Task HandleAsync(Exchange exchange)
+    public static Task HandleAsync(Exchange exchange)
     {
         if (!KeyRequest.TryRead(exchange.Target, kind: null, out var request, out var problem) ||
             !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
         {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
+            return Reply.ProblemAsync(exchange, problem);
         }
 
         exchange.Use(request.Level);
-        if (!request.Moment.IsNow)
-        {
-            await AnswerPastAsync(exchange, request, conditions);
-            return;
-        }
+        return request.Moment.IsNow
+            ? AnswerPresentAsync(exchange, new GetRequest(request.Key, request.Consistency), conditions)
+            : AnswerPastAsync(exchange, request, conditions);
+    }
 
-        var reply = await exchange.ExecuteAsync(new GetRequest(request.Key, request.Consistency), isWrite: false);
+    private static async Task AnswerPresentAsync(Exchange exchange, GetRequest request, RequestConditions conditions)
+    {
+        var reply = await exchange.ExecuteAsync(request, isWrite: false);
         exchange.Identify(reply.Bucket, reply.RequestId);
         var wasServed = reply.Result.Status is ReadStatus.Found or ReadStatus.NotFound;
         if (wasServed && request.Consistency != ReadConsistency.Linearizable)

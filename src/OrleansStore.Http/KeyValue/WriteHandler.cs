@@ -10,79 +10,71 @@ namespace OrleansStore.Http.KeyValue;
 /// <summary>PUT and DELETE of a key: a transaction of one operation, guarded by the conditions of the request.</summary>
 internal static class WriteHandler
 {
-    public static async Task PutAsync(Exchange exchange)
+    public static Task PutAsync(Exchange exchange)
     {
         // Report errors in the target and the headers before reading the body.
-        string? contentType = null;
-        if (!KeyRequest.TryRead(exchange.Target, kind: OperationKind.Put, out var request, out var problem) ||
-            !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
+        if (!KeyRequest.TryRead(exchange.Target, kind: OperationKind.Put, out var request, out var problem)
+            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
         {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
+            return Reply.ProblemAsync(exchange, problem);
         }
 
+        string? contentType = null;
         problem = RequestHeaders.RefuseParts(exchange)
             ?? RequestHeaders.RefuseEncodings(exchange)
             ?? RequestHeaders.ReadContentType(exchange, out contentType)
             ?? RequestHeaders.ReadIdentity(exchange);
         if (problem is not null)
         {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
+            return Reply.ProblemAsync(exchange, problem);
         }
 
-        var body = await BodyReader.ReadAsync(exchange, exchange.Facade.Options.MaxValueBytes);
-        problem = body.Problem ?? (exchange.Remaining <= TimeSpan.Zero ? BodyReader.TooSlow : null);
-        if (problem is not null)
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
-
-        var put = Operation.Put(request.Key, body.Bytes, contentType, request.Expiry, request.Lease?.Owner);
-        await WriteAsync(exchange, request.Key, put, conditions, request.Locks);
+        // A small body arrives with its headers, and then needs no state machine.
+        var body = BodyReader.ReadAsync(exchange, exchange.Facade.Options.MaxValueBytes);
+        return body.IsCompletedSuccessfully
+            ? PutAsync(exchange, request, conditions, contentType, body.Result)
+            : PutAsync(exchange, request, conditions, contentType, body);
     }
 
-    public static async Task DeleteAsync(Exchange exchange)
-    {
-        if (!KeyRequest.TryRead(exchange.Target, kind: OperationKind.Delete, out var request, out var problem)
-            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem)
-            || (problem = RequestHeaders.ReadIdentity(exchange)) is not null)
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
+    public static Task DeleteAsync(Exchange exchange) =>
+        !KeyRequest.TryRead(exchange.Target, kind: OperationKind.Delete, out var request, out var problem)
+        || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem)
+        || (problem = RequestHeaders.ReadIdentity(exchange)) is not null
+            ? Reply.ProblemAsync(exchange, problem)
+            : WriteAsync(exchange, Operation.Delete(request.Key), GuardsOf(request, conditions));
 
-        await WriteAsync(exchange, request.Key, Operation.Delete(request.Key), conditions, request.Locks);
-    }
+    private static async Task PutAsync(Exchange exchange, KeyRequest request, RequestConditions conditions, string? contentType, ValueTask<BodyResult> body) =>
+        await PutAsync(exchange, request, conditions, contentType, await body);
 
-    private static async Task WriteAsync(Exchange exchange, StoreKey key, Operation operation, RequestConditions conditions, ImmutableArray<LockToken> held)
+    private static Task PutAsync(Exchange exchange, in KeyRequest request, RequestConditions conditions, string? contentType, BodyResult body) =>
+        (body.Problem ?? (exchange.Remaining <= TimeSpan.Zero ? BodyReader.TooSlow : null)) is { } problem
+            ? Reply.ProblemAsync(exchange, problem)
+            : WriteAsync(exchange, Operation.Put(request.Key, body.Bytes, contentType, request.Expiry, request.Lease?.Owner), GuardsOf(request, conditions));
+
+    private static ImmutableArray<Guard> GuardsOf(in KeyRequest request, RequestConditions conditions) =>
+        request.Locks.IsEmpty ? conditions.ToGuards(request.Key) : [.. request.Locks.Select(Guard.HoldsLock), .. conditions.ToGuards(request.Key)];
+
+    private static async Task WriteAsync(Exchange exchange, Operation operation, ImmutableArray<Guard> guards)
     {
-        var facade = exchange.Facade;
-        ImmutableArray<Guard> guards = held.IsEmpty ? conditions.ToGuards(key) : [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(key)];
-        var transaction = new Transaction(guards, [operation], facade.Options.MaxValueBytes);
+        var transaction = new Transaction(guards, [operation], exchange.Facade.Options.MaxValueBytes);
         var reply = await exchange.ExecuteAsync(new CommitRequest(transaction, exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
-        if (reply.Result.Status != WriteStatus.Applied)
+        await (reply.Result.Status != WriteStatus.Applied ? KeyedWrites.RefuseAsync(exchange, operation.Key, reply.Result)
+            : operation.Kind == OperationKind.Delete ? Reply.NoContentAsync(exchange)
+            : ConfirmPutAsync(exchange, operation.Key, reply.Bucket, reply.Result));
+    }
+
+    private static Task ConfirmPutAsync(Exchange exchange, StoreKey key, BucketId bucket, WriteResult result)
+    {
+        KeyedWrites.Tag(exchange, result);
+        return Reply.JsonAsync(exchange, StatusOf(result), (key, bucket, result, exchange.RequestId), static (json, content) =>
         {
-            await KeyedWrites.RefuseAsync(exchange, key, reply.Result);
-        }
-        else if (operation.Kind == OperationKind.Delete)
-        {
-            Reply.Start(exchange, StatusCodes.Status204NoContent);
-        }
-        else
-        {
-            KeyedWrites.Tag(exchange, reply.Result);
-            await Reply.JsonAsync(exchange, StatusOf(reply.Result), (key, reply, exchange.RequestId), static (json, content) =>
-            {
-                json.Writer.WriteStartObject();
-                JsonText.WriteKey(json.Writer, "key"u8, content.key);
-                JsonText.WriteResultMembers(json.Writer, content.reply.Result, content.reply.Bucket, content.RequestId);
-                JsonText.WriteExpiry(json.Writer, content.reply.Result.ExpiresAt);
-                json.Writer.WriteEndObject();
-            });
-        }
+            json.Writer.WriteStartObject();
+            JsonText.WriteKey(json.Writer, "key"u8, content.key);
+            JsonText.WriteResultMembers(json.Writer, content.result, content.bucket, content.RequestId);
+            JsonText.WriteExpiry(json.Writer, content.result.ExpiresAt);
+            json.Writer.WriteEndObject();
+        });
     }
 
     private static int StatusOf(WriteResult result) =>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -56,7 +57,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         }
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private async ValueTask<TResult> RunAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
     {
         context = await Gate.EnterAsync(request, context, cancellationToken);
@@ -125,7 +126,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         }
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private async ValueTask<TResult> MeterAndRouteAsync<TResult>(
         StoreRequest<TResult> request, InFlightLimit? slots, RequestContext context, CancellationToken cancellationToken)
     {

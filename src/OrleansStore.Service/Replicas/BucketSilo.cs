@@ -154,6 +154,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal TableStatistics? TableStatistics => _parts.Storage.Current?.Tables?.Statistics;
 
+    internal long TurnCount => _parts.Scheduler.TurnCount;
+
     internal long UnflushedBytes => _parts.TableBudget.UsedBytes;
 
     internal IReplicaStorage Storage => _parts.Storage.Opened;
@@ -362,7 +364,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     {
         if (_parts.Hosts.Find(completion.Bucket) is { } host)
         {
-            host.Mailbox.PostInBatch(new HostInput.Completed(completion));
+            host.Mailbox.PostInBatch(HostInput.Completed.Of(completion));
         }
         else
         {

@@ -18,6 +18,8 @@ internal static class CallerCodec
     private const int TraceIdBytes = 16;
     private const int SpanIdBytes = 8;
 
+    private static readonly ClaimsPrincipal Anonymous = new(new ClaimsIdentity());
+
     // Strict in both directions, so that a name is exactly what the authentication gave.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -32,7 +34,9 @@ internal static class CallerCodec
     {
         var name = ReadText(ref reader, "principal", WireLimits.MaxPrincipalNameBytes);
         var authenticationType = ReadText(ref reader, "authentication type", WireLimits.MaxAuthenticationTypeBytes);
-        return new ClaimsPrincipal(new ClaimsIdentity(name is null ? [] : [new Claim(ClaimsIdentity.DefaultNameClaimType, name)], authenticationType));
+        return name is null && authenticationType is null
+            ? Anonymous
+            : new ClaimsPrincipal(new ClaimsIdentity(name is null ? [] : [new Claim(ClaimsIdentity.DefaultNameClaimType, name)], authenticationType));
     }
 
     public static void Write(ref WireWriter writer, ActivityContext trace)

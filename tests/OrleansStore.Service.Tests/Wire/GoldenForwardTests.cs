@@ -213,7 +213,7 @@ public sealed class GoldenForwardTests
     public void Status_HasItsNumber_WhateverItsName()
     {
         // Append only, and 0 is never valid.
-        CheckNumbers<WireKind>("Raft Request Reply SnapshotOffer SnapshotChunk SnapshotProgress Heartbeats PositionsQuestion Positions Cut");
+        CheckNumbers<WireKind>("Raft Request Reply SnapshotOffer SnapshotChunk SnapshotProgress Heartbeats PositionsQuestion Positions Cut SiloCall Load");
         CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query OverQuota OverFileQuota Cut");
         CheckNumbers<ReplyKind>("Write Outcome Read Page NotSent Lost History Vote Query Cut");
         CheckNumbers<CutStep>("Mark Keep Release");

@@ -61,7 +61,7 @@ internal static class Payloads
     }
 
     /// <summary>A random payload of a random kind.</summary>
-    public static byte[] Random(WireRandom random) => (WireKind)(1 + random.Below(10)) switch
+    public static byte[] Random(WireRandom random) => (WireKind)(1 + random.Below(12)) switch
     {
         WireKind.Raft => Encode(RandomMessages.Bucket(random), RandomMessages.Epoch(random), RandomMessages.Raft(random)),
         WireKind.Request => Encode(random.Chance(15) ? RandomCuts.Request(random) : RandomForwards.Request(random)),

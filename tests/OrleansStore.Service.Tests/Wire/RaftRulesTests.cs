@@ -139,11 +139,11 @@ public sealed class RaftRulesTests
     public void Payload_IsUnknown_WhenItIsFromANewerVersion()
     {
         var payload = Encode(GoldenPayloads.Append);
-        Unknown(payload, 0, 11);
+        Unknown(payload, 0, 200);
         Unknown(payload, 1, 2);
         Unknown(payload, TypeOffset, 18);
         Unknown(payload, payload.Length - 4, 3);
-        Assert.Throws<UnknownPayloadException>(() => PayloadHeader.Read([11]));
+        Assert.Throws<UnknownPayloadException>(() => PayloadHeader.Read([200]));
         Assert.Throws<UnknownPayloadException>(() => PayloadHeader.Read([1, 2]));
     }
 

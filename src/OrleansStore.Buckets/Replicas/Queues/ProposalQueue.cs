@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
@@ -67,15 +68,9 @@ internal sealed class ProposalQueue(RaftCore core, AppliedState applied, Replica
     /// <summary>Proposes the commands of this turn, or refuses their requests. There must be at least one command.</summary>
     public ProposedBatch ProposeAll()
     {
-        var commands = new ReadOnlyMemory<byte>[_unproposed.Count];
-        for (var i = 0; i < commands.Length; i++)
-        {
-            commands[i] = _unproposed[i].Command;
-        }
-
-        var result = core.Role == RaftRole.Leader ? core.Propose(clock.Now, commands) : new ProposeResult(ProposeStatus.NotLeader);
+        var result = core.Role == RaftRole.Leader ? Append() : new ProposeResult(ProposeStatus.NotLeader);
         var droppedOwn = false;
-        for (var i = 0; i < commands.Length; i++)
+        for (var i = 0; i < _unproposed.Count; i++)
         {
             var proposal = _unproposed[i].Proposal;
             if (result.Status == ProposeStatus.Appended)
@@ -155,6 +150,20 @@ internal sealed class ProposalQueue(RaftCore core, AppliedState applied, Replica
                 GiveUp(proposal);
             }
         }
+    }
+
+    private ProposeResult Append()
+    {
+        // A leader copies the entries into its log, so the array is free again afterwards.
+        var entries = ArrayPool<Entry>.Shared.Rent(_unproposed.Count);
+        for (var i = 0; i < _unproposed.Count; i++)
+        {
+            entries[i] = new Entry(Term.None, LogIndex.None, EntryType.Normal, _unproposed[i].Command);
+        }
+
+        var result = core.ProposeEntries(clock.Now, entries.AsMemory(0, _unproposed.Count));
+        ArrayPool<Entry>.Shared.Return(entries, clearArray: true);
+        return result;
     }
 
     private void Register(LogIndex index, PendingProposal proposal)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Log;
 using OrleansStore.Buckets.Replicas.Queues;
@@ -46,8 +47,8 @@ internal sealed class ReadyProcessor(
 
     private void Process(Ready ready)
     {
-        effects.Messages.AddRange(ready.Messages);
-        foreach (var round in ready.ReadStates)
+        effects.Messages.AddRange(CollectionsMarshal.AsSpan(ready.MessageList));
+        foreach (var round in ready.ReadStateList)
         {
             reads.Confirm(round);
         }
@@ -81,7 +82,7 @@ internal sealed class ReadyProcessor(
     /// <summary>Releases the votes and acknowledgements of a Ready whose state is durable.</summary>
     private void Complete(Ready ready)
     {
-        foreach (var message in ready.MessagesAfterAppend)
+        foreach (ref readonly var message in CollectionsMarshal.AsSpan(ready.MessageAfterAppendList))
         {
             if (message.To != core.Id)
             {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
@@ -29,10 +30,10 @@ internal sealed class LoadExchange(SiloTopology topology, ClusterMonitor cluster
     {
         lock (_lock)
         {
-            if (FollowsCallers(report.Keyspace))
+            if (FollowsCallers(report.Keyspace) && topology.Placement.Topology.FindSilo(from) is { } sender)
             {
                 var load = _loads[report.Keyspace] = _loads.GetValueOrDefault(report.Keyspace) ?? new KeyspaceLoad(topology.Home);
-                load.Add(topology.Placement.Topology.HomeOf(from), report.Requests, report.ClaimsLeaders);
+                load.Add(sender.Datacenter, report.Requests, report.ClaimsLeaders);
                 topology.SetClaimant(report.Keyspace, load.Claimant);
             }
         }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas.Calls;
@@ -29,7 +30,7 @@ internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadRe
         && actors.CanExecute && (sibling is null || actors.CanReach(sibling));
 
     /// <summary>Sends an encoded <see cref="ForwardedRequest"/>.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public async ValueTask<CallResult> CallAsync(StoreSilo? sibling, BucketId bucket, byte[] request)
     {
         Interlocked.Increment(ref _inFlight);

@@ -1,7 +1,7 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Work;
@@ -14,85 +14,121 @@ internal sealed class PendingCalls(CorrelationIds ids, SiloClock clock, WorkGrou
     /// <summary>A replica sends its refusal at the deadline. This allows time for the refusal to arrive.</summary>
     public static readonly TimeSpan ReplyGrace = TimeSpan.FromMilliseconds(250);
 
-    private readonly ConcurrentDictionary<ulong, Call> _calls = new();
+    private readonly Lock _gate = new();
 
-    public bool IsEmpty => _calls.IsEmpty;
+    // Invariant: only the thread that removes a call completes it. A late reply therefore cannot reach a call object that was reused.
+    private readonly Dictionary<ulong, Call> _calls = [];
 
-    /// <summary>Registers a call, sends it, and waits for its result.</summary>
-    /// <param name="via">The datacenter from which the reply is expected.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="trySend">Sends the request with the given correlation id. Returns false if it was not sent.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<CallResult> RunAsync(DatacenterId via, BucketRequest request, Func<ulong, bool> trySend, CancellationToken cancellationToken)
+    public bool IsEmpty
     {
-        if (work.IsStopping || !storage.IsOpen)
+        get
         {
-            return new CallResult(CallStatus.NotSent);
-        }
-
-        var id = ids.Next();
-        var call = new Call(via, request.Deadline + ReplyGrace);
-        _calls[id] = call;
-
-        // Task.WaitAsync would continue on the thread pool, which breaks the deterministic order of a simulation.
-        await using var registration = cancellationToken.UnsafeRegister(
-            static (completion, token) => ((TaskCompletionSource<CallResult>)completion!).TrySetCanceled(token), call.Completion);
-        try
-        {
-            return trySend(id) ? await call.Completion.Task : new CallResult(CallStatus.NotSent);
-        }
-        finally
-        {
-            _calls.TryRemove(id, out _);
-        }
-    }
-
-    public void Complete(DatacenterId from, ulong id, in CallResult result)
-    {
-        if (_calls.TryGetValue(id, out var call) && call.Via == from)
-        {
-            call.Completion.TrySetResult(result);
-        }
-    }
-
-    /// <summary>Ends the calls whose deadline has passed as lost.</summary>
-    public void Tick()
-    {
-        foreach (var call in _calls.Values)
-        {
-            if (clock.Now >= call.Deadline)
+            lock (_gate)
             {
-                call.Abandon();
+                return _calls.Count == 0;
             }
         }
     }
 
+    /// <summary>Registers a call, sends it, and waits for its result.</summary>
+    /// <param name="via">The datacenter from which the reply is expected.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="state">The argument for <paramref name="trySend"/>.</param>
+    /// <param name="trySend">Sends the request with the given correlation id. Returns false if it was not sent.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public ValueTask<CallResult> RunAsync<TState>(
+        DatacenterId via, BucketRequest request, in TState state, Func<TState, ulong, bool> trySend, CancellationToken cancellationToken)
+    {
+        if (work.IsStopping || !storage.IsOpen)
+        {
+            return new(new CallResult(CallStatus.NotSent));
+        }
+
+        var call = Pool<Call>.Rent();
+        (call.Owner, call.Id, call.Via, call.Deadline) = (this, ids.Next(), via, request.Deadline + ReplyGrace);
+        lock (_gate)
+        {
+            _calls.Add(call.Id, call);
+        }
+
+        var isSent = false;
+        try
+        {
+            isSent = trySend(state, call.Id);
+        }
+        finally
+        {
+            if (!isSent)
+            {
+                Take(via, call.Id);
+            }
+        }
+
+        return isSent ? call.WaitAsync(cancellationToken) : new(new CallResult(CallStatus.NotSent));
+    }
+
+    public void Complete(DatacenterId from, ulong id, in CallResult result) => Take(from, id)?.SetResult(result);
+
+    /// <summary>Ends the calls whose deadline has passed as lost.</summary>
+    public void Tick() => Abandon(clock.Now, static (call, now) => now >= call.Deadline);
+
     /// <summary>Ends the calls to a datacenter as lost, because its link broke.</summary>
-    public void AbandonCallsTo(DatacenterId datacenter)
+    public void AbandonCallsTo(DatacenterId datacenter) => Abandon(datacenter, static (call, lost) => call.Via == lost);
+
+    public void AbandonAll() => Abandon(0, static (_, _) => true);
+
+    private Call? Take(DatacenterId via, ulong id)
     {
-        foreach (var call in _calls.Values.Where(call => call.Via == datacenter))
+        lock (_gate)
         {
-            call.Abandon();
+            return _calls.TryGetValue(id, out var call) && call.Via == via && _calls.Remove(id) ? call : null;
         }
     }
 
-    public void AbandonAll()
+    private void Abandon<TState>(TState state, Func<Call, TState, bool> isLost)
     {
-        foreach (var call in _calls.Values)
+        lock (_gate)
         {
-            call.Abandon();
+            foreach (var (id, call) in _calls)
+            {
+                if (isLost(call, state) && _calls.Remove(id))
+                {
+                    call.SetResult(new CallResult(CallStatus.Lost));
+                }
+            }
         }
     }
 
-    private sealed class Call(DatacenterId via, MonotonicTime deadline)
+    private sealed class Call() : PooledCompletion<CallResult>(continuesAsynchronously: true)
     {
-        public DatacenterId Via => via;
+        private CancellationTokenRegistration _cancellation;
 
-        public MonotonicTime Deadline => deadline;
+        public PendingCalls? Owner { get; set; }
 
-        public TaskCompletionSource<CallResult> Completion { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public ulong Id { get; set; }
 
-        public void Abandon() => Completion.TrySetResult(new CallResult(CallStatus.Lost));
+        public DatacenterId Via { get; set; }
+
+        public MonotonicTime Deadline { get; set; }
+
+        // The await resumes on the caller's scheduler. Without it, AsTask would continue on the thread pool, and break the order of a simulation.
+        [AsyncMethodBuilder(typeof(PooledAsync<>))]
+        public async ValueTask<CallResult> WaitAsync(CancellationToken cancellationToken)
+        {
+            _cancellation = cancellationToken.UnsafeRegister(static (call, token) => ((Call)call!).Cancel(token), this);
+            return await Task;
+        }
+
+        protected override void Recycle()
+        {
+            // If the callback has started, it may still use this object, which is then not reused.
+            if (_cancellation == default || _cancellation.Unregister())
+            {
+                (Owner, _cancellation) = (null, default);
+                Pool<Call>.Return(this);
+            }
+        }
+
+        private void Cancel(CancellationToken token) => Owner!.Take(Via, Id)?.SetException(new TaskCanceledException(null, null, token));
     }
 }

@@ -14,6 +14,8 @@ internal sealed class ReplicaCaller(
     PendingCalls calls, RequestPoster poster, PeerMessenger messenger, PeerFeatures peers, SiloTopology topology, IActivationGate gate, ActorCalls? actors,
     SiloClock clock)
 {
+    private Func<Outgoing, ulong, bool>? _trySend;
+
     /// <inheritdoc cref="IBucketClient.CallAsync"/>
     public ValueTask<CallResult> CallAsync(
         DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken)
@@ -37,21 +39,16 @@ internal sealed class ReplicaCaller(
             return new(new CallResult(CallStatus.Answered, Refusals.NotLeader(request)));
         }
 
-        if (isLocal && gate.IsHere(bucket))
-        {
-            return calls.RunAsync(datacenter, request, id => poster.TryPostLocal(bucket, id, request, context.Trace?.Context), cancellationToken);
-        }
-
-        var sibling = isLocal ? null : FindSibling(datacenter);
-        return (isLocal || sibling is not null) && CanUseActor(sibling, bucket, request)
-            ? calls.RunAsync(datacenter, request, id => TrySendToActor(sibling, bucket, id, request, context), cancellationToken)
-            : calls.RunAsync(datacenter, request, id => TrySend(datacenter, DatacenterId.None, bucket, id, request, context), cancellationToken);
+        return RunAsync(new Outgoing(datacenter, DatacenterId.None, bucket, request, context), cancellationToken);
     }
 
     /// <inheritdoc cref="IBucketClient.RelayAsync"/>
     public ValueTask<CallResult> RelayAsync(
         DatacenterId relay, DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        calls.RunAsync(relay, request, id => TrySend(relay, datacenter, bucket, id, request, context), cancellationToken);
+        RunAsync(new Outgoing(relay, datacenter, bucket, request, context), cancellationToken);
+
+    private ValueTask<CallResult> RunAsync(in Outgoing call, CancellationToken cancellationToken) =>
+        calls.RunAsync(call.To, call.Request, call, _trySend ??= TrySend, cancellationToken);
 
     // The link notices a dead silo long before the cluster does, and its loss also ends the calls that wait for that silo.
     private StoreSilo? FindSibling(SiloId id) =>
@@ -62,8 +59,15 @@ internal sealed class ReplicaCaller(
         actors?.CanSend(sibling, request, clock.Now) == true && topology.Placement.Contains(bucket)
         && topology.Placement.IsHeldBy(bucket, sibling?.Id ?? topology.Local);
 
-    private bool TrySend(DatacenterId to, DatacenterId destination, BucketId bucket, ulong id, BucketRequest request, RequestContext context) =>
-        peers.IsReachable(to) && peers.CanRead(to, request) && messenger.TrySendRequest(to, id, bucket, request, context, destination, clock.Now);
+    private bool TrySend(Outgoing call, ulong id)
+    {
+        var (to, destination, bucket, request, context) = call;
+        var isLocal = to == topology.Local;
+        var sibling = isLocal || destination != SiloId.None ? null : FindSibling(to);
+        return isLocal && gate.IsHere(bucket) ? poster.TryPostLocal(bucket, id, request, context.Trace?.Context)
+            : (isLocal || sibling is not null) && CanUseActor(sibling, bucket, request) ? TrySendToActor(sibling, bucket, id, request, context)
+            : peers.IsReachable(to) && peers.CanRead(to, request) && messenger.TrySendRequest(to, id, bucket, request, context, destination, clock.Now);
+    }
 
     private bool TrySendToActor(StoreSilo? sibling, BucketId bucket, ulong id, BucketRequest request, RequestContext context)
     {
@@ -79,4 +83,6 @@ internal sealed class ReplicaCaller(
 
     private async Task CallActorAsync(StoreSilo? sibling, BucketId bucket, ulong id, byte[] envelope) =>
         calls.Complete(sibling?.Id ?? topology.Local, id, await actors!.CallAsync(sibling, bucket, envelope));
+
+    private readonly record struct Outgoing(DatacenterId To, DatacenterId Destination, BucketId Bucket, BucketRequest Request, RequestContext Context);
 }

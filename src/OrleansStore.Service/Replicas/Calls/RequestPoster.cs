@@ -18,40 +18,41 @@ internal sealed class RequestPoster(
 {
     /// <summary>Posts the request of a call that waits in <see cref="PendingCalls"/>.</summary>
     /// <returns>False if this process has no working replica of the bucket.</returns>
-    public bool TryPostLocal(BucketId bucket, ulong id, BucketRequest request, ActivityContext? caller)
+    public bool TryPostLocal(BucketId bucket, ulong id, BucketRequest request, ActivityContext? caller) =>
+        TryPost(DatacenterId.None, bucket, id, request, caller);
+
+    /// <summary>Posts a request that came over a link, and sends its reply back.</summary>
+    /// <returns>False if this process has no working replica of the bucket.</returns>
+    public bool TryPostForwarded(DatacenterId from, ForwardedRequest forwarded) =>
+        TryPost(from, forwarded.Bucket, forwarded.CorrelationId, forwarded.Request, forwarded.Trace);
+
+    private bool TryPost(DatacenterId link, BucketId bucket, ulong id, BucketRequest request, in ActivityContext? caller)
     {
         if (hosts.GetOrAddUnlessDeparted(bucket) is not { State: not HostState.Failed } host)
         {
             return false;
         }
 
-        var trace = caller is { } span ? ReplicaTrace.Start(span, bucket, clock.Now) : null;
-        if (!host.TryPost(new HostInput.Request(request, clock.Now, reply => calls.Complete(topology.Local, id, ToResult(reply, trace))) { Trace = trace }))
+        var now = clock.Now;
+        var posted = new Posted(this, link, bucket, id, request, now) { Trace = caller is { } span ? ReplicaTrace.Start(span, bucket, now) : null };
+        if (!host.TryPost(posted))
         {
-            calls.Complete(topology.Local, id, ToResult(Refusals.Throttled(request)));
+            Return(posted, ToResult(Refusals.Throttled(request)));
         }
 
         return true;
     }
 
-    /// <summary>Posts a request that came over a link, and sends its reply back.</summary>
-    /// <returns>False if this process has no working replica of the bucket.</returns>
-    public bool TryPostForwarded(DatacenterId from, ForwardedRequest forwarded)
+    private void Return(Posted request, in CallResult result)
     {
-        var (bucket, id) = (forwarded.Bucket, forwarded.CorrelationId);
-        if (hosts.GetOrAddUnlessDeparted(bucket) is not { State: not HostState.Failed } host)
+        if (request.Link == DatacenterId.None)
         {
-            return false;
+            calls.Complete(topology.Local, request.Id, result);
         }
-
-        var trace = forwarded.Trace is { } caller ? ReplicaTrace.Start(caller, bucket, clock.Now) : null;
-        if (!host.TryPost(
-            new HostInput.Request(forwarded.Request, clock.Now, reply => messenger.TrySendReply(from, id, bucket, ToResult(reply, trace))) { Trace = trace }))
+        else
         {
-            messenger.TrySendReply(from, id, bucket, ToResult(Refusals.Throttled(forwarded.Request)));
+            messenger.TrySendReply(request.Link, request.Id, request.Bucket, result);
         }
-
-        return true;
     }
 
     // A reply without an answer comes from a replica that failed while the request was under way.
@@ -71,5 +72,12 @@ internal sealed class RequestPoster(
         }
 
         return ToResult(reply) with { Timings = trace.IsExplained ? timings : null };
+    }
+
+    /// <summary>A request with its return address. Its link is <see cref="DatacenterId.None"/> if the caller is in this process.</summary>
+    private sealed record Posted(RequestPoster Poster, DatacenterId Link, BucketId Bucket, ulong Id, BucketRequest Content, MonotonicTime QueuedAt)
+        : HostInput.Request(Content, QueuedAt)
+    {
+        public override void Reply(in BucketReply reply) => Poster.Return(this, Poster.ToResult(reply, Trace));
     }
 }

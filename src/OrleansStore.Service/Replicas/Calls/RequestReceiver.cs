@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
@@ -46,7 +47,7 @@ internal sealed class RequestReceiver(
     /// <param name="envelope">An encoded <see cref="ForwardedRequest"/>.</param>
     /// <param name="unloaded">Signals that the actor has lost its replica. It is deactivating, and must not wait any longer.</param>
     /// <returns>An encoded <see cref="ForwardedReply"/>; null if the request is invalid or the reply is too large.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public async ValueTask<byte[]?> ExecuteForActorAsync(BucketId bucket, byte[] envelope, CancellationToken unloaded)
     {
         ForwardedRequest forwarded;
@@ -70,7 +71,8 @@ internal sealed class RequestReceiver(
             result = await calls.RunAsync(
                 local,
                 forwarded.Request,
-                id => !unloaded.IsCancellationRequested && poster.TryPostLocal(bucket, id, forwarded.Request, forwarded.Trace),
+                forwarded,
+                (call, id) => !unloaded.IsCancellationRequested && poster.TryPostLocal(bucket, id, call.Request, call.Trace),
                 unloaded);
         }
         catch (OperationCanceledException) when (unloaded.IsCancellationRequested)

@@ -9,7 +9,7 @@ namespace OrleansStore.Service.Replicas.Effects;
 /// <summary>The requests that one replica has not answered yet, by token. Used only in the bucket's turns.</summary>
 internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, SiloClock clock)
 {
-    private readonly Dictionary<ulong, Action<BucketReply>> _callbacks = [];
+    private readonly Dictionary<ulong, HostInput.Request> _requests = [];
     private ulong _lastToken;
 
     /// <summary>The timings of the traced requests; null while no request is traced.</summary>
@@ -19,7 +19,7 @@ internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, S
     public ulong Add(HostInput.Request request)
     {
         var token = ++_lastToken;
-        _callbacks.Add(token, request.Reply);
+        _requests.Add(token, request);
         if (request.Trace is { } trace)
         {
             (Traced ??= new TracedRequests(local)).Add(token, trace, clock.Now);
@@ -42,9 +42,9 @@ internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, S
     {
         foreach (var reply in replica.Effects.Replies)
         {
-            if (_callbacks.Remove(reply.Token, out var callback))
+            if (_requests.Remove(reply.Token, out var request))
             {
-                callback((holdsClaim ? WithMemoryUsage(reply) : Refusals.Withhold(reply)) with { Applied = replica.Applied });
+                request.Reply((holdsClaim ? WithMemoryUsage(reply) : Refusals.Withhold(reply)) with { Applied = replica.Applied });
             }
         }
     }
@@ -52,12 +52,12 @@ internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, S
     /// <summary>Ends all requests with an unknown outcome, because the other replicas may still commit their proposals.</summary>
     public void AbandonAll()
     {
-        foreach (var (token, callback) in _callbacks)
+        foreach (var (token, request) in _requests)
         {
-            callback(new BucketReply(token));
+            request.Reply(new BucketReply(token));
         }
 
-        _callbacks.Clear();
+        _requests.Clear();
     }
 
     /// <summary>Adds the memory usage to an out-of-memory refusal. The usage is empty if other datacenters caused the refusal.</summary>

@@ -146,7 +146,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
         else
         {
-            Post(new HostInput.Message(message));
+            Post(HostInput.Message.Of(message));
         }
     }
 
@@ -227,6 +227,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             {
                 Mailbox.Drop();
                 Process(input);
+                input.OnProcessed();
             }
         }
     }
@@ -290,7 +291,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
                 _replies.Traced?.OnMessage(message.Content, _clock.Now);
                 break;
-            case HostInput.Completed { Completion: var completion } when completion.Writer == _log.Writer:
+            case HostInput.Completed { Content: var completion } when completion.Writer == _log.Writer:
                 // The writer is compared because completions of an earlier activation may still arrive.
                 CompleteWrite(replica, time, completion);
                 break;
@@ -502,7 +503,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         else
         {
             _sleep.Cancel();
-            if (!TryPark(replica))
+
+            // A busy replica would be unparked at once by its next input, so only a tick or a heartbeat parks it.
+            if ((heartbeats is null && _parking.IsBusy) || !TryPark(replica))
             {
                 ScheduleNextTick(replica);
             }

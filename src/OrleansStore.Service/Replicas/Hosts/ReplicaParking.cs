@@ -14,10 +14,18 @@ namespace OrleansStore.Service.Replicas.Hosts;
 /// <remarks>Invariant "lease safety": every other turn begins with <see cref="Unpark"/>, so the replica never acts without the promises of its proxy.</remarks>
 internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWriter log, SiloClock clock, ClusterMonitor cluster, RaftOptions raft)
 {
+    private const int MaxFutileParkings = 8;
+
     private readonly HeartbeatProxy _proxy = new();
     private MonotonicTime _lastUsed;
     private MonotonicTime _since;
     private MonotonicTime _until;
+
+    // How often the replica was parked since its proxy last sent or answered a heartbeat.
+    private int _futileParkings;
+
+    /// <summary>Whether inputs have kept arriving before the proxy had anything to do.</summary>
+    public bool IsBusy => _futileParkings >= MaxFutileParkings;
 
     /// <summary>The time of the last input of the parked replica; null if it is not parked.</summary>
     public MonotonicTime? ParkedSince => IsParked ? _since : null;
@@ -33,6 +41,7 @@ internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWrit
         }
 
         (_since, _until, _lastUsed) = (replica.LastInputAt, replica.LastInputAt + duration, replica.LastUsed);
+        _futileParkings += IsBusy ? 0 : 1;
         ticks.SetDueIn(_proxy.TicksUntilDue);
         return true;
     }
@@ -67,6 +76,7 @@ internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWrit
             return false;
         }
 
+        _futileParkings = 0;
         _proxy.BeginRound(now, ticks.TakeSkipped() + 1);
         for (var i = 0; i < _proxy.FollowerCount; i++)
         {
@@ -101,6 +111,7 @@ internal sealed class ReplicaParking(BucketId bucket, TickCounter ticks, LogWrit
             return false;
         }
 
+        _futileParkings = 0;
         responses.TryAdd(bucket, response);
 
         // The election timeout starts again.

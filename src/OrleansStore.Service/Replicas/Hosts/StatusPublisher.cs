@@ -7,14 +7,25 @@ namespace OrleansStore.Service.Replicas.Hosts;
 /// <summary>Publishes the status of one replica at the end of its turns, for other threads and for the metrics.</summary>
 internal sealed class StatusPublisher(SiloMetrics metrics, SiloClock clock)
 {
-    private volatile Boxed? _last;
+    // A struct of several words cannot be read atomically while it is replaced. Turns read it without the lock, because only they replace it.
+    private readonly Lock _gate = new();
+    private ReplicaStatus? _last;
     private volatile OldestPrepared? _oldestPrepared;
 
     // An entry that was appended here as a leader and is not committed yet. Only one entry is timed at a time, as a sample for its neighbours.
     private (Term Term, LogIndex Index, MonotonicTime Since)? _timedEntry;
 
     /// <summary>The last status; null before the first activation.</summary>
-    public ReplicaStatus? Last => _last?.Value;
+    public ReplicaStatus? Last
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _last;
+            }
+        }
+    }
 
     public OldestPrepared? OldestPrepared => _oldestPrepared;
 
@@ -27,14 +38,14 @@ internal sealed class StatusPublisher(SiloMetrics metrics, SiloClock clock)
         }
 
         var status = replica.Status;
-        if (Last != status)
+        Count(_last, status);
+        lock (_gate)
         {
-            Count(Last, status);
-            _last = new Boxed(status);
+            _last = status;
         }
     }
 
-    private void Count(ReplicaStatus? before, in ReplicaStatus now)
+    private void Count(in ReplicaStatus? before, in ReplicaStatus now)
     {
         var wasLeader = before is { Role: RaftRole.Leader } last && last.Term == now.Term;
         if (now.Role == RaftRole.Leader && !wasLeader)
@@ -61,7 +72,4 @@ internal sealed class StatusPublisher(SiloMetrics metrics, SiloClock clock)
             metrics.CountCommitted(now.Commit.Value - known.Commit.Value);
         }
     }
-
-    // A struct of several words cannot be read atomically while it is replaced.
-    private sealed record Boxed(ReplicaStatus Value);
 }

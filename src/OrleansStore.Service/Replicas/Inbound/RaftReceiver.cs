@@ -17,7 +17,7 @@ internal sealed class RaftReceiver(HostTable hosts, IMemberDirectory members, Pe
         // Invariant "checked before use": the connection has authenticated the peer. Ignore messages from a former incarnation.
         if (message.Type != RaftMessageType.InstallSnapshot && IsFrom(from, message) && HostFor(message.Type, bucket) is { } host && message.To == host.Id)
         {
-            host.Mailbox.PostInBatch(new HostInput.Message(message));
+            host.Mailbox.PostInBatch(HostInput.Message.Of(message));
         }
     }
 

@@ -4,6 +4,7 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Consensus.Replication;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Tracing;
 using OrleansStore.Storage;
 using OrleansStore.Tables;
@@ -21,18 +22,48 @@ internal abstract record HostInput
     {
     }
 
+    /// <summary>Called when the turn has finished with the input.</summary>
+    public virtual void OnProcessed()
+    {
+    }
+
     /// <param name="Content">The request.</param>
     /// <param name="QueuedAt">When it was added to the mailbox.</param>
-    /// <param name="Reply">Receives the reply.</param>
-    public sealed record Request(BucketRequest Content, MonotonicTime QueuedAt, Action<BucketReply> Reply) : HostInput
+    public abstract record Request(BucketRequest Content, MonotonicTime QueuedAt) : HostInput
     {
         /// <summary>Measures the steps of the request; null if it is not traced.</summary>
         public ReplicaTrace? Trace { get; init; }
 
         public override bool Wakes => true;
+
+        /// <summary>Returns the reply to the caller.</summary>
+        public abstract void Reply(in BucketReply reply);
     }
 
-    public sealed record Message(RaftMessage Content) : HostInput
+    /// <summary>An input that is reused after its turn, because every write causes several of them.</summary>
+    public abstract record Pooled<TSelf, TContent> : HostInput
+        where TSelf : Pooled<TSelf, TContent>, new()
+        where TContent : struct
+    {
+        private TContent _content;
+
+        public ref readonly TContent Content => ref _content;
+
+        public static TSelf Of(in TContent content)
+        {
+            var input = Pool<TSelf>.Rent();
+            input._content = content;
+            return input;
+        }
+
+        public override void OnProcessed()
+        {
+            _content = default;
+            Pool<TSelf>.Return((TSelf)this);
+        }
+    }
+
+    public sealed record Message : Pooled<Message, RaftMessage>
     {
         public override bool Wakes => true;
     }
@@ -82,7 +113,7 @@ internal abstract record HostInput
     /// <summary>Some waiting history requests have reached their deadline.</summary>
     public sealed record HistoryDue : HostInput;
 
-    public sealed record Completed(AppendCompletion Completion) : HostInput;
+    public sealed record Completed : Pooled<Completed, AppendCompletion>;
 
     /// <summary>A read of the stored log has ended. The term is null if it has failed.</summary>
     public sealed record LogRead(WriterEpoch Writer, StoredRead Read, Term? PreviousTerm, Entry[] Entries) : HostInput;

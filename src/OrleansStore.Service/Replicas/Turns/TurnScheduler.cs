@@ -22,12 +22,16 @@ internal sealed class TurnScheduler(TaskScheduler scheduler) : IThreadPoolWorkIt
     private int _workers;
     private bool _isRoundQueued;
 
+    /// <summary>The number of turns that were scheduled. Ticks and heartbeats run inline, and are not counted.</summary>
+    public long TurnCount { get; private set; }
+
     /// <summary>Adds a turn that has been reserved, and that does not throw. <see cref="Wake"/> must follow.</summary>
     public void Add(IThreadPoolWorkItem turn)
     {
         lock (_gate)
         {
             _ready.Enqueue(turn);
+            TurnCount++;
         }
     }
 

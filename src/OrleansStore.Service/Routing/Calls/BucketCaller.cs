@@ -2,13 +2,14 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pooling;
 
 namespace OrleansStore.Service.Routing.Calls;
 
 /// <summary>Sends attempts of a request one after another, until one is answered or the request times out.</summary>
 /// <remarks>
 /// At most one attempt is awaited at a time. The timeout bounds the number of attempts, because there is a pause between rounds over the replicas. The async
-/// methods on the request path, here and in the router, pool their state machines, which otherwise account for a sixth of a write's allocations.
+/// methods on the request path, here and in the router, pool their state machines, which otherwise account for a quarter of a write's allocations.
 /// </remarks>
 internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
 {
@@ -24,7 +25,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
     /// <param name="clock">The deadline of the request.</param>
     /// <returns>The result, or the best known failure if the request times out.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public async ValueTask<TResult> CallAsync<TResult>(RoutePlan plan, RequestTracker<TResult> tracker, RequestContext context, RequestClock clock)
         where TResult : class
     {

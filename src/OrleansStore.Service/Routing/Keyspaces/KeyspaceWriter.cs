@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Transactions;
@@ -15,7 +16,7 @@ internal sealed class KeyspaceWriter(
     /// Cancellation does not end the current attempt of a transaction over several buckets. Otherwise its keys would stay locked until the buckets presume
     /// this router dead.
     /// </remarks>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public async ValueTask<StoreReply<WriteResult>> WriteAsync(
         WritePlan plan, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Placement;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Leases;
@@ -18,7 +19,7 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     private readonly LeaderPositions _leaderPositions = new();
 
     /// <summary>Reads a record. The state of a lease also lists its records in other buckets.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public async ValueTask<StoreReply<ReadResult>> ReadAsync(
         StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
     {
@@ -71,7 +72,7 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     }
 
     /// <summary>Reads at a nearby replica, and falls back to the leader if that replica is not known to be recent enough.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private async ValueTask<ReadResult> ReadNearbyAsync(
         PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock)
     {

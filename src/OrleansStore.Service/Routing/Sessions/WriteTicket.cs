@@ -4,7 +4,7 @@ namespace OrleansStore.Service.Routing.Sessions;
 internal sealed class WriteTicket(SessionPool pool, RouterSession session, ulong sequence, MonotonicTime taken)
 {
     /// <summary>The request id of all attempts of the write.</summary>
-    public RequestId Id { get; } = RequestId.ForSession(session.ScopedId, sequence);
+    public RequestId Id => RequestId.ForSession(session.ScopedId, sequence);
 
     /// <summary>The id for the caller. Its <see cref="RequestScope"/> turns it into <see cref="Id"/>.</summary>
     public RequestId CallersId => RequestId.ForSession(session.Id, sequence);

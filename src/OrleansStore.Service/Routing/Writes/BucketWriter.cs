@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Leases;
@@ -56,7 +57,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         return new(bucket, requestId, await environment.Caller.CallAsync(plan, tracker, context, clock));
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private async ValueTask<(RequestId Id, WriteResult Result)> WriteWithIdAsync(PendingWrite write, RequestIdentity callersId)
     {
         var identity = RequestScope.Of(write.Context.Principal).Apply(callersId);
@@ -65,7 +66,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         return (callersId.Id, await FollowUpAsync(write, tracker, identity.Id, result));
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private async ValueTask<(RequestId Id, WriteResult Result)> WriteInSessionAsync(PendingWrite write)
     {
         var scope = RequestScope.Of(write.Context.Principal);

@@ -1,0 +1,33 @@
+namespace OrleansStore.Service.Pooling;
+
+/// <summary>Keeps the small objects that every request needs, for reuse by the whole process. Safe for concurrent use.</summary>
+/// <remarks>It is static because an async method builder takes no arguments. A returned object holds no data, so no result depends on the pool.</remarks>
+internal static class Pool<T>
+    where T : class, new()
+{
+    // With more requests in flight than this, the rest are left to the garbage collector.
+    private const int Capacity = 1024;
+
+    private static readonly Lock Gate = new();
+    private static readonly Stack<T> Free = new();
+
+    public static T Rent()
+    {
+        lock (Gate)
+        {
+            return Free.TryPop(out var item) ? item : new T();
+        }
+    }
+
+    /// <summary>Takes back an object that has been cleared, and that its owner will not use again.</summary>
+    public static void Return(T item)
+    {
+        lock (Gate)
+        {
+            if (Free.Count < Capacity)
+            {
+                Free.Push(item);
+            }
+        }
+    }
+}
