@@ -9,6 +9,7 @@ using OrleansStore.Files.Tests.Restores;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Silos;
+using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Files.Tests.Silos;
 
@@ -37,7 +38,7 @@ public sealed class AddedSiloTests : IDisposable
         Assert.Null(Change(store, 1, SiloChangeKind.Drain));
         store.Await(null, () => Change(store, 1, SiloChangeKind.Remove));
         Assert.Empty(store.CopyFilesOf(1));
-        store.Kill(1);
+        store.Kill(1, CrashLoss.Nothing);
 
         store.Put(4, "later", Content);
         store.Await(("1 2 3", (2 * Blocks, 0, 0, 0)), () => (store.Places(), store.Stock()));
