@@ -88,14 +88,20 @@ internal sealed class VirtualCluster : IDisposable
         Start(number);
     }
 
-    /// <summary>Registers the next spare as a sibling of a silo and starts it, without waiting for it. It keeps the name of its machine.</summary>
+    /// <summary>Registers the next spare and starts it, without waiting for it.</summary>
     public void AddSilo(int number, int seed)
+    {
+        Register(number, seed);
+        Start(number);
+    }
+
+    /// <summary>Registers the next spare as a sibling of a silo. It keeps the name of its machine.</summary>
+    public void Register(int number, int seed)
     {
         var registration = new SiloRegistration(this[seed].Name, MachineOf(number).Name, $"127.0.0.1:{number}");
         var admission = Run(seed, () => this[seed].Silos.RegisterAsync(registration, CancellationToken.None));
         ArgumentOutOfRangeException.ThrowIfNotEqual(number, admission.Id.Value);
-        Configure(number, own => own with { Home = registration.Datacenter });
-        Join(number, admission.Join);
+        Configure(number, own => own with { Home = registration.Datacenter, Join = admission.Join });
     }
 
     /// <inheritdoc cref="VirtualMachine.Kill"/>

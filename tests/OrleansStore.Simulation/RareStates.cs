@@ -28,6 +28,7 @@ internal static class RareStates
 
         // The features of a whole datacenter.
         "crash during bootstrap", "damaged records copied again", "return to the older release", "upgrade finalized under faults",
+        "silo Drain", "silo Resume", "silo absent", "voters exchanged within a datacenter",
         "table read", "table read failed", "tables in a joining datacenter",
         "files read back", "copy of a block damaged",
         "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored",

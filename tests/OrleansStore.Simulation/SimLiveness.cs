@@ -278,7 +278,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             foreach (var summary in silo.Storage.ListBuckets())
             {
                 // A replica that was removed without hearing of it is not woken any more.
-                if (cluster.Buckets.Contains(summary.Bucket) && cluster.Placement.DatacentersOf(summary.Bucket).Contains(datacenter.Id)
+                if (cluster.Buckets.Contains(summary.Bucket) && cluster.Placement.SilosOf(summary.Bucket).Contains(datacenter.Id)
                     && StoredTimes.ToWallTime(summary.DueTime) is { } due
                     && due.UnixMilliseconds - silo.Wall.UnixMilliseconds is var left && left < 2 * Quiet.TotalMilliseconds)
                 {
@@ -295,7 +295,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     {
         foreach (var bucket in cluster.Buckets)
         {
-            var wanted = cluster.Placement.DatacentersOf(bucket).ToArray().Select(cluster.Current).ToHashSet();
+            var wanted = cluster.Placement.SilosOf(bucket).ToArray().Select(cluster.Current).ToHashSet();
             var learners = cluster.Placement.LearnersOf(bucket).ToArray().Select(cluster.Current).ToHashSet();
             CheckCopies(bucket);
             var seen = cluster.Datacenters.Select(datacenter => datacenter.Silo?.StatusOf(bucket)).Where(status => status is not null).ToList();
@@ -314,13 +314,13 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     /// <summary>The witness has dropped its records, and every other member has all of them.</summary>
     private void CheckCopies(BucketId bucket)
     {
-        var (layout, holders) = (
-            cluster.Placement.LayoutOf(bucket), cluster.Datacenters.Where(each => cluster.Placement.IsHeldBy(bucket, each.Id)).ToList());
+        var map = cluster.Placement;
+        var holders = cluster.Datacenters.Where(each => map.IsHeldBy(bucket, each.Id)).ToList();
         var commit = holders.Max(each => each.Silo?.StatusOf(bucket)?.Commit);
         foreach (var holder in holders)
         {
             if (holder.Silo?.StatusOf(bucket) is { } status
-                && (status.IsHollow != (holder.Id == layout.Witness) || (layout.Asynchronous.Contains(holder.Id) && status.Commit < commit)))
+                && (status.IsHollow != (holder.Id == map.WitnessOf(bucket)) || (map.LearnersOf(bucket).Contains(holder.Id) && status.Commit < commit)))
             {
                 throw new SimulationViolationException(
                     new Violation(

@@ -30,7 +30,7 @@ internal sealed class SiloPlanner
         Shares = [.. map.Topology.SilosIn(datacenter).Select(silo => new SiloShare(silo, loads.GetValueOrDefault(silo.Id)))];
         var receivers = Shares.FindAll(static share => share.CanReceive);
         var capacity = receivers.Sum(static share => (double)share.Load!.CapacityBytes);
-        receivers.ForEach(share => share.Fair = new Vector2((float)(share.Load!.CapacityBytes / capacity), 1f / receivers.Count));
+        receivers.ForEach(share => share.Fair = (float)(share.Load!.CapacityBytes / capacity));
 
         var replicas = ListReplicas(map, datacenter, loads, isReachable).ToList();
         var total = replicas.Aggregate(Vector2.Zero, static (sum, each) => sum + each.Replica.Weight);
@@ -73,11 +73,12 @@ internal sealed class SiloPlanner
 
     private static bool IsUneven(float source, float target, float deviation) => source > 1 && target < 1 && Math.Max(source - 1, 1 - target) > deviation;
 
+    /// <summary>Returns the gain for each unit that moves. The absolute gain would take all busy buckets first, and leave the sizes uneven.</summary>
     private static float GainOf(PlannedReplica replica, SiloShare source, SiloShare target)
     {
         // Loads change all the time, so a bucket that has just moved moves again only if that also evens out the sizes.
         var gain = -(source.CostOf(-replica.Weight) + target.CostOf(replica.Weight)) - (2 * MinGain * replica.Weight);
-        return replica.IsArriving || replica.IsStuck || (replica.IsRecent && gain.X <= 0) ? 0 : Vector2.Sum(gain);
+        return replica.IsArriving || replica.IsStuck || (replica.IsRecent && gain.X <= 0) ? 0 : Vector2.Sum(gain) / replica.Weight.Length();
     }
 
     private IEnumerable<(SiloShare Share, PlannedReplica Replica)> ListReplicas(

@@ -22,8 +22,8 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
 
     public List<PlannedReplica> Replicas { get; } = [];
 
-    /// <summary>What it would hold if the datacenter were even.</summary>
-    public Vector2 Fair { get; set; } = Vector2.One;
+    /// <summary>Its part of the datacenter's capacity. Keys are hashed, so its fair part of the load is the same.</summary>
+    public float Fair { get; set; } = 1;
 
     /// <summary>What it holds, as a multiple of <see cref="Fair"/>.</summary>
     public Vector2 Ratio => Held / Fair;

@@ -91,7 +91,7 @@ internal sealed class SimCluster : IDisposable
     /// <summary>Starts the datacenters on empty disks, and runs until they have formed the store. In some runs they crash meanwhile.</summary>
     public void Bootstrap()
     {
-        foreach (var datacenter in Datacenters)
+        foreach (var datacenter in Datacenters.Take(Faults.Datacenters))
         {
             datacenter.Start();
         }
@@ -99,10 +99,17 @@ internal sealed class SimCluster : IDisposable
         for (var crashes = World.Random.Next(8) - 4; crashes > 0; crashes--)
         {
             World.RunFor(World.Milliseconds(300));
-            var victim = Any();
+            var victim = Datacenters[World.Random.Next(Faults.Datacenters)];
             Reached("crash during bootstrap", victim.Silo is null);
             victim.Crash(CrashLoss.Random);
             victim.Start();
+        }
+
+        foreach (var added in Datacenters.Skip(Faults.Datacenters))
+        {
+            Machines.AwaitReady();
+            Machines.Register(added.Number, seed: 1 + World.Random.Next(added.Number - 1));
+            added.Start();
         }
 
         AwaitReadiness();
@@ -162,6 +169,7 @@ internal sealed class SimCluster : IDisposable
     {
         Seed = Faults.Seed,
         Datacenters = Faults.Datacenters,
+        Spares = Faults.AddedSilos,
         ReplicationFactor = Faults.ReplicationFactor,
         BucketCount = buckets,
         Latency = Faults.Latency,
@@ -178,6 +186,7 @@ internal sealed class SimCluster : IDisposable
             UnloadAfter = Faults.UnloadAfter,
             MinSnapshotLogBytes = Faults.SnapshotLogBytes,
             TrailingLogBytes = Faults.SnapshotLogBytes / 4,
+            SiloAbsence = TimeSpan.FromSeconds(1 + (Faults.Seed % 3)),
             MaxConcurrentActivations = 2,
             ScrubInterval = SimNemesis.ScrubInterval,
             Tables = Faults.Uses(SimFeatures.Tables)

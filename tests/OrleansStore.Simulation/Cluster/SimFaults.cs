@@ -12,6 +12,9 @@ internal sealed class SimFaults
 
     public SimFeatures Features { get; private set; }
 
+    /// <summary>The number of silos that random datacenters get besides their founding ones.</summary>
+    public int AddedSilos { get; init; }
+
     /// <summary>Whether every bucket has enough voters to lose one. Otherwise the run loses no data.</summary>
     public bool SurvivesLosses => !Uses(SimFeatures.Policies) || Seed % 32 >= 8;
 
@@ -107,12 +110,14 @@ internal sealed class SimFaults
         var random = new SplitMix64(~seed);
         var isLarge = random.Next(4) == 0;
         var moves = seed % 4 == 1;
+        var grows = seed % 7 == 0 && seed % 8 != 6;
         var faults = new SimFaults
         {
             Seed = seed,
             Latency = TimeSpan.FromMilliseconds(0.5 + (random.Next(3) * random.Next(3) * 5)),
-            Datacenters = isLarge || moves ? 5 : 3,
-            ReplicationFactor = isLarge && !moves ? 5 : 3,
+            AddedSilos = grows ? 2 : 0,
+            Datacenters = grows ? (moves ? 4 : 3) : isLarge || moves ? 5 : 3,
+            ReplicationFactor = isLarge && !moves && !grows ? 5 : 3,
             TopologyChanges = moves,
             LossPerMille = random.Next(4) * 20,
             DuplicatePerMille = random.Next(3) * 40,

@@ -1,6 +1,9 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Placement;
 using OrleansStore.Service.Wire;
+using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Cluster;
 
@@ -58,6 +61,20 @@ internal sealed class StateObserver(SimCluster cluster)
         cluster.Reached(
             "asleep soon after a lock ended", status.Hibernation != HibernationPhase.Awake && _lockEnds.TryGetValue(bucket, out var end) && Now - end < Soon);
         ObservePlace(datacenter, bucket, status);
+        ObserveVotes(bucket, status.Config);
+    }
+
+    private void ObserveVotes(BucketId bucket, GroupConfig config)
+    {
+        cluster.Reached("voters exchanged within a datacenter", config.IsJoint && HasSiblings([.. config.Voters.Union(config.VotersOutgoing)]));
+        if (HasSiblings([.. config.Voters]) || HasSiblings([.. config.VotersOutgoing]))
+        {
+            cluster.Checks.Report(new Violation(VerifiedProperty.Topology, $"a datacenter has two votes in bucket {bucket}: {config}"));
+        }
+
+        // A majority of two voters needs both.
+        bool HasSiblings(ReplicaId[] voters) => voters.Length > 2 && voters.Select(static voter => new DatacenterId(voter.Datacenter)).Distinct()
+            .CountBy(cluster.Placement.Topology.HomeOf).Any(static home => home.Value > 1);
     }
 
     private void ObservePlace(SimDatacenter datacenter, BucketId bucket, ReplicaStatus status)
@@ -78,7 +95,7 @@ internal sealed class StateObserver(SimCluster cluster)
             return;
         }
 
-        var isWitness = cluster.Placement.LayoutOf(bucket).Witness == datacenter.Id;
+        var isWitness = cluster.Placement.WitnessOf(bucket) == datacenter.Id;
         cluster.Reached(status.Role == RaftRole.Leader ? "witness leads" : "replica without records");
         cluster.Reached("former witness votes without records", isHeld && !isWitness && status.Config.Voters.Contains(datacenter.Replica));
         cluster.Reached(isHeld ? "new witness dropped its records" : "departed replica dropped its records", _withRecords.Remove(key));

@@ -1,3 +1,4 @@
+using OrleansStore.Placement;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 
@@ -8,7 +9,7 @@ internal sealed class SimMoves(SimCluster cluster) : SimUser(cluster)
 {
     protected override Task WorkAsync() => RepeatAsync(6_000, async () =>
     {
-        var datacenter = Cluster.Placement.Topology.Find(Cluster.Any().Id)!;
+        var datacenter = Cluster.Placement.Topology.Find(Cluster.Placement.Topology.HomeOf(Cluster.Any().Id))!;
         var change = datacenter.IsDraining ? new DatacenterChange(DatacenterChangeKind.Resume, datacenter.Name)
             : Next(2) == 0 ? new DatacenterChange(DatacenterChangeKind.Drain, datacenter.Name)
             : new DatacenterChange(DatacenterChangeKind.Set, datacenter.Name) { Weight = 1 + Next(4) };

@@ -74,11 +74,13 @@ internal abstract class SimUser(SimCluster cluster)
     }
 
     /// <summary>Makes a call in a random datacenter. Returns false if it fails with a transient error, or with one of the permitted codes.</summary>
-    protected async Task<bool> TryAsync(Func<IStoreService, Task> call, params ErrorCode[] permitted)
+    protected Task<bool> TryAsync(Func<IStoreService, Task> call, params ErrorCode[] permitted) => TryAsync(cluster.Any(), call, permitted);
+
+    protected static async Task<bool> TryAsync(SimDatacenter through, Func<IStoreService, Task> call, params ErrorCode[] permitted)
     {
         try
         {
-            return await cluster.Any().CallAsync(async store =>
+            return await through.CallAsync(async store =>
             {
                 await call(store);
                 return true;
