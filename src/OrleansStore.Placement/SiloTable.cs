@@ -9,12 +9,12 @@ namespace OrleansStore.Placement;
 /// The silos of a keyspace's buckets in a datacenter. Bucket <c>n</c> has the entry <c>n</c> modulo the row's length. Without a row, the datacenter's first
 /// silo holds all buckets.
 /// </param>
-internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDictionary<(KeyspaceId, DatacenterId), ImmutableArray<SiloId>> Rows)
+internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDictionary<SiloTable.RowKey, ImmutableArray<SiloId>> Rows)
 {
     public static readonly SiloTable Empty = new([], []);
 
     public ImmutableArray<SiloId> RowOf(KeyspaceId keyspace, DatacenterId datacenter) =>
-        Rows.TryGetValue((keyspace, datacenter), out var row) ? row : [All.FirstOrDefault(silo => silo.Datacenter == datacenter)?.Id ?? datacenter];
+        Rows.TryGetValue(new(keyspace, datacenter), out var row) ? row : [All.FirstOrDefault(silo => silo.Datacenter == datacenter)?.Id ?? datacenter];
 
     public SiloId SiloOf(BucketId bucket, DatacenterId datacenter)
     {
@@ -28,7 +28,7 @@ internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDiction
     }
 
     public SiloTable WithRow(KeyspaceId keyspace, DatacenterId datacenter, ImmutableArray<SiloId> row) =>
-        All.IsEmpty ? this : this with { Rows = Rows.SetItem((keyspace, datacenter), row) };
+        All.IsEmpty ? this : this with { Rows = Rows.SetItem(new(keyspace, datacenter), row) };
 
     /// <summary>Removes a silo that holds nothing. It may still have entries for buckets that the ring places in other datacenters.</summary>
     public SiloTable Without(StoreSilo silo)
@@ -51,6 +51,8 @@ internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDiction
         var founders = datacenters.ExceptBy(All.Select(static silo => silo.Datacenter), static each => each.Id).Select(StoreSilo.FounderOf);
         return new(
             [.. All.Where(silo => homes.Contains(silo.Datacenter)).Concat(founders).OrderBy(static silo => silo.Id)],
-            Rows.RemoveRange(Rows.Keys.Where(key => !spaces.Contains(key.Item1) || !homes.Contains(key.Item2))));
+            Rows.RemoveRange(Rows.Keys.Where(key => !spaces.Contains(key.Keyspace) || !homes.Contains(key.Datacenter))));
     }
+
+    public readonly record struct RowKey(KeyspaceId Keyspace, DatacenterId Datacenter);
 }

@@ -28,7 +28,7 @@ internal static class SiloTableCodec
         }
 
         writer.Write((ushort)topology.SiloTable.Rows.Count);
-        foreach (var ((keyspace, datacenter), row) in topology.SiloTable.Rows.OrderBy(static each => (each.Key.Item1.Value, each.Key.Item2)))
+        foreach (var ((keyspace, datacenter), row) in topology.SiloTable.Rows.OrderBy(static each => (each.Key.Keyspace.Value, each.Key.Datacenter)))
         {
             var silos = topology.SilosIn(datacenter).Select(static silo => silo.Id).ToList();
             writer.Write(keyspace.Value);

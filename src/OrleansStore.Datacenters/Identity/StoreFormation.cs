@@ -104,8 +104,9 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     internal bool IsRemoved => _register.IsRemoved;
 
     /// <summary>The silos that choose the next topology; empty if this one is among them, or no change has been attempted.</summary>
+    /// <remarks>A wiped silo whose former folder is an acceptor counts as one. Others still forward to it, so its own forwarding could form a loop.</remarks>
     internal IEnumerable<SiloId> OtherAcceptors =>
-        _state.Record.Register?.Value is { } value && !value.IsAcceptor(ReplicaId.Create(Own.Datacenter.Value, Own.Incarnation))
+        _state.Record.Register?.Value is { } value && value.Acceptors.All(acceptor => acceptor.Datacenter != Own.Datacenter.Value)
             ? value.Acceptors.Select(static acceptor => new SiloId(acceptor.Datacenter))
             : [];
 
