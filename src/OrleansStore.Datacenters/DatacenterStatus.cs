@@ -44,7 +44,11 @@ internal sealed class DatacenterStatus(
     /// <summary>The silos of the store. It is set together with <see cref="Files"/>.</summary>
     public ISiloControl? Silos { get; set; }
 
+    public ISplitControl? Splits { get; set; }
+
     ISiloControl IStoreStatusSource.Silos => Silos!;
+
+    ISplitControl? IStoreStatusSource.Splits => Splits;
 
     public StoreId StoreId => uplink.StoreId;
 

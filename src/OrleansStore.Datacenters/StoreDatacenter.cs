@@ -47,7 +47,10 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly DatacenterEncryption _encryption;
     private readonly DamageResponse _damage;
     private readonly WorkGroup _work;
-    private volatile Worker? _balancing;
+    private readonly SplitUpkeep _splitUpkeep;
+
+    // The workers that each new topology wakes.
+    private volatile Worker[] _growth = [];
     private Task _serving = Task.CompletedTask;
 
     private StoreDatacenter(
@@ -107,6 +110,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Balancer = new Balancer(_silo, agreement, _logger);
         status.Silos = Silos = new SiloControl(_silo, agreement, status, status.Files, options);
         Silos.Serve();
+        status.Splits = Splits = new SplitControl(_silo, agreement, status);
+        _splitUpkeep = new SplitUpkeep(_silo, agreement, Splits, _logger);
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -134,6 +139,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     internal SiloControl Silos { get; }
 
     internal Balancer Balancer { get; }
+
+    internal SplitControl Splits { get; }
 
     /// <summary>The links to other datacenters.</summary>
     internal IDatacenterUplink Uplink => _uplink;
@@ -365,7 +372,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var topology = _uplink.Topology;
         _silo.ChangeTopology(PlacementMap.Create(topology));
         _topology.Change(topology);
-        _balancing?.Wake();
+        Array.ForEach(_growth, static worker => worker.Wake());
         return Task.FromResult(Worker.UntilWoken);
     }
 
@@ -441,7 +448,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Backups.OnServing(own.StoreId);
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _damage.StartScrub();
-        _balancing = Balancer.Start(_work);
+        _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work)];
         new StorageUpkeep(storage, _home, _uplink, Files.Watch).Start(_work);
         new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }

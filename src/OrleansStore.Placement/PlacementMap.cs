@@ -26,11 +26,17 @@ public sealed class PlacementMap
     // The voters and learners of each bucket. It is empty if each datacenter has only its founding silo.
     private readonly Dictionary<BucketId, (SiloId[] Voters, SiloId[] Learners)> _silos = [];
 
+    // The buckets of each active keyspace, including the default one.
+    private readonly Dictionary<KeyspaceId, (BucketCount Founding, SplitPlan Plan)> _counts;
+
+    // The buckets of this map's keyspace that are known to have split in the open doubling.
+    private ImmutableSortedSet<uint> _split = [];
+
     private PlacementMap(Topology topology)
     {
         Topology = topology;
         ReplicasPerBucket = topology.Goal.ReplicasPerBucket;
-        BucketCount = topology.BucketCount;
+        (FoundingCount, BucketCount) = (topology.BucketCount, topology.CountOf(Keyspace));
         var active = topology.Keyspaces.Where(static keyspace => keyspace.State == KeyspaceState.Active).ToArray();
         var places = Replay(topology, [.. active.Select(static keyspace => keyspace.FoundingGoal)]);
         _datacenters = places[topology.PastGoals.Length].Datacenters;
@@ -40,7 +46,9 @@ public sealed class PlacementMap
             _keyspaces.Add(keyspace.Id, new KeyspacePlacement(keyspace, places[topology.PastGoals.Length], places[keyspace.FoundingGoal]));
         }
 
-        AllBuckets = ListBuckets(topology.BucketCount, active);
+        var founded = active.Select(static keyspace => (keyspace.Id, keyspace.BucketCount)).Prepend((Id: Keyspace, topology.BucketCount)).ToList();
+        _counts = founded.ToDictionary(static each => each.Id, each => (each.BucketCount, topology.SplitPlanOf(each.Id)));
+        AllBuckets = [.. founded.SelectMany(each => ListBuckets(each.Id, CountWithChildren(each.Id)))];
         foreach (var bucket in topology.HasSilos ? AllBuckets : [])
         {
             _silos.Add(bucket, (ToSilos(bucket, DatacentersOf(bucket)), ToSilos(bucket, LayoutOf(bucket).Asynchronous.AsSpan())));
@@ -51,7 +59,8 @@ public sealed class PlacementMap
     {
         (Topology, ReplicasPerBucket, _datacenters, _founders, _keyspaces, AllBuckets) =
             (whole.Topology, whole.ReplicasPerBucket, whole._datacenters, whole._founders, whole._keyspaces, whole.AllBuckets);
-        (Keyspace, BucketCount, _silos) = (keyspace.Id, keyspace.BucketCount, whole._silos);
+        (Keyspace, FoundingCount, _silos, _counts) = (keyspace.Id, keyspace.BucketCount, whole._silos, whole._counts);
+        BucketCount = new BucketCount(FoundingCount.Value << _counts[Keyspace].Plan.Done);
     }
 
     /// <summary>The topology this map is a function of.</summary>
@@ -68,11 +77,18 @@ public sealed class PlacementMap
     /// <summary>The keyspace whose keys <see cref="BucketOf"/> places: the default one, unless this map came from <see cref="In"/>.</summary>
     public KeyspaceId Keyspace { get; }
 
-    /// <summary>How many buckets that keyspace has.</summary>
+    /// <summary>How many buckets that keyspace has after its completed doublings.</summary>
     public BucketCount BucketCount { get; }
 
-    /// <summary>The buckets of all active keyspaces, in ascending order.</summary>
+    /// <summary>The buckets of all active keyspaces, in ascending order, with the children that an open doubling may not have created yet.</summary>
     public ImmutableArray<BucketId> AllBuckets { get; }
+
+    /// <summary>How many buckets <see cref="Keyspace"/> was created with.</summary>
+    internal BucketCount FoundingCount { get; }
+
+    /// <summary>The buckets that divide the keys of <see cref="Keyspace"/> among them, as far as this map knows, in ascending order.</summary>
+    internal IEnumerable<BucketId> Buckets =>
+        ListBuckets(Keyspace, BucketCount.Value).Concat(_split.Select(parent => new BucketId(parent + (uint)BucketCount.Value) { Keyspace = Keyspace }));
 
     /// <summary>Computes the map. Equal topologies give equal maps in every process.</summary>
     public static PlacementMap Create(Topology topology)
@@ -90,19 +106,17 @@ public sealed class PlacementMap
     public Keyspace? KeyspaceOf(BucketId bucket) => _keyspaces.GetValueOrDefault(bucket.Keyspace)?.Keyspace;
 
     /// <summary>Returns whether the bucket exists in an active keyspace.</summary>
-    public bool Contains(BucketId bucket) =>
-        bucket.SplitGeneration == 0
-            && bucket.Number < (uint)(bucket.Keyspace == KeyspaceId.Default
-                ? Topology.BucketCount.Value
-                : _keyspaces.GetValueOrDefault(bucket.Keyspace)?.Keyspace.BucketCount.Value ?? 0);
+    public bool Contains(BucketId bucket) => bucket.SplitGeneration == 0 && bucket.Number < CountWithChildren(bucket.Keyspace);
 
     /// <summary>The bucket that holds a key of <see cref="Keyspace"/>.</summary>
     /// <param name="space">The namespace of the key.</param>
     /// <param name="key">The whole key.</param>
     public BucketId BucketOf(NamespaceId space, ReadOnlySpan<byte> key)
     {
-        var bucket = KeyHash.Of(space, key).BucketOf(BucketCount);
-        return Keyspace == KeyspaceId.Default ? bucket : bucket with { Keyspace = Keyspace };
+        var hash = KeyHash.Of(space, key);
+        var range = HashRange.Of(hash, FoundingCount.Log2, (byte)(BucketCount.Log2 - FoundingCount.Log2));
+        range = _split.Contains(range.Number) ? HashRange.Of(hash, range.FoundingBits, range.Kept.Splits) : range;
+        return new BucketId(range.Number) { Keyspace = Keyspace };
     }
 
     /// <summary>The datacenters that are to hold a bucket: the primary datacenter, then the others in ring order, the order in which they campaign.</summary>
@@ -111,7 +125,7 @@ public sealed class PlacementMap
     /// The voters: <see cref="ReplicasPerBucket"/> distinct datacenters, or those that the keyspace names, with a witness last. The map owns the memory. The
     /// result is meaningless for a bucket whose keyspace is gone.
     /// </returns>
-    /// <exception cref="ArgumentOutOfRangeException">The store has no such bucket, or it was split: this version knows no split generation but 0.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The store has no such bucket.</exception>
     public ReadOnlySpan<DatacenterId> DatacentersOf(BucketId bucket) =>
         _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace)
             ? keyspace.DatacentersOf(bucket.Number)
@@ -129,14 +143,14 @@ public sealed class PlacementMap
 
     /// <summary>
     /// Returns the silos that held a bucket when its keyspace was created (for the default keyspace, when the store was). They are its initial members
-    /// regardless of the current ring, and some may have been removed.
+    /// regardless of the current ring, and some may have been removed. A bucket that came from a split has none.
     /// </summary>
     /// <param name="bucket">A bucket of this store.</param>
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
     public ReadOnlySpan<DatacenterId> FoundersOf(BucketId bucket) =>
-        _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace)
-            ? keyspace.FoundersOf(bucket.Number)
-            : Slice(_founders, bucket, Topology.FoundingGoal.ReplicasPerBucket);
+        IsChild(bucket) ? []
+        : _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace) ? keyspace.FoundersOf(bucket.Number)
+        : Slice(_founders, bucket, Topology.FoundingGoal.ReplicasPerBucket);
 
     /// <summary>
     /// Returns the order in which to search for a bucket. Its target silos come first. If the topology has changed, all others follow, because the bucket
@@ -171,6 +185,33 @@ public sealed class PlacementMap
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
     public DatacenterId PrimaryOf(BucketId bucket) => SilosOf(bucket)[0];
 
+    /// <summary>Returns a view that knows that a bucket of <see cref="Keyspace"/> has split in the open doubling.</summary>
+    internal PlacementMap WithSplit(BucketId parent)
+    {
+        Invariant.Check(parent.Keyspace == Keyspace && IsSplitting(parent), "only a bucket of an open doubling splits");
+        var view = (PlacementMap)MemberwiseClone();
+        view._split = _split.Add(parent.Number);
+        return view;
+    }
+
+    /// <summary>Returns the hashes of a bucket as far as this map knows. Those of a deleted keyspace are meaningless.</summary>
+    internal HashRange RangeOf(BucketId bucket)
+    {
+        var (founding, plan) = _counts.GetValueOrDefault(bucket.Keyspace);
+        var range = new HashRange(bucket.Number, founding.Log2, plan.Done);
+        return plan.IsOpen && (!range.IsValid || (bucket.Keyspace == Keyspace && _split.Contains(bucket.Number))) ? range.Kept : range;
+    }
+
+    /// <summary>Whether a bucket is a parent in an open doubling. It may have split already.</summary>
+    internal bool IsSplitting(BucketId bucket) =>
+        _counts.GetValueOrDefault(bucket.Keyspace) is (var founding, { IsOpen: true } plan) && bucket.Number < founding.Value << plan.Done;
+
+    /// <summary>Whether a bucket is a child in an open doubling. It may not exist yet.</summary>
+    internal bool IsNewChild(BucketId bucket) => _counts.GetValueOrDefault(bucket.Keyspace).Plan.IsOpen && !IsSplitting(bucket);
+
+    /// <summary>Whether a bucket comes from any split.</summary>
+    internal bool IsChild(BucketId bucket) => Contains(bucket) && bucket.Number >= _counts[bucket.Keyspace].Founding.Value;
+
     /// <summary>The silos that are to vote in a bucket: one in each of <see cref="DatacentersOf"/>, in the same order.</summary>
     internal ReadOnlySpan<SiloId> SilosOf(BucketId bucket) => _silos.TryGetValue(bucket, out var silos) ? silos.Voters : DatacentersOf(bucket);
 
@@ -197,38 +238,25 @@ public sealed class PlacementMap
         return places;
     }
 
-    private static ImmutableArray<BucketId> ListBuckets(BucketCount own, Keyspace[] keyspaces)
-    {
-        var all = ImmutableArray.CreateBuilder<BucketId>(own.Value + keyspaces.Sum(static keyspace => keyspace.BucketCount.Value));
-        for (uint number = 0; number < own.Value; number++)
-        {
-            all.Add(new BucketId(number));
-        }
+    private static IEnumerable<BucketId> ListBuckets(KeyspaceId keyspace, int count) =>
+        Enumerable.Range(0, count).Select(number => new BucketId((uint)number) { Keyspace = keyspace });
 
-        foreach (var keyspace in keyspaces)
-        {
-            for (uint number = 0; number < keyspace.BucketCount.Value; number++)
-            {
-                all.Add(new BucketId(number) { Keyspace = keyspace.Id });
-            }
-        }
-
-        return all.MoveToImmutable();
-    }
+    private int CountWithChildren(KeyspaceId keyspace) =>
+        _counts.TryGetValue(keyspace, out var count) ? count.Founding.Value << (count.Plan.Done + (count.Plan.IsOpen ? 1 : 0)) : 0;
 
     private ReadOnlySpan<DatacenterId> Slice(ImmutableArray<DatacenterId> datacenters, BucketId bucket, int count)
     {
         var number = bucket.Number;
-        if (bucket.Keyspace != KeyspaceId.Default)
+        if (bucket.Keyspace != KeyspaceId.Default || (number >= Topology.BucketCount.Value && Contains(bucket)))
         {
-            // The keyspace is gone. Return a harmless result for replicas that are being removed and for late messages.
+            // A child is placed like its ancestor. If the keyspace is gone, this is a harmless result for its last replicas and messages.
             number %= (uint)Topology.BucketCount.Value;
         }
 
         return bucket.SplitGeneration == 0 && number < (uint)Topology.BucketCount.Value
             ? datacenters.AsSpan().Slice((int)number * count, count)
             : throw new ArgumentOutOfRangeException(
-                nameof(bucket), bucket, $"The store has buckets 0 to {Topology.BucketCount.Value - 1}, none of them split.");
+                nameof(bucket), bucket, $"The store has buckets 0 to {CountWithChildren(KeyspaceId.Default) - 1}.");
     }
 
     private SiloId[] ToSilos(BucketId bucket, ReadOnlySpan<DatacenterId> datacenters) => Array.ConvertAll(datacenters.ToArray(), each => SiloOf(bucket, each));

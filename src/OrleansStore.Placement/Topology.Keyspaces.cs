@@ -28,7 +28,7 @@ public sealed partial class Topology
 
     /// <summary>Makes the topology of the next epoch with one more keyspace.</summary>
     /// <param name="name">Its name, which must be unique.</param>
-    /// <param name="bucketCount">The number of buckets, which can never change.</param>
+    /// <param name="bucketCount">The number of buckets before any split.</param>
     /// <param name="replicaOf">Returns the current replica of a datacenter, or <see cref="ReplicaId.None"/> if it has not joined yet.</param>
     /// <param name="primary">The preferred datacenter for its leaders. With <see cref="DatacenterId.None"/>, the ring spreads them.</param>
     /// <param name="layout">The datacenters for its replicas, or null to let the ring place them.</param>
@@ -103,7 +103,7 @@ public sealed partial class Topology
     /// <summary>Makes the topology of the next epoch without a closed keyspace. Its name can be reused, but its number cannot.</summary>
     /// <exception cref="ArgumentException">There is no such keyspace, or it is still active.</exception>
     public Topology RemoveKeyspace(string name) => FindKeyspace(name) is { State: KeyspaceState.Deleting } found
-        ? With(KeyspaceSet with { All = Keyspaces.Remove(found) })
+        ? With(KeyspaceSet.WithPlan(found.Id, default) with { All = Keyspaces.Remove(found) })
         : throw new ArgumentException($"There is no closed keyspace {name}.", nameof(name));
 
     /// <summary>Returns the mark of a keyspace that is being restored, or null.</summary>
@@ -121,6 +121,23 @@ public sealed partial class Topology
     /// <summary>Makes the topology of the next epoch without some marks, or returns this one if it has none of them.</summary>
     internal Topology WithoutRestores(IReadOnlyList<RestoreMark> marks) =>
         Restores.Any(marks.Contains) ? With(KeyspaceSet with { Restores = Restores.RemoveRange(marks) }) : this;
+
+    internal SplitPlan SplitPlanOf(KeyspaceId keyspace) => KeyspaceSet.Splits.GetValueOrDefault(keyspace);
+
+    /// <summary>Returns the number of buckets of an existing keyspace after its completed doublings.</summary>
+    internal BucketCount CountOf(KeyspaceId keyspace) =>
+        new((Keyspaces.FirstOrDefault(each => each.Id == keyspace)?.BucketCount ?? BucketCount).Value << SplitPlanOf(keyspace).Done);
+
+    /// <summary>Changes a plan in a topology that has not been proposed yet, and keeps its epoch. The result needs feature level 4.</summary>
+    /// <exception cref="ArgumentException">The store would have too many buckets.</exception>
+    internal Topology AmendWithPlan(KeyspaceId keyspace, SplitPlan plan)
+    {
+        var keyspaces = KeyspaceSet.WithPlan(keyspace, plan);
+        ThrowIfAny([.. keyspaces.Check(PastGoals.Length + 1), .. keyspaces.CheckPlans(BucketCount)], nameof(plan));
+
+        // A child has no founders, so only its group knows its members, as after a move.
+        return new(Epoch, BucketCount, LastDatacenter, Datacenters, Goal, plan.IsOpen && !HasChanged ? [Goal] : PastGoals, keyspaces, AccessMode, SiloTable);
+    }
 
     private Topology With(KeyspaceSet keyspaces, bool movesBuckets = false, SiloTable? silos = null)
     {

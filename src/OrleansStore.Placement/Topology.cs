@@ -53,7 +53,7 @@ public sealed partial class Topology : IEquatable<Topology>
     /// </summary>
     public bool HasChanged => !PastGoals.IsEmpty;
 
-    /// <summary>How many buckets the store has.</summary>
+    /// <summary>How many buckets the default keyspace was created with.</summary>
     public BucketCount BucketCount { get; }
 
     /// <summary>The highest datacenter number ever given in this store. The next datacenter gets a higher one.</summary>

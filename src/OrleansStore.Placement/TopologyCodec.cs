@@ -33,6 +33,7 @@ namespace OrleansStore.Placement;
 ///              8  settings of keyspaces for files, from feature level 3 on: as FilePolicyCodec draws it
 ///              9  restores in progress, from feature level 3 on: as RestoreCodec draws it
 ///             10  silos, once one was added, from feature level 4 on: as SiloTableCodec draws it
+///             11  splits of keyspaces, from feature level 4 on: as SplitPlanCodec draws it
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -60,6 +61,7 @@ internal static class TopologyCodec
     private const ushort FilePolicySection = 8;
     private const ushort RestoreSection = 9;
     private const ushort SiloSection = 10;
+    private const ushort SplitSection = 11;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -171,7 +173,7 @@ internal static class TopologyCodec
         datacenters = ReadSections(reader, datacenters, out var keyspaces, out var mode, out var silos);
         Expect(0, (int)(stream.Length - stream.Position), "number of bytes after the last section");
         Check(epoch, bucketCountLog2, lastDatacenter, datacenters, goal, pastGoals, keyspaces);
-        return TopologyRules.CheckSilos(silos.All, datacenters, lastDatacenter) is [var error, ..]
+        return TopologyRules.CheckSilos(silos.All, datacenters, lastDatacenter).AddRange(keyspaces.CheckPlans(new(1 << bucketCountLog2))) is [var error, ..]
             ? throw Damage(error)
             : new Topology(epoch, new BucketCount(1 << bucketCountLog2), lastDatacenter, datacenters, goal, pastGoals.ToImmutable(), keyspaces, mode, silos);
     }
@@ -269,7 +271,7 @@ internal static class TopologyCodec
         ReadOnlySpan<bool> sections =
         [
             draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles,
-            !keyspaces.Restores.IsEmpty, topology.HasSilos,
+            !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty,
         ];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
@@ -324,6 +326,7 @@ internal static class TopologyCodec
         }
 
         WriteSection(writer, SiloSection, topology.HasSilos, () => SiloTableCodec.Write(writer, topology));
+        WriteSection(writer, SplitSection, !keyspaces.Splits.IsEmpty, () => SplitPlanCodec.Write(writer, keyspaces));
     }
 
     private static void WriteSection(BinaryWriter writer, ushort kind, bool isNeeded, Action writeContent)
@@ -376,13 +379,14 @@ internal static class TopologyCodec
                 continue;
             }
 
-            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection)
+            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection or SplitSection)
             {
                 keyspaces = kind switch
                 {
                     KeyspaceSection => KeyspaceCodec.Read(reader, length),
                     PolicySection => PolicyCodec.Read(reader, length, keyspaces),
                     FilePolicySection => FilePolicyCodec.Read(reader, length, keyspaces),
+                    SplitSection => SplitPlanCodec.Read(reader, keyspaces),
                     RestoreSection => RestoreCodec.Read(reader, length, keyspaces),
                     _ => FounderTableCodec.Read(reader, length, keyspaces),
                 };

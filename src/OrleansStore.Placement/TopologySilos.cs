@@ -66,7 +66,7 @@ internal static class TopologySilos
         foreach (var group in moves.GroupBy(move => (move.Bucket.Keyspace, Home: topology.HomeOf(move.Silo))))
         {
             var (keyspace, home) = group.Key;
-            var count = topology.Keyspaces.FirstOrDefault(each => each.Id == keyspace)?.BucketCount ?? topology.BucketCount;
+            var count = topology.CountOf(keyspace);
             var before = table.RowOf(keyspace, home);
             var row = Enumerable.Range(0, count.Value).Select(number => before[number % before.Length]).ToArray();
             foreach (var (bucket, silo) in group)

@@ -21,6 +21,7 @@ namespace OrleansStore.Buckets.Commands;
 /// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8
 /// SetStateless       witness 8 | held index 8 | count of unfilled replicas 2 | each 8
 /// TrimHistory        nothing
+/// Split              bucket number 4 | founding bits 1 | splits so far 1
 /// </code>
 /// Empty data is not a command. It is the entry with which a leader starts its term.
 /// </remarks>
@@ -69,6 +70,9 @@ public static class CommandCodec
             case PrepareCommand prepare:
                 PartCodec.Write(ref writer, prepare.Part);
                 break;
+            case SplitCommand split:
+                split.Write(ref writer);
+                break;
             case SetPolicyCommand policy:
                 policy.Write(ref writer);
                 break;
@@ -101,7 +105,7 @@ public static class CommandCodec
 
         var kind = (CommandKind)reader.ReadByte("kind");
         reader.Require(kind != default, "kind", 0);
-        if (kind > CommandKind.TrimHistory)
+        if (kind > CommandKind.Split)
         {
             throw new UnknownCommandException($"This release does not support commands of kind {(byte)kind}.");
         }
@@ -117,6 +121,7 @@ public static class CommandCodec
                 CommandKind.TrimHistory => new TrimHistoryCommand(stamp),
                 CommandKind.Prepare => new PrepareCommand(stamp, PartCodec.Read(ref reader, bytes)),
                 CommandKind.Resolve => ReadResolve(ref reader, stamp),
+                CommandKind.Split => SplitCommand.Read(ref reader, stamp),
                 CommandKind.SetPolicy => SetPolicyCommand.Read(ref reader, stamp),
                 CommandKind.SetStateless => SetLogOnlyReplicasCommand.Read(ref reader, stamp),
                 _ => new RaiseFeatureLevelCommand(stamp, reader.ReadUInt16("feature level")),
@@ -141,6 +146,7 @@ public static class CommandCodec
         RaiseFeatureLevelCommand => sizeof(ushort),
         PrepareCommand prepare => PartCodec.Measure(prepare.Part),
         ResolveCommand resolve => 2 + (PartCodec.IdBytes * (1 + resolve.Finished.Length)),
+        SplitCommand => SplitCommand.BodyBytes,
         SetPolicyCommand => SetPolicyCommand.BodyBytes,
         SetLogOnlyReplicasCommand stateless => stateless.BodyBytes,
         _ => 0,

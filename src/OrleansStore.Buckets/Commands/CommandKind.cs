@@ -38,4 +38,7 @@ public enum CommandKind : byte
 
     /// <summary>Drops the older half of the history, except for recent changes. From feature level 4 on.</summary>
     TrimHistory = 11,
+
+    /// <summary>Gives half of the keys to a new bucket. From feature level 4 on.</summary>
+    Split = 12,
 }

@@ -64,6 +64,19 @@ internal sealed class HistoryLog
         return (HistoryLog)MemberwiseClone();
     }
 
+    /// <summary>Returns a history with the same events, which can grow independently.</summary>
+    public HistoryLog Copy()
+    {
+        var copy = new HistoryLog();
+        for (var cursor = new HistoryCursor(_first, _offset, Count - _stored.Count); cursor.MoveNext();)
+        {
+            copy.Append(cursor.Current);
+        }
+
+        (copy._stored, copy.Count, copy.Bytes, copy.Compacted) = (_stored, Count, Bytes, Compacted);
+        return copy;
+    }
+
     public void Append(ChangeEvent change)
     {
         if (_last.Count == HistoryChunk.Capacity)

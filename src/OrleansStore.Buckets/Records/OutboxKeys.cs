@@ -39,6 +39,9 @@ internal static class OutboxKeys
     /// <summary>Whether a key in the system namespace belongs to an outbox message.</summary>
     public static bool IsMessage(ReadOnlySpan<byte> key) => key.Length == BucketKeyBytes + sizeof(ulong) && key[0] == OutboxTag;
 
+    /// <summary>Whether a key in the system namespace holds the mark of the last message to or from a bucket.</summary>
+    public static bool IsMark(ReadOnlySpan<byte> key) => key is [LastSentTag or InboxTag, ..] and { Length: BucketKeyBytes };
+
     /// <summary>Whether a transaction delivers outbox messages. The sending bucket has already reserved the capacity it needs.</summary>
     public static bool IsDelivery(Transaction transaction) =>
         transaction.Operations is [.., { Kind: OperationKind.Put, Key: var key }] && key.Namespace == NamespaceId.System && key.Bytes.Length == BucketKeyBytes

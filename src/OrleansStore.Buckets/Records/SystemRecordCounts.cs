@@ -1,3 +1,5 @@
+using OrleansStore.Placement.Hashing;
+
 namespace OrleansStore.Buckets.Records;
 
 /// <summary>Counts of a bucket's system records, in total and by kind.</summary>
@@ -33,6 +35,9 @@ internal struct SystemRecordCounts
     /// <summary>The content of <see cref="CompactionMarkRecord"/>; <see cref="Revision.None"/> if there is no such record.</summary>
     public Revision CompactionMark { get; private set; }
 
+    /// <summary>The hashes of the bucket since its last split. Before the first, it is the default range, which contains every key.</summary>
+    public HashRange Range { get; private set; }
+
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>
@@ -63,6 +68,10 @@ internal struct SystemRecordCounts
         else if (RestoreState.Of(record) is { } restore)
         {
             Restore = change > 0 ? restore : default;
+        }
+        else if (SplitRecord.Read(record) is { } range)
+        {
+            Range = change > 0 ? range : default;
         }
         else if (CompactionMarkRecord.Read(record) is { } mark)
         {

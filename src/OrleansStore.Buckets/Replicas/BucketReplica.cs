@@ -70,17 +70,7 @@ public sealed class BucketReplica : ISnapshotSource
     public GroupConfig Config => _core.Config;
 
     /// <summary>The current status of the replica.</summary>
-    public ReplicaStatus Status => new(
-        _core.Role, _core.Term, _core.Leader, _core.CommitIndex, Applied, _core.LastEntry.Index, _core.Hibernation, _core.Config)
-    {
-        ConfigIndex = _parts.Applied.ConfigIndex,
-        HasNewerConfig = _core.HasNewerConfig,
-        Stateless = State.Stateless,
-        IsHollow = State.IsHollow,
-        RepairIndex = Repair.WantedIndex,
-        RecordBytes = State.RecordBytes,
-        NeedsKeeper = State.NeedsKeeper,
-    };
+    public ReplicaStatus Status => ReplicaStatus.Of(_core, _parts.Applied, Repair);
 
     /// <summary>Whether this replica leads and its group is awake.</summary>
     public bool IsAwakeLeader => _core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake };
@@ -89,7 +79,7 @@ public sealed class BucketReplica : ISnapshotSource
     public bool IsWitness => _parts.Applied.IsWitness;
 
     /// <summary>Whether this replica leads, has the records, and has applied every change of the members that its log holds.</summary>
-    public bool CanChangeMembers => _parts.Members.CanChangeMembers;
+    public bool CanChangeMembers => _parts.Members.CanChangeMembers && !SplitBarrier.IsPending;
 
     /// <summary>The level at which a command proposed now will be applied. Requests that need a higher level must be rejected.</summary>
     /// <remarks>
@@ -119,7 +109,7 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
     public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
-        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive;
+        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || SplitBarrier.IsPending;
 
     /// <summary>The replica that shall lead whenever it can; <see cref="ReplicaId.None"/> for no preference.</summary>
     public ReplicaId PreferredLeader { get => _core.PreferredLeader; set => _core.PreferredLeader = value; }
@@ -240,7 +230,12 @@ public sealed class BucketReplica : ISnapshotSource
 
     internal ReplicaTables Tables => _parts.Tables;
 
-    private bool HasUnflushedInput => _parts.Proposals.IsAppendDue || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
+    internal Splits.SplitBarrier SplitBarrier => _parts.SplitBarrier;
+
+    internal Splits.SplitGate SplitGate => _parts.SplitGate;
+
+    private bool HasUnflushedInput =>
+        SplitGate.IsRetryDue || _parts.Proposals.IsAppendDue || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
 
     /// <summary>Submits a request. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
     /// <param name="time">The time; read after the request arrived.</param>
@@ -259,7 +254,7 @@ public sealed class BucketReplica : ISnapshotSource
         else if (request is ReadRequest { Consistency: not ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable })
         {
             FinishReplay();
-            _parts.Reads.AcceptLocal(token, request);
+            _parts.Requests.SubmitLocal(token, request);
             _parts.Sleep.WakeIfBehind();
         }
         else
@@ -308,6 +303,7 @@ public sealed class BucketReplica : ISnapshotSource
         {
             _parts.Requests.ResumeWaiting();
             _parts.Duties.ProposeAll();
+            SplitGate.ProposeIfAtRest();
             _parts.ReadQueue.StartRound();
             _parts.Prefetcher.Advance();
             _parts.Readys.ProcessAll();
@@ -354,6 +350,7 @@ public sealed class BucketReplica : ISnapshotSource
         _parts.Leadership.HandOverIfUnfit();
 
         _parts.Election.Expire();
+        SplitGate.Held.Expire();
         _parts.Proposals.Expire();
         _parts.ReadQueue.Expire();
         _parts.Votes.Tick();

@@ -24,6 +24,9 @@ public readonly record struct BucketReply(
     /// <summary>The answer to a <see cref="CutRequest"/>.</summary>
     internal CutAnswer? Cut { get; init; }
 
+    /// <summary>The number of splits of the bucket, if it is above <see cref="BucketRequest.Splits"/>; otherwise 0.</summary>
+    internal byte LaterSplits { get; init; }
+
     /// <summary>
     /// The replica's applied index when it answered, or <see cref="LogIndex.None"/> if unknown. Any replica that has applied this index reflects everything in
     /// the answer.

@@ -18,4 +18,7 @@ public abstract record BucketRequest(MonotonicTime Deadline)
 
     /// <summary>As <see cref="IsOverQuota"/>, for the quota on the size of files. It is set only on requests that use files.</summary>
     internal bool IsOverFileQuota { get; init; }
+
+    /// <summary>The number of splits that the sender assumes for the bucket. A replica with another number refuses the request like a follower.</summary>
+    internal byte Splits { get; init; }
 }

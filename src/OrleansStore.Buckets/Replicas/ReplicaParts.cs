@@ -7,6 +7,7 @@ using OrleansStore.Buckets.Replicas.Raft;
 using OrleansStore.Buckets.Replicas.Repair;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Buckets.Replicas.Sleep;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
@@ -27,7 +28,8 @@ internal sealed class ReplicaParts
         Replay = new DeferredReplay(core, Applied, Conditions);
         Uncommitted = new UncommittedState(core, Applied);
         var background = new BackgroundReads(effects);
-        Prefetcher = new Prefetcher(core, Applied, background);
+        SplitBarrier = new SplitBarrier(core, Applied);
+        Prefetcher = new Prefetcher(core, Applied, background, SplitBarrier);
 
         // The waiting requests and the duties of a leader.
         Responder = new Responder(effects, core, Applied, options.ThrottleDelay);
@@ -37,7 +39,8 @@ internal sealed class ReplicaParts
         Blocked = new BlockedRequests(core, Applied, Clock, Proposals, Responder);
         Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
         Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, options);
-        Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, options.MaxPendingRequests);
+        SplitGate = new SplitGate(core, Applied, Clock, SplitBarrier, Proposals, Responder);
+        Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, SplitGate, options.MaxPendingRequests);
 
         // The log and the members.
         Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted);
@@ -46,7 +49,7 @@ internal sealed class ReplicaParts
         var compactor = new LogCompactor(core, Applied, Conditions, Writes, RetainedLog, options);
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
         Snapshots.CountReplayed(start.Entries.Span);
-        Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, effects);
+        Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, SplitBarrier, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
         Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
@@ -58,13 +61,13 @@ internal sealed class ReplicaParts
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
         var writes = new WriteHandler(core, Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
-        Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, Responder);
+        Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, SplitGate, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
         OwnRepair = new RepairRequester(core, Applied, Clock, Conditions, Snapshots, effects);
         PeerRepairs = new RepairResponder(core, Applied, Clock, Snapshots, Members, Sleep, effects);
         DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
         Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
-        var applier = new EntryApplier(core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members);
+        var applier = new EntryApplier(core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, SplitBarrier);
         Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, effects);
     }
 
@@ -129,4 +132,8 @@ internal sealed class ReplicaParts
     public ParkingPolicy Parking { get; }
 
     public ReadyProcessor Readys { get; }
+
+    public SplitBarrier SplitBarrier { get; }
+
+    public SplitGate SplitGate { get; }
 }

@@ -1,3 +1,5 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Repair;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
@@ -39,4 +41,20 @@ public readonly record struct ReplicaStatus(
 
     /// <inheritdoc cref="BucketState.RecordBytes"/>
     internal long RecordBytes { get; init; }
+
+    /// <summary>The number of splits that the applied state has passed; 0 if it is log-only.</summary>
+    internal byte Splits { get; init; }
+
+    internal static ReplicaStatus Of(RaftCore core, AppliedState applied, RepairRequester repair) => new(
+        core.Role, core.Term, core.Leader, core.CommitIndex, applied.Index, core.LastEntry.Index, core.Hibernation, core.Config)
+    {
+        ConfigIndex = applied.ConfigIndex,
+        HasNewerConfig = core.HasNewerConfig,
+        Stateless = applied.State.Stateless,
+        IsHollow = applied.State.IsHollow,
+        RepairIndex = repair.WantedIndex,
+        RecordBytes = applied.State.RecordBytes,
+        NeedsKeeper = applied.State.NeedsKeeper,
+        Splits = applied.State.Range.Splits,
+    };
 }

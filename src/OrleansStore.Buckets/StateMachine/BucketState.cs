@@ -12,6 +12,7 @@ using OrleansStore.Buckets.StateMachine.Prepared;
 using OrleansStore.Buckets.StateMachine.Requests;
 using OrleansStore.Buckets.StateMachine.Transactions;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -109,6 +110,9 @@ public sealed class BucketState
     /// <summary>The part of the state that is on disk. It differs between replicas.</summary>
     internal StateTables Tables => _state.Tables;
 
+    /// <inheritdoc cref="SystemRecordCounts.Range"/>
+    internal HashRange Range => _state.Records.Own.Range;
+
     internal bool HasTables => Tables.Current is not null;
 
     /// <summary>The size of the records that stay in memory, and that every snapshot writes again.</summary>
@@ -166,7 +170,7 @@ public sealed class BucketState
             throw new UnknownCommandException($"Feature level {tooHigh.Level} is above {FeatureLevels.Supported}, the highest that this release supports.");
         }
 
-        if (IsHollow)
+        if (IsHollow || command is SplitCommand)
         {
             _state.Settings.Apply(command);
             return default;
@@ -279,6 +283,9 @@ public sealed class BucketState
 
     /// <inheritdoc cref="Rehearsal.Prepare"/>
     internal Action? PrepareRehearsal(ReadOnlyMemory<byte> data) => data.IsEmpty ? null : Rehearsal.Prepare(_state, CommandCodec.Decode(data));
+
+    /// <inheritdoc cref="StateParts.CopyWithoutRecords"/>
+    internal StateParts CopyWithoutRecords(bool withVotes) => _state.CopyWithoutRecords(withVotes);
 
     /// <summary>Returns a log-only state with the same settings.</summary>
     internal BucketState ToLogOnly() => new(_state.Settings.ToLogOnly());

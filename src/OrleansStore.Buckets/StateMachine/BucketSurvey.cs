@@ -14,7 +14,7 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
     /// <summary>The key to read, in every bucket.</summary>
     public static readonly StoreKey Key = new(NamespaceId.System, "survey"u8.ToArray());
 
-    private static readonly StoreKey SealKey = new(NamespaceId.System, "sealed"u8.ToArray());
+    internal static readonly StoreKey SealKey = new(NamespaceId.System, "sealed"u8.ToArray());
 
     internal long Files { get; init; }
 

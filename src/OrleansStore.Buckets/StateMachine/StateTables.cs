@@ -41,6 +41,16 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
         Current = tables;
     }
 
+    /// <summary>Completes a copy without records with its half of the tables, and adds a pin to them.</summary>
+    public void AttachHalf(ITableSet tables, RecordTotals totals)
+    {
+        records.Attach(tables, totals);
+        keys.Use(tables);
+        History.Use(tables);
+        Current = tables;
+        Pin();
+    }
+
     /// <summary>Frees the memory of the changes that a flush has written, and takes over the caller's pin.</summary>
     public void Complete(StateFlush flush, ITableSet tables)
     {

@@ -13,6 +13,18 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
 {
     public TreeView<TKey> Resident => resident;
 
+    /// <summary>The keys of the stored items that were replaced or removed.</summary>
+    public IEnumerable<byte[]> HiddenKeys
+    {
+        get
+        {
+            for (var keys = hidden.Count > 0 ? hidden.Seek([]) : default; hidden.Count > 0 && keys.MoveNext();)
+            {
+                yield return keys.Current;
+            }
+        }
+    }
+
     public int Count => checked(resident.Count + StoredCount);
 
     /// <summary>The number of items that are only in tables.</summary>

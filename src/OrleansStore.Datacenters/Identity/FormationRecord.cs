@@ -118,7 +118,7 @@ internal sealed record FormationRecord
     {
         var topology = Topology.Encode();
         var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion
-            : Topology.HasSilos ? FormatVersion
+            : Topology.HasSilos || !Topology.KeyspaceSet.Splits.IsEmpty ? FormatVersion
             : Topology.AccessMode == AccessMode.Off ? LevelsVersion
             : AccessVersion;
         Invariant.Check(version != FirstVersion || Register is null, "a release that does not know the register could open the data");

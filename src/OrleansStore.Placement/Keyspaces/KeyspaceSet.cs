@@ -16,6 +16,20 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
     /// <summary>The restores in progress, by ascending keyspace. One of them may be that of the default keyspace.</summary>
     public ImmutableArray<RestoreMark> Restores { get; init; } = [];
 
+    /// <summary>The plans that differ from the default. One of them may be that of the default keyspace.</summary>
+    public ImmutableDictionary<KeyspaceId, SplitPlan> Splits { get; private init; } = [];
+
+    public KeyspaceSet WithPlan(KeyspaceId keyspace, SplitPlan plan) =>
+        this with { Splits = plan == default ? Splits.Remove(keyspace) : Splits.SetItem(keyspace, plan) };
+
+    /// <summary>Returns one sentence for each plan that is out of range, or belongs to no keyspace.</summary>
+    public IEnumerable<string> CheckPlans(BucketCount ofDefault) =>
+        from each in Splits
+        let founding = each.Key == KeyspaceId.Default ? ofDefault : All.FirstOrDefault(keyspace => keyspace.Id == each.Key)?.BucketCount
+        where founding is null || each.Value is { SplitBytes: < 0 } or { MaxBuckets: < 0 } || each.Value.Done > each.Value.Wanted
+            || (each.Value.Wanted > 0 && Math.ScaleB(founding.Value.Value, each.Value.Wanted) > Topology.MaxKeyspaceBuckets)
+        select $"The plan for splitting keyspace {each.Key} is invalid.";
+
     /// <summary>Returns one sentence, with the values, for each broken rule.</summary>
     /// <param name="goals">How many goals the topology knows, the present one included.</param>
     public ImmutableArray<string> Check(int goals)
@@ -23,7 +37,7 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
         var errors = ImmutableArray.CreateBuilder<string>();
         errors.Require(All.Length <= Topology.MaxKeyspaces, $"There are {All.Length} keyspaces, but at most {Topology.MaxKeyspaces} are allowed.");
 
-        var buckets = All.Sum(static keyspace => (long)keyspace.BucketCount.Value);
+        var buckets = All.Sum(keyspace => Math.ScaleB(keyspace.BucketCount.Value, Splits.GetValueOrDefault(keyspace.Id).Wanted));
         errors.Require(
             buckets <= Topology.MaxKeyspaceBuckets,
             $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");

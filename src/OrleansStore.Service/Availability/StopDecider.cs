@@ -59,7 +59,9 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
                 a.Datacenter != b.Datacenter ? a.Datacenter.Value.CompareTo(b.Datacenter.Value) : string.CompareOrdinal(a.Code, b.Code)));
         var buckets = ImmutableArray.CreateBuilder<BucketId>();
         var count = 0;
-        foreach (var bucket in placement.AllBuckets)
+
+        // A child that nobody reports does not exist yet, and its parent has its records.
+        foreach (var bucket in placement.AllBuckets.Where(bucket => !placement.IsNewChild(bucket) || committed.ContainsKey(bucket)))
         {
             var voters = KnownVoters.Of(placement, bucket, datacenter => datacenter == local ? own : others.GetValueOrDefault(datacenter).Report);
 

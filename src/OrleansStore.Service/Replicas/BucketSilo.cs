@@ -473,6 +473,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal SiloLoad MeasureLoad() => _parts.Load.Measure() with { ReceivedBytes = _parts.SnapshotReceiver.ReceivedBytes };
 
+    internal bool HasSettled(PlacementMap keyspace) => _parts.Rebalancer.HasSettled(keyspace);
+
     internal void Announce(CutMessage message) => _parts.CutAnnouncer.Announce(message);
 
     internal List<(DatacenterId From, Task<PositionReport?> Report)> AnnounceAndQuery(CutMessage message) => _parts.CutAnnouncer.AnnounceAndQuery(message);
@@ -509,6 +511,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         {
             _parts.CatchUp.Tick(ReadinessDecider.IsCutOff(_parts.Quorums.Reach));
             _parts.Rebalancer.Tick();
+            _parts.Splits.Tick();
             _parts.Learners.Tick();
             _parts.Tables.Tick();
         }

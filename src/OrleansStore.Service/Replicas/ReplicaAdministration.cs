@@ -154,7 +154,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
     /// <summary>Returns whether the replica in a datacenter answers a linearizable read.</summary>
     private async Task<bool> ProbeAsync(DatacenterId target, Limit limit)
     {
-        var probe = new ReadRequest(ProbeKey, ReadConsistency.Linearizable, limit.Deadline);
+        var probe = new ReadRequest(ProbeKey, ReadConsistency.Linearizable, limit.Deadline) { Splits = _silo.StatusOf(_bucket)?.Splits ?? 0 };
         var result = await _silo.CallAsync(target, _bucket, probe, new RequestContext(limit.Deadline - _silo.Now, new()), limit.Token);
         return result.Reply.Read?.Status is ReadStatus.Found or ReadStatus.NotFound;
     }

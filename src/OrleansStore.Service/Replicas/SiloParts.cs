@@ -15,10 +15,12 @@ using OrleansStore.Service.Replicas.Moves;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
+using OrleansStore.Service.Replicas.Splits;
 using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Watches;
+using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas;
@@ -56,7 +58,8 @@ internal sealed class SiloParts
         SnapshotLoader = new SnapshotLoader(Storage, TableBudget, TableThreads);
         var copyRate = options.CopyBytesPerSecond is { } rate ? RateLimiter.ForPacing(rate) : null;
         SnapshotSender = new SnapshotSender(Storage, Messenger, Topology, copyRate, Clock, Work, failures, logger, lastTransferId: seed >> 1);
-        Hosts = new HostTable(Topology, Storage, CreateHostServices(environment, options, failures));
+        var hostServices = CreateHostServices(environment, options, failures);
+        Hosts = new HostTable(Topology, Storage, hostServices);
 
         // The traffic with callers and peers.
         var ids = new CorrelationIds(environment.CallTag, new SplitMix64(seed).NextUInt64());
@@ -76,6 +79,9 @@ internal sealed class SiloParts
 
         // Upkeep and health.
         Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);
+        var splitting = new SplitServices(Hosts, hostServices.Activations, Topology, Storage, hostServices.SnapshotSaver, TableThreads, Work, Clock);
+        (Divisions, Splits) = (new Divisions(splitting, gate), new SplitDriver(splitting, SiloCalls, Cluster, Waker, Contents));
+        SiloCalls.Handle(SiloTopic.PrepareSplit, Divisions.PrepareAsync);
         CatchUp = new CatchUpCheck(Work, PeerPositions, localPositions, Waker, Topology, Peers, Clock);
         Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
@@ -167,6 +173,10 @@ internal sealed class SiloParts
 
     public BucketWaker Waker { get; }
 
+    public Divisions Divisions { get; }
+
+    public SplitDriver Splits { get; }
+
     public CatchUpCheck CatchUp { get; }
 
     public LearnerCheck Learners { get; }
@@ -209,12 +219,13 @@ internal sealed class SiloParts
         Cluster = Cluster,
         Scheduler = Scheduler,
         Loaded = Loaded,
-        Activations = new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations),
+        Activations = new LoadHolds(new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations)),
+        OnSplitDue = (bucket, range) => Divisions.Renew(bucket, range),
         Replicas = new ReplicaFactory(options, Topology, Random, Clock),
         DueTimes = DueTimes,
         LogReader = new StoredLogReader(Work, failures, options.Raft.MaxAppendBytes),
         Retention = new RetentionBudget(() => Storage.Opened.Statistics.Space),
-        RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Clock),
+        RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Topology, Clock),
         SnapshotSaver = new SnapshotSaver(Storage, Work, options.MaxConcurrentSnapshots, environment.Logger),
         SnapshotLoader = SnapshotLoader,
         TableBudget = TableBudget,

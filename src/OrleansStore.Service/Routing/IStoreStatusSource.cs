@@ -43,6 +43,9 @@ public interface IStoreStatusSource
     /// <summary>The silos of all datacenters.</summary>
     internal ISiloControl Silos => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its silos.");
 
+    /// <summary>The splits of keyspaces; null if the source is not a datacenter.</summary>
+    internal ISplitControl? Splits => null;
+
     /// <summary>The links to the other datacenters, ordered by datacenter.</summary>
     ImmutableArray<LinkStatus> Links();
 

@@ -20,6 +20,7 @@ internal sealed class SiloPlanner
     private const float MinGain = 0.02f;
 
     private readonly List<(BucketId Bucket, SiloId Silo)> _moves = [];
+    private readonly bool _isSplitting;
 
     /// <param name="map">The placement.</param>
     /// <param name="datacenter">The datacenter.</param>
@@ -27,6 +28,7 @@ internal sealed class SiloPlanner
     /// <param name="isReachable">Whether a silo can be reached.</param>
     public SiloPlanner(PlacementMap map, DatacenterId datacenter, IReadOnlyDictionary<SiloId, SiloLoad> loads, Func<SiloId, bool> isReachable)
     {
+        _isSplitting = map.AllBuckets.Any(map.IsSplitting);
         Shares = [.. map.Topology.SilosIn(datacenter).Select(silo => new SiloShare(silo, loads.GetValueOrDefault(silo.Id)))];
         var receivers = Shares.FindAll(static share => share.CanReceive);
         var capacity = receivers.Sum(static share => (double)share.Load!.CapacityBytes);
@@ -53,7 +55,7 @@ internal sealed class SiloPlanner
         {
             silent.WaitsFor = "It does not answer. Its replicas are rebuilt after --silo-absence, or at once after `ostore silo lost`.";
         }
-        else if (leaving.Count == 0)
+        else if (leaving.Count == 0 && !_isSplitting)
         {
             var isMoving = Shares.Exists(static share => share.Replicas.Exists(static replica => replica.IsArriving));
             while (TryBalance(isMoving ? EndDeviation : StartDeviation))
@@ -86,7 +88,9 @@ internal sealed class SiloPlanner
     {
         var reports = loads.SelectMany(static load => load.Value.Replicas.Select(replica => (Silo: load.Key, Load: replica)))
             .ToLookup(static each => each.Load.Bucket);
-        foreach (var bucket in map.AllBuckets)
+
+        // A child stays with its parent until the doubling is closed.
+        foreach (var bucket in map.AllBuckets.Where(bucket => !map.IsNewChild(bucket)))
         {
             var silo = map.SiloOf(bucket, datacenter);
             if (map.IsHeldBy(bucket, silo))

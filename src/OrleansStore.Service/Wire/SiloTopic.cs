@@ -11,4 +11,5 @@ internal enum SiloTopic : byte
     Load = 3,
     StopAdvice = 4,
     ProposeTopology = 5,
+    PrepareSplit = 16,
 }

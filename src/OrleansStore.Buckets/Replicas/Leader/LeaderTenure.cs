@@ -29,11 +29,7 @@ internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaC
     {
         if (core.Role != RaftRole.Leader || applied.Term != core.Term)
         {
-            if (WasActive)
-            {
-                _term = Term.None;
-                Ended?.Invoke();
-            }
+            End();
         }
         else if (_term != core.Term)
         {
@@ -42,5 +38,15 @@ internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaC
         }
 
         return WasActive;
+    }
+
+    /// <summary>Ends the tenure. If this replica still leads, the next check begins another.</summary>
+    public void End()
+    {
+        if (WasActive)
+        {
+            _term = Term.None;
+            Ended?.Invoke();
+        }
     }
 }

@@ -44,6 +44,14 @@ internal sealed class AppliedState(ReplicaId id, BucketState initial, LogIndex i
         FillRetained();
     }
 
+    /// <summary>Replaces the state with the half that it keeps in a split.</summary>
+    public void KeepHalf(BucketState half)
+    {
+        State.Tables.Release();
+        half.Evicted = half.CompactedRevision == State.CompactedRevision ? State.Evicted : null;
+        State = half;
+    }
+
     /// <summary>Makes the replica log-only.</summary>
     public void DropRecords(bool hasMovedAway)
     {

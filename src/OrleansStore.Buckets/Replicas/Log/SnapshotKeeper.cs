@@ -47,6 +47,9 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether the driver is saving a snapshot.</summary>
     public bool IsTaking { get; private set; }
 
+    /// <summary>Whether flushes wait, because the driver is dividing the present tables for a split.</summary>
+    public bool IsPaused { get; set; }
+
     /// <summary>Whether a received snapshot waits to be installed.</summary>
     public bool IsReceiving => _received.Count > 0;
 
@@ -78,6 +81,9 @@ internal sealed class SnapshotKeeper(
 
     /// <summary>As <see cref="Request"/>, for a snapshot with tables. It is taken even if the newest snapshot covers the whole log.</summary>
     public void RequestTables() => _wantsTables = true;
+
+    /// <summary>Makes a snapshot due that follows any running one.</summary>
+    public void RequestAfterSplit() => (IsPaused, _logBytesSinceSnapshot) = (false, Math.Max(minLogBytes, applied.State.RecordBytes));
 
     /// <summary>Has a flush order a snapshot as soon as it can, however short the log is.</summary>
     public void Request() => _isWanted = true;
@@ -183,7 +189,7 @@ internal sealed class SnapshotKeeper(
     private void OrderIfDue()
     {
         _wantsTables &= !applied.State.IsHollow;
-        if (IsTaking || !MayTake || (applied.Index <= LatestIndex && !_wantsTables) || applied.Index != core.AppliedIndex)
+        if (IsTaking || IsPaused || !MayTake || (applied.Index <= LatestIndex && !_wantsTables) || applied.Index != core.AppliedIndex)
         {
             return;
         }

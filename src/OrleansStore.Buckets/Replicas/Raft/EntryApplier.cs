@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas.Leader;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Log;
@@ -5,6 +6,7 @@ using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Buckets.Replicas.Sleep;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
@@ -15,7 +17,7 @@ namespace OrleansStore.Buckets.Replicas.Raft;
 /// <summary>Applies committed entries and received snapshots to the state, and informs the parts of the replica that depend on it.</summary>
 internal sealed class EntryApplier(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked,
-    RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members)
+    RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members, SplitBarrier splits)
 {
     private bool _hasNewConfig;
 
@@ -60,6 +62,10 @@ internal sealed class EntryApplier(
             core.ApplyConfigChange(clock.Now, ConfigChange.Decode(entry.Data.Span));
             _hasNewConfig = true;
         }
+        else if (SplitCommand.IsIn(entry))
+        {
+            ApplySplit();
+        }
         else
         {
             result = state.Apply(entry.Data);
@@ -86,5 +92,16 @@ internal sealed class EntryApplier(
         {
             requests.OnApplied(token, request, result);
         }
+    }
+
+    /// <summary>Deadlines start again as under a new leader. The snapshot frees the old tables, and saves a restart from dividing them again.</summary>
+    private void ApplySplit()
+    {
+        splits.Apply();
+        duties.Tenure.End();
+        duties.Locks.OnSnapshotInstalled();
+        dueTime.OnCommandApplied();
+        blocked.RequestRetry();
+        snapshots.RequestAfterSplit();
     }
 }

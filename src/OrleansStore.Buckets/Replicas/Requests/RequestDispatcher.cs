@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
@@ -9,7 +10,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Passes the requests that need a leader to their handlers. Other replicas redirect them, or keep them until a leader is known.</summary>
 internal sealed class RequestDispatcher(
     RaftCore core, ReplicaClock clock, ReplicaConditions conditions, Backlog backlog, ElectionWaiters election, ReadQueue readQueue, BlockedRequests blocked,
-    WriteHandler writes, VoteHandler votes, ReadHandler reads, Leadership leadership, Responder responder)
+    WriteHandler writes, VoteHandler votes, ReadHandler reads, Leadership leadership, SplitGate splits, Responder responder)
 {
     public void Submit(ulong token, BucketRequest request)
     {
@@ -37,6 +38,19 @@ internal sealed class RequestDispatcher(
             election.Add(token, request);
             core.Wake(clock.Now);
             leadership.CampaignIfFirst();
+        }
+    }
+
+    /// <summary>Passes on a read that any replica may serve.</summary>
+    public void SubmitLocal(ulong token, BucketRequest request)
+    {
+        if (splits.Fits(request))
+        {
+            reads.AcceptLocal(token, request);
+        }
+        else
+        {
+            responder.Refuse(token, request, Refusal.NotLeader);
         }
     }
 
@@ -70,6 +84,11 @@ internal sealed class RequestDispatcher(
         if (election.Count > 0 && core.Leader != ReplicaId.None && core.Hibernation == HibernationPhase.Awake && !conditions.Unreachable.Contains(core.Leader))
         {
             OnLeaderChanged();
+        }
+
+        foreach (var (token, request) in splits.IsRetryDue ? splits.Held.TakeAll() : [])
+        {
+            Submit(token, request);
         }
 
         if (blocked.IsRetryDue)
@@ -110,6 +129,11 @@ internal sealed class RequestDispatcher(
 
     private void Accept(ulong token, BucketRequest request)
     {
+        if (!splits.TryAdmit(token, request))
+        {
+            return;
+        }
+
         switch (request)
         {
             case WriteRequest write:

@@ -1,11 +1,12 @@
 using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>While the disk is slow, reads what new entries need in the background, and holds back their apply until then.</summary>
 /// <remarks>The reads begin when an entry is appended, so they overlap its replication. Heartbeats and acknowledgements do not wait for them.</remarks>
-internal sealed class Prefetcher(RaftCore core, AppliedState applied, BackgroundReads reads)
+internal sealed class Prefetcher(RaftCore core, AppliedState applied, BackgroundReads reads, SplitBarrier splits)
 {
     private const int MaxRunning = 16;
 
@@ -21,7 +22,14 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
     /// <summary>Lets the next flush apply all committed entries, even if that blocks.</summary>
     public void Hurry() => _urgent = core.CommitIndex;
 
+    /// <summary>Sets the last entry that may be applied now.</summary>
     public void Advance()
+    {
+        ReadAhead();
+        splits.Advance();
+    }
+
+    private void ReadAhead()
     {
         if (!applied.State.Tables.IsSlow || core.FirstIndex > applied.Index.Next)
         {

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Tables;
 
@@ -7,13 +8,16 @@ namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>The inputs with which a driver moves the state of a replica to tables. Without them, the state stays in memory.</summary>
 internal sealed class ReplicaTables(
-    AppliedState applied, UncommittedState uncommitted, ReplicaConditions conditions, SnapshotKeeper snapshots, ReplicaEffects effects)
+    AppliedState applied, UncommittedState uncommitted, ReplicaConditions conditions, SnapshotKeeper snapshots, SplitBarrier splits, ReplicaEffects effects)
 {
     /// <summary>An estimate of the memory that a flush would free; 0 if the bucket cannot have tables yet.</summary>
     public long FlushableBytes => applied.State.FeatureLevel >= FeatureLevels.Tables ? applied.State.Tables.FlushableBytes : 0;
 
     /// <summary>Whether a snapshot is being saved, so that a request for a flush would have to wait.</summary>
     public bool IsSaving => snapshots.IsTaking;
+
+    /// <inheritdoc cref="SnapshotKeeper.IsPaused"/>
+    public bool IsPaused { get => snapshots.IsPaused; set => snapshots.IsPaused = value; }
 
     /// <summary>The most memory that the ranges of one transaction may load. See <see cref="RangeMemory"/>.</summary>
     public long MaxRangeBytes { get => conditions.MaxRangeBytes; set => conditions.MaxRangeBytes = value; }
@@ -59,6 +63,7 @@ internal sealed class ReplicaTables(
         effects.Snapshot?.Flush?.Basis?.Release();
         effects.Snapshot = null;
         snapshots.ReleaseReceived();
+        splits.Release();
         applied.State.Tables.Release();
     }
 }

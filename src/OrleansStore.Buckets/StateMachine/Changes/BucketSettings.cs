@@ -19,6 +19,8 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
     /// <summary>Returns a copy with the settings that affect the results of commands.</summary>
     public BucketSettings Fork() => new(Limits, FeatureLevel) { Policy = Policy };
 
+    public BucketSettings Copy() => (BucketSettings)MemberwiseClone();
+
     public BucketSettings ToLogOnly() => new(Limits, FeatureLevel) { Policy = Policy, Stateless = Stateless, IsLogOnly = true };
 
     /// <summary>Applies a command that changes a setting, and ignores every other one.</summary>

@@ -124,16 +124,23 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
         else if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
         {
             EndOwned(lease, terms: null);
+            EndInRegisteredBuckets(lease);
         }
         else if (LeaseId.TryRead(key, out lease, out var rest) && rest.IsEmpty)
         {
             EndOwned(lease, LocalLease.Read(removed.Value.Span));
-            foreach (var note in records.Reader.Range(lease.BucketsPrefix).ToArray())
-            {
-                Remove(note, ChangeKind.Expired);
-                _ = LeaseId.IsBucket(new StoreKey(note.Namespace, note.Key), out _, out var bucket);
-                Send(bucket, Operation.Delete(LeaseReference.KeyOf(lease)));
-            }
+            EndInRegisteredBuckets(lease);
+        }
+    }
+
+    /// <summary>Passes the end of a lease on. A bucket that only refers to the lease has registered its children, if they took records of it.</summary>
+    private void EndInRegisteredBuckets(LeaseId lease)
+    {
+        foreach (var note in records.Reader.Range(lease.BucketsPrefix).ToArray())
+        {
+            Remove(note, ChangeKind.Expired);
+            _ = LeaseId.IsBucket(new StoreKey(note.Namespace, note.Key), out _, out var bucket);
+            Send(bucket, Operation.Delete(LeaseReference.KeyOf(lease)));
         }
     }
 

@@ -21,10 +21,14 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
         // Invariant "lease safety". A promise by another process expires one lease duration after its last message, which it sent before this process gained
         // the claim.
         var promisedByOthers = loaded.Opened.Claim.HeldSince + options.Raft.LeaseDuration;
+
+        // A child begins with a snapshot, and has not voted in its term.
+        var term = stored.Snapshot?.Metadata.Term ?? Term.None;
+        var hardState = stored.HardState.Term < term ? stored.HardState with { Term = term, Vote = ReplicaId.None } : stored.HardState;
         var start = new RaftStartState
         {
             // A snapshot covers only committed entries, so the commit index is at least its index.
-            HardState = stored.HardState.Commit >= applied ? stored.HardState : stored.HardState with { Commit = applied },
+            HardState = hardState.Commit >= applied ? hardState : hardState with { Commit = applied },
             Compacted = stored.IsPartial ? stored.Entries[0].Id : stored.CompactedTo,
             Entries = stored.Entries.Skip(stored.IsPartial ? 1 : 0).ToArray(),
             Applied = applied,
@@ -51,8 +55,9 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
     // Every replica of a bucket starts from the same configuration, regardless of later changes to datacenters or the ring. Otherwise two replicas could each
     // lead their own group. A replica that is not a founder is not a member of this configuration, so it neither campaigns nor votes until a leader has brought
     // it up to date.
-    private GroupConfig FoundingConfigOf(BucketId bucket) =>
-        GroupConfig.Create(topology.Placement.FoundersOf(bucket).ToArray().Select(datacenter => topology.FounderOf(bucket, datacenter)));
+    private GroupConfig FoundingConfigOf(BucketId bucket) => topology.Placement.IsChild(bucket)
+        ? GroupConfig.Empty
+        : GroupConfig.Create(topology.Placement.FoundersOf(bucket).ToArray().Select(datacenter => topology.FounderOf(bucket, datacenter)));
 
     /// <summary>The rank in the campaign order; the last rank if the bucket is about to leave this datacenter.</summary>
     private int PriorityOf(BucketId bucket)

@@ -30,6 +30,8 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
 
     public IMemberDirectory Members => members;
 
+    public NewChildren Children { get; } = new();
+
     /// <summary>The target placement of the buckets; their logs define the actual members. It can be replaced at any time, so two reads may differ.</summary>
     public PlacementMap Placement => _placement;
 
@@ -122,7 +124,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     }
 
     /// <summary>Whether the keyspace of a bucket was deleted. An unknown keyspace does not count, because it may just have been created.</summary>
-    public bool IsDeleted(BucketId bucket) => bucket.Keyspace.Value <= Placement.Topology.LastKeyspace.Value && !Placement.Contains(bucket);
+    public bool IsDeleted(BucketId bucket) => bucket.Keyspace.Value <= Placement.Topology.LastKeyspace.Value && !Placement.Contains(bucket with { Number = 0 });
 
     /// <summary>The buckets that should have a voter in this datacenter.</summary>
     public IEnumerable<BucketId> ListOwnBuckets() => Placement.AllBuckets.Where(bucket => Placement.SilosOf(bucket).Contains(local));
@@ -139,7 +141,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
         Placement.KeyspaceOf(bucket) is { } keyspace ? keyspace.FounderOf(datacenter) : members.Founding(datacenter);
 
     /// <summary>Whether this datacenter still has the incarnation that it had when a bucket was founded.</summary>
-    public bool HasFoundingIncarnation(BucketId bucket) => LocalReplica == FounderOf(bucket, local);
+    public bool HasFoundingIncarnation(BucketId bucket) => !Placement.IsChild(bucket) && LocalReplica == FounderOf(bucket, local);
 
     /// <summary>Whether the incarnation of any datacenter differs from one that may have founded a bucket.</summary>
     public bool WasAnyReplaced() => Placement.Topology.Silos.Any(datacenter => WasReplaced(datacenter.Id));

@@ -44,7 +44,8 @@ internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, S
         {
             if (_requests.Remove(reply.Token, out var request))
             {
-                request.Reply((holdsClaim ? WithMemoryUsage(reply) : Refusals.Withhold(reply)) with { Applied = replica.Applied });
+                var answer = (holdsClaim ? WithMemoryUsage(reply) : Refusals.Withhold(reply)) with { Applied = replica.Applied };
+                request.Reply(replica.State.Range.Splits > request.Content.Splits ? AfterSplit(answer, request.Content, replica) : answer);
             }
         }
     }
@@ -64,4 +65,11 @@ internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, S
     private BucketReply WithMemoryUsage(in BucketReply reply) => reply.Write is { Status: WriteStatus.MemoryFull } refused
         ? reply with { Write = refused with { Memory = memory.State >= MemoryState.Full ? memory.Reading.Usage : default(MemoryUsage) } }
         : reply;
+
+    /// <summary>A read that has waited across the split may have missed the child's keys. A write was decided before the split, or refused.</summary>
+    private static BucketReply AfterSplit(in BucketReply reply, BucketRequest request, BucketReplica replica)
+    {
+        var answer = request is ReadRequest or PageRequest or QueryRequest ? Refusals.NotLeader(request) with { Leader = replica.Status.Leader } : reply;
+        return answer with { LaterSplits = replica.State.Range.Splits };
+    }
 }

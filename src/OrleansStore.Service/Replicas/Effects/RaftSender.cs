@@ -8,7 +8,7 @@ using OrleansStore.Service.Replicas.Snapshots;
 namespace OrleansStore.Service.Replicas.Effects;
 
 /// <summary>Sends the Raft messages of all buckets of this process. Every message of a replica passes through here. Safe for concurrent use.</summary>
-internal sealed class RaftSender(PeerMessenger messenger, SnapshotSender snapshots, ClusterMonitor cluster, SiloClock clock)
+internal sealed class RaftSender(PeerMessenger messenger, SnapshotSender snapshots, ClusterMonitor cluster, SiloTopology topology, SiloClock clock)
 {
     /// <summary>Sends the messages in a replica's effects, and reports to the replica the appends and snapshots that were dropped locally.</summary>
     /// <param name="replica">The replica, in its turn.</param>
@@ -50,7 +50,11 @@ internal sealed class RaftSender(PeerMessenger messenger, SnapshotSender snapsho
             return;
         }
 
-        if (message.Type == RaftMessageType.InstallSnapshot)
+        if (message.Type == RaftMessageType.InstallSnapshot && !topology.Children.AllowsSnapshot(topology.Placement, source.Bucket, replica, message.To))
+        {
+            source.ReportNotSent(message);
+        }
+        else if (message.Type == RaftMessageType.InstallSnapshot)
         {
             snapshots.Send(source, message);
         }

@@ -484,8 +484,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _services.Failures.ReportLostEntries(Bucket, replica);
         _history.AnswerApplied(replica);
         _status.Publish(replica);
-        _lifecycle.Repair.EndIfDone(replica);
-        Share.Publish(replica);
+        _lifecycle.AfterFlush(replica);
         if (_status.OldestPrepared is not null || replica.State.NeedsKeeper)
         {
             _services.Loaded.Monitor(this);

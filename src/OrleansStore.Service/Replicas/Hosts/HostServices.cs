@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cluster;
@@ -49,7 +50,7 @@ internal sealed class HostServices
 
     public required LoadedHosts Loaded { get; init; }
 
-    public required ActivationQueue Activations { get; init; }
+    public required LoadHolds Activations { get; init; }
 
     public required ReplicaFactory Replicas { get; init; }
 
@@ -84,4 +85,7 @@ internal sealed class HostServices
     /// unloaded.
     /// </summary>
     public TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxSharedUnloadDelay ? MaxSharedUnloadDelay : Options.UnloadAfter;
+
+    /// <summary>Starts the work for a committed split, unless it is running.</summary>
+    public required Action<BucketId, HashRange> OnSplitDue { get; init; }
 }

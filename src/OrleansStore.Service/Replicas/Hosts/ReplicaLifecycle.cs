@@ -97,6 +97,17 @@ internal sealed class ReplicaLifecycle(
         Replica?.LeftUpTo = commit;
     }
 
+    /// <summary>Tells the background work what a turn has changed.</summary>
+    public void AfterFlush(BucketReplica replica)
+    {
+        Repair.EndIfDone(replica);
+        Share.Publish(replica);
+        if (replica.SplitBarrier.Due is { } range)
+        {
+            services.OnSplitDue(bucket, range);
+        }
+    }
+
     /// <summary>Unloads an active bucket that has no pending requests.</summary>
     public void Unload()
     {

@@ -52,6 +52,7 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         // Propose one change at a time. Repeated proposals would only lengthen the log, and then no replica could take over from a leader whose disk is full. A
         // leader that may lack its records leaves the change to its successor, because it could end up as the only voter.
         var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(id) || HasUnknownMember(config, view)
+            || !topology.Children.AllowsMove(placement, bucket, replica)
             ? null
             : MembershipStep.Next(config, wanted, view, replica.IsCaughtUp, id, learners);
         if (change is not null && (!MembershipStep.Moves(config, change) || TryBeginCopy(replica, time, view, change.Changes[0].Id)))

@@ -48,7 +48,7 @@ internal sealed class LoadMeter(
     {
         var space = storage.Current?.Statistics.Space ?? throw new StoreException(ErrorCode.Unavailable, "Its storage is not open yet.", isTransient: true);
         var (placement, commits, volume) = (topology.Placement, storage.ListCommits(), Math.Max(space.VolumeBytes, 1));
-        var buckets = placement.AllBuckets.Where(
+        var buckets = placement.AllBuckets.Where(bucket => !placement.IsNewChild(bucket)).Where(
             bucket => placement.IsHeldBy(bucket, topology.Local) || (commits.ContainsKey(bucket) && !topology.HasDeparted(bucket)));
         return new SiloLoad(
             placement.Topology.Epoch, capacityBytes ?? volume, Math.Max(0, space.AvailableBytes - space.ReserveBytes),

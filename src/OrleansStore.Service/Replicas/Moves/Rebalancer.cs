@@ -22,6 +22,7 @@ internal sealed class Rebalancer(
 
     // The set is replaced, never modified.
     private volatile HashSet<BucketId> _stillVoting = [];
+    private volatile HashSet<KeyspaceId> _moving = [];
     private volatile MoveProgress? _progress;
     private Worker? _worker;
     private MonotonicTime _checkedAt;
@@ -34,6 +35,9 @@ internal sealed class Rebalancer(
     /// for an earlier topology is obsolete and its buckets may be deleted.
     /// </summary>
     public IReadOnlySet<BucketId>? StillVoting => Progress is null ? null : _stillVoting;
+
+    /// <summary>Whether all buckets of a keyspace have arrived under its topology.</summary>
+    public bool HasSettled(PlacementMap map) => Progress?.Epoch == map.Topology.Epoch && !_moving.Contains(map.Keyspace);
 
     public void Tick()
     {
@@ -89,13 +93,16 @@ internal sealed class Rebalancer(
         var others = await peerPositions.QueryAsync();
         var own = await localPositions.GetRecentAsync();
         Func<DatacenterId, PositionReport?> reportOf = datacenter => datacenter == topology.Local ? own : others.GetValueOrDefault(datacenter).Report;
+        topology.Children.Update(placement, reportOf);
         var arrived = 0;
         HashSet<BucketId> stillVoting = [];
+        HashSet<KeyspaceId> moving = [];
         foreach (var bucket in placement.AllBuckets)
         {
             var hasLog = own[bucket].Last > LogIndex.None;
             if (CountTargets(placement, bucket, reportOf, isSettled: true) < placement.SilosOf(bucket).Length)
             {
+                moving.Add(bucket.Keyspace);
                 FollowMoving(placement, bucket, hasLog, reportOf, stillVoting);
                 continue;
             }
@@ -113,7 +120,7 @@ internal sealed class Rebalancer(
             }
         }
 
-        _stillVoting = stillVoting;
+        (_stillVoting, _moving) = (stillVoting, moving);
         var progress = new MoveProgress(placement.Topology.Epoch, arrived, placement.AllBuckets.Length);
         _progress = progress with { Remaining = _estimate.Update(progress, clock.Now) };
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
@@ -44,14 +45,14 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
         }
     }
 
-    /// <summary>Applies the committed entries of a log to the state of its snapshot, up to the first change of the members.</summary>
+    /// <summary>Applies the committed entries of a log to the state of its snapshot, up to the first split or change of the members.</summary>
     /// <remarks>After a start, every entry may need a read from the disk. In a turn, that would delay the heartbeats of other buckets.</remarks>
     /// <returns>The index that the state has reached.</returns>
     public Task<LogIndex> ReplayAsync(BucketState state, LogState log) => threads.Work.CallBlockingAsync(() =>
     {
         var applied = log.Snapshot!.Metadata.Index;
         var committed = log.Entries.SkipWhile(entry => entry.Index <= applied).TakeWhile(entry => entry.Index <= log.HardState.Commit);
-        foreach (var entry in committed.TakeWhile(static entry => entry.Type != EntryType.ConfigChange))
+        foreach (var entry in committed.TakeWhile(static entry => entry.Type != EntryType.ConfigChange && !SplitCommand.IsIn(entry)))
         {
             threads.Work.Stopping.ThrowIfCancellationRequested();
             state.Apply(entry.Data);

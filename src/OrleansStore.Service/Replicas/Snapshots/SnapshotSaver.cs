@@ -74,7 +74,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
     }
 
     /// <remarks>A failed write leaves the bucket as it was, and a failed sync stops the whole storage by itself.</remarks>
-    private async Task<(SnapshotDescriptor, ITableSet?)> SaveAsync(BucketId bucket, SnapshotOrder order)
+    public async Task<(SnapshotDescriptor Snapshot, ITableSet? Tables)> SaveAsync(BucketId bucket, SnapshotOrder order)
     {
         try
         {

@@ -16,7 +16,7 @@ internal sealed class BudgetShare(TableBudget budget)
     /// <param name="replica">The replica; null if it is not in memory.</param>
     public void Publish(BucketReplica? replica)
     {
-        _isSaving = replica?.Tables.IsSaving ?? false;
+        _isSaving = replica?.Tables is { IsSaving: true } or { IsPaused: true };
         if ((replica?.Tables.FlushableBytes ?? 0) is var bytes && bytes != _bytes)
         {
             budget.Add(bytes - Interlocked.Exchange(ref _bytes, bytes));

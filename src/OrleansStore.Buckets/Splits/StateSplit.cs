@@ -1,0 +1,115 @@
+using OrleansStore.Buckets.Leases;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement.Hashing;
+
+namespace OrleansStore.Buckets.Splits;
+
+/// <summary>Divides a state into the two that follow its split. It is created in a turn, and any thread may then run it once.</summary>
+/// <remarks>Both halves have the revision, time, settings, history and remembered results. The votes stay with the parent, which others ask for them.</remarks>
+internal sealed class StateSplit
+{
+    private readonly HashRange _range;
+    private readonly BucketView _view;
+    private readonly StateParts _parent;
+    private readonly StateParts _child;
+
+    public StateSplit(BucketState state, HashRange range)
+    {
+        Invariant.Check(state.IsHollow || CanSplit(state, range), $"a leader proposes the split of {range} only for a state that allows it");
+        (_range, _view, _parent, _child) = (range, state.TakeView(), state.CopyWithoutRecords(withVotes: true), state.CopyWithoutRecords(withVotes: false));
+    }
+
+    /// <summary>A prepared part would lose half of its keys, and an outbox message could be overtaken by one from the child.</summary>
+    public static bool CanSplit(BucketState state, HashRange range) =>
+        state is { PreparedCount: 0, ErrandCount: 0, FeatureLevel: >= FeatureLevels.Trimming } && state.Range.Splits == range.Splits;
+
+    /// <summary>Returns the new states, whose tables the caller must release.</summary>
+    /// <param name="bucket">The parent.</param>
+    /// <param name="kept">The parent's half of the state's tables; null if it has none.</param>
+    /// <param name="moved">The child's half.</param>
+    public (BucketState Parent, BucketState Child) Run(BucketId bucket, TableHalf? kept, TableHalf? moved)
+    {
+        try
+        {
+            if (!_view.IsHollow)
+            {
+                Begin(_parent, kept);
+                Begin(_child, moved);
+                DivideChanges();
+                LinkLeases(_child, _parent, bucket);
+                LinkLeases(_parent, _child, bucket with { Number = _range.Child.Number });
+                End(_parent, _range.Kept);
+                End(_child, _range.Child);
+            }
+
+            return (new BucketState(_parent), new BucketState(_child));
+        }
+        catch
+        {
+            _parent.Tables.Release();
+            _child.Tables.Release();
+            throw;
+        }
+    }
+
+    private static void Begin(StateParts half, TableHalf? stored)
+    {
+        if (stored is not null)
+        {
+            half.Tables.AttachHalf(stored.Tables!, stored.Totals);
+        }
+
+        half.Journal.BeginCommand(half.Journal.Time);
+    }
+
+    private static void End(StateParts half, HashRange range)
+    {
+        half.Writer.Put(SplitRecord.Put(range));
+        half.Journal.EndCommand();
+    }
+
+    /// <summary>Registers the other half with each lease that one half owns or refers to, if the other half has records of it and does not know it.</summary>
+    private static void LinkLeases(StateParts holder, StateParts other, BucketId otherBucket)
+    {
+        foreach (var record in holder.Records.Reader.Range(new KeyRange(NamespaceId.System, default, default)).ToArray())
+        {
+            var isLease = LeaseReference.TryRead(record.Key.Span, out var lease)
+                || (LeaseId.TryRead(new StoreKey(record.Namespace, record.Key), out lease, out var rest) && rest.IsEmpty);
+            if (isLease && !other.Records.Reader.TryGet(lease.Key, out _) && other.Records.CountOwnedBy(lease.Owner) > 0)
+            {
+                Add(holder, lease.KeyOf(otherBucket));
+                Add(other, LeaseReference.KeyOf(lease));
+            }
+        }
+
+        static void Add(StateParts half, StoreKey key)
+        {
+            var revision = half.Journal.BeginChange();
+            half.Writer.Store(PackedRecord.Pack(Operation.Put(key, default), revision, revision, version: 1, expiresAt: null));
+        }
+    }
+
+    /// <summary>Repeats the changes since the last flush on the halves, which also updates their indexes and totals.</summary>
+    private void DivideChanges()
+    {
+        var records = _view.RecordTrees.ByKey;
+        foreach (var key in records.HiddenKeys)
+        {
+            var isRemoved = _parent.Records.Remove(key) || _child.Records.Remove(key);
+            Invariant.Check(isRemoved, "a stored record is in one of the halves");
+        }
+
+        var inheritance = new Inheritance(_view.Records, _range.Child);
+        for (var cursor = records.Resident.Seek([]); cursor.MoveNext();)
+        {
+            var record = new PackedRecord(cursor.Current);
+            var (heir, other) = inheritance.GoesToChild(record) ? (_child, _parent) : (_parent, _child);
+            heir.Records.Put(record);
+            if (Inheritance.IsCopied(record))
+            {
+                other.Records.Put(record);
+            }
+        }
+    }
+}

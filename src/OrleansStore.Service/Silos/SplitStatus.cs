@@ -1,0 +1,8 @@
+namespace OrleansStore.Service.Silos;
+
+/// <summary>The progress of a keyspace's splits.</summary>
+/// <param name="Buckets">The count after the completed doublings.</param>
+/// <param name="WantedBuckets">The count after the ordered ones.</param>
+/// <param name="SplitBuckets">The buckets that have split in the open doubling.</param>
+/// <param name="WaitsFor">A sentence that says what holds up that doubling; null if nothing is known to.</param>
+internal sealed record SplitStatus(int Buckets, int WantedBuckets, int SplitBuckets, string? WaitsFor);
