@@ -26,7 +26,7 @@ internal sealed class FileUsage(long[] fileBytesByBucket, Dictionary<StoreKey, (
     {
         var statistics = records.Router.Statistics;
         var surveys = await statistics.QueryAllBucketsAsync(
-            bucket => statistics.ReadAsync(bucket, ReadConsistency.Linearizable, CancellationToken.None), isFailure: static _ => false);
+            (map, bucket) => statistics.ReadAsync(map, bucket, ReadConsistency.Linearizable, CancellationToken.None), isFailure: static _ => false);
         if (this == None && surveys.Contains(null))
         {
             return None;

@@ -10,7 +10,7 @@ namespace OrleansStore.Placement.Hashing;
 /// <param name="Splits">The number of doublings that the bucket or its ancestors have passed.</param>
 internal readonly record struct HashRange(uint Number, byte FoundingBits, byte Splits)
 {
-    private const int MaxBits = 16;
+    public const int MaxBits = 16;
 
     /// <summary>The number of top bits that all its hashes share.</summary>
     public int Bits => FoundingBits + Splits;

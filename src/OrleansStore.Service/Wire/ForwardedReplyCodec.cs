@@ -2,6 +2,7 @@ using System.Buffers;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Wire;
@@ -12,8 +13,8 @@ namespace OrleansStore.Service.Wire;
 /// little-endian; v = varint (PayloadHeader)
 /// reply     header 18, kind 3 | correlation id v | reply kind 1 | options 1: bit 0 leader follows, bit 1 expiry follows (Write only; feature level 2),
 ///             bit 2 the applied index follows (Write, Outcome, Vote and Query; feature level 3),
-///             bit 3 timings follow (only if the trace flags of the request asked for them), others 0
-///           | [leader 8, not 0] | [expiry 8] | [log index v, not 0] | [timings (TimingsCodec)] | body
+///             bit 3 timings follow (only if the trace flags of the request asked for them), bit 4 later splits follow (only after a split), others 0
+///           | [leader 8, not 0] | [expiry 8] | [log index v, not 0] | [timings (TimingsCodec)] | [splits v, 1..16] | body
 /// Write     write result (ResultCodec)
 /// Outcome   outcome result (ResultCodec)
 /// Read      read result (ResultCodec)
@@ -33,6 +34,7 @@ public static class ForwardedReplyCodec
     private const byte WithExpiry = 2;
     private const byte WithApplied = 4;
     private const byte WithTimings = 8;
+    private const byte WithSplits = 16;
 
     /// <summary>Encodes a reply. It goes on the connection that <see cref="LinkChoice"/> names for its length.</summary>
     /// <param name="reply">The reply. Its retry delay is rounded up to whole milliseconds and clamped to [0, <see cref="WireLimits.MaxRetryAfter"/>].</param>
@@ -84,13 +86,15 @@ public static class ForwardedReplyCodec
         var isAnswered = kind is <= ReplyKind.Page or >= ReplyKind.History;
         var options = reader.Options(
             "reply options",
-            (byte)((isAnswered ? WithLeader | WithTimings : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (HasAppliedIndex(kind) ? WithApplied : 0)));
+            (byte)((isAnswered ? WithLeader | WithTimings | WithSplits : 0) | (kind == ReplyKind.Write ? WithExpiry : 0)
+                | (HasAppliedIndex(kind) ? WithApplied : 0)));
         var hasLeader = (options & WithLeader) != 0;
         var leader = new ReplicaId(hasLeader ? reader.Fixed64("leader") : 0);
         reader.Require(!hasLeader || leader != ReplicaId.None, "leader", leader.Value);
         WallTime? expiresAt = (options & WithExpiry) == 0 ? null : reader.Time("expiry", allowZero: false);
         var applied = new LogIndex((options & WithApplied) == 0 ? 0 : reader.Varint("applied index", 1, ulong.MaxValue));
         var timings = (options & WithTimings) == 0 ? null : TimingsCodec.Read(ref reader);
+        var splits = (byte)((options & WithSplits) == 0 ? 0 : reader.Count("splits", 1, HashRange.MaxBits));
         var result = kind switch
         {
             ReplyKind.Write => Answered(
@@ -106,7 +110,8 @@ public static class ForwardedReplyCodec
             _ => new CallResult(CallStatus.Lost),
         };
         reader.RequireEnd();
-        return new ForwardedReply(header.Bucket, header.Epoch, correlationId, result with { Timings = timings });
+        result = result with { Timings = timings, Reply = result.Reply with { LaterSplits = splits } };
+        return new ForwardedReply(header.Bucket, header.Epoch, correlationId, result);
     }
 
     // Read results carry the applied index themselves.
@@ -134,7 +139,7 @@ public static class ForwardedReplyCodec
         var applied = HasAppliedIndex(kind) ? answer.Applied : LogIndex.None;
         var timings = reply.Result.Status == CallStatus.Answered ? reply.Result.Timings : null;
         writer.Byte((byte)((hasLeader ? WithLeader : 0) | (expiresAt is null ? 0 : WithExpiry) | (applied == LogIndex.None ? 0 : WithApplied)
-            | (timings is null ? 0 : WithTimings)));
+            | (timings is null ? 0 : WithTimings) | (answer.LaterSplits == 0 ? 0 : WithSplits)));
         if (hasLeader)
         {
             writer.Fixed64(answer.Leader.Value);
@@ -153,6 +158,11 @@ public static class ForwardedReplyCodec
         if (timings is not null)
         {
             TimingsCodec.Write(ref writer, timings);
+        }
+
+        if (answer.LaterSplits > 0)
+        {
+            writer.Varint(answer.LaterSplits);
         }
 
         switch (kind)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Service.Wire;
 
@@ -9,14 +10,15 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// request   header 18, kind 2 | correlation id v | time left v, milliseconds, 0..600,000
-///           | options 1: bit 0 trace context follows, bit 1 destination follows, others 0
-///           | principal (CallerCodec) | [trace (CallerCodec)] | [destination v, 1..65,535] | body (RequestBodyCodec)
+///           | options 1: bit 0 trace context follows, bit 1 destination follows, bit 2 splits follow (only after a split), others 0
+///           | principal (CallerCodec) | [trace (CallerCodec)] | [destination v, 1..65,535] | [splits v, 1..16] | body (RequestBodyCodec)
 /// </code>
 /// </remarks>
 public static class ForwardedRequestCodec
 {
     private const byte WithTrace = 1;
     private const byte WithDestination = 2;
+    private const byte WithSplits = 4;
 
     /// <summary>Encodes a request. It goes on the connection that <see cref="LinkChoice"/> names for its length.</summary>
     /// <param name="request">The request. A page's bound is lowered to <see cref="WireLimits.MaxPageBytes"/>.</param>
@@ -62,12 +64,13 @@ public static class ForwardedRequestCodec
             var header = PayloadHeader.Read(ref reader, WireKind.Request);
             var correlationId = reader.Varint("correlation id");
             var milliseconds = reader.Varint("time left", 0, (ulong)WireLimits.MaxRemainingTime.TotalMilliseconds);
-            var options = reader.Options("request options", WithTrace | WithDestination);
+            var options = reader.Options("request options", WithTrace | WithDestination | WithSplits);
             var principal = CallerCodec.ReadPrincipal(ref reader);
             ActivityContext? trace = (options & WithTrace) != 0 ? CallerCodec.ReadTrace(ref reader) : null;
             var destination = (options & WithDestination) != 0 ? (ushort)reader.Varint("destination", 1, ushort.MaxValue) : (ushort)0;
+            var splits = (byte)((options & WithSplits) == 0 ? 0 : reader.Count("splits", 1, HashRange.MaxBits));
             var request = RequestBodyCodec.Read(ref reader, memory, now + TimeSpan.FromMilliseconds((long)milliseconds));
-            return new ForwardedRequest(header.Bucket, header.Epoch, correlationId, request, principal)
+            return new ForwardedRequest(header.Bucket, header.Epoch, correlationId, splits == 0 ? request : request with { Splits = splits }, principal)
             {
                 Trace = trace,
                 Destination = new DatacenterId(destination)
@@ -90,7 +93,8 @@ public static class ForwardedRequestCodec
         new PayloadHeader(WireKind.Request, request.Bucket, request.Epoch).Write(ref writer);
         writer.Varint(request.CorrelationId);
         writer.Varint(RemainingMilliseconds(request.Request.Deadline, now));
-        writer.Byte((byte)((trace is null ? 0 : WithTrace) | (request.Destination == DatacenterId.None ? 0 : WithDestination)));
+        writer.Byte((byte)((trace is null ? 0 : WithTrace) | (request.Destination == DatacenterId.None ? 0 : WithDestination)
+            | (request.Request.Splits == 0 ? 0 : WithSplits)));
         CallerCodec.Write(ref writer, request.Principal);
         if (trace is { } valid)
         {
@@ -100,6 +104,11 @@ public static class ForwardedRequestCodec
         if (request.Destination != DatacenterId.None)
         {
             writer.Varint(request.Destination.Value);
+        }
+
+        if (request.Request.Splits > 0)
+        {
+            writer.Varint(request.Request.Splits);
         }
 
         RequestBodyCodec.Write(ref writer, request.Request);

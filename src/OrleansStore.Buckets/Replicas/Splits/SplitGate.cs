@@ -32,9 +32,12 @@ internal sealed class SplitGate(RaftCore core, AppliedState applied, ReplicaCloc
     // While parts or outbox messages remain, the writes that end them must pass.
     private bool HoldsAll => barrier.IsPending || (_wanted is { } wanted && StateSplit.CanSplit(applied.State, wanted.Range));
 
-    /// <summary>Whether a request was planned for the present keys of the bucket. Decisions and deliveries name a bucket, and no keys.</summary>
-    public bool Fits(BucketRequest request) => request.Splits == applied.State.Range.Splits || request is PartRequest { Command: ResolveCommand }
-        || (request is WriteRequest write && OutboxKeys.IsDelivery(write.Transaction));
+    /// <summary>Whether a request is a decision or a delivery, which is meant for the bucket itself.</summary>
+    public static bool NamesNoKeys(BucketRequest request) =>
+        request is PartRequest { Command: ResolveCommand } || (request is WriteRequest write && OutboxKeys.IsDelivery(write.Transaction));
+
+    /// <summary>Whether a request was planned for the present keys of the bucket.</summary>
+    public bool Fits(BucketRequest request) => request.Splits == applied.State.Range.Splits || NamesNoKeys(request);
 
     /// <summary>Starts an attempt to split, which ends by itself.</summary>
     public void Begin(HashRange range, MonotonicTime now) => _wanted ??= barrier.IsPending ? null : (range, now + MaxDrainTime);

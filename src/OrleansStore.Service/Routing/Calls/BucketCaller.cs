@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pooling;
 
@@ -25,6 +26,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
     /// <param name="clock">The deadline of the request.</param>
     /// <returns>The result, or the best known failure if the request times out.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    /// <exception cref="BucketSplitException">The plan is outdated. The tracker can be used again with another.</exception>
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
     public async ValueTask<TResult> CallAsync<TResult>(RoutePlan plan, RequestTracker<TResult> tracker, RequestContext context, RequestClock clock)
         where TResult : class
@@ -44,7 +46,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             {
                 // The attempt is awaited here, because a method of its own would cost every request another state machine.
                 var deadline = now + plan.TimeFor(hop, clock.LastAttempt - now);
-                var (request, token) = (WithQuotas(tracker.CreateAttempt(deadline), plan), clock.TokenFor(deadline));
+                var (request, token) = (Stamp(tracker.CreateAttempt(deadline), plan), clock.TokenFor(deadline));
                 using var span = context.Trace is { } parent ? AttemptSpan.Start(parent, plan, hop, client.Local) : null;
                 CallResult call;
                 try
@@ -61,6 +63,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
                 verdict = tracker.Judge(call);
                 span?.Report(call, verdict);
                 plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= deadline);
+                ThrowIfSplit(plan, request, call.Reply, verdict);
                 if (verdict == AttemptVerdict.Settled)
                 {
                     RecordPosition(context.Seen, plan.Bucket, call.Reply);
@@ -77,12 +80,23 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         }
     }
 
-    private static BucketRequest WithQuotas(BucketRequest request, RoutePlan plan)
+    /// <summary>Until the topology with the doubling arrives, the attempts continue as if the bucket had no leader.</summary>
+    private static void ThrowIfSplit(RoutePlan plan, BucketRequest request, in BucketReply reply, AttemptVerdict verdict)
+    {
+        if (reply.LaterSplits > plan.Splits && plan.TryLearnSplit?.Invoke(plan.Bucket, plan.Splits + 1) == true && !SplitGate.NamesNoKeys(request)
+            && (verdict != AttemptVerdict.Settled || request is ReadRequest or PageRequest))
+        {
+            throw new BucketSplitException(plan.Bucket);
+        }
+    }
+
+    private static BucketRequest Stamp(BucketRequest request, RoutePlan plan)
     {
         var isOverFileQuota = plan.IsOverFileQuota
             && request is WriteRequest { Transaction.UsesFiles: true } or PartRequest { Command: PrepareCommand { Part.Transaction.UsesFiles: true } };
-        return isOverFileQuota || (plan.IsOverQuota && request is WriteRequest or PartRequest)
-            ? request with { IsOverQuota = plan.IsOverQuota, IsOverFileQuota = isOverFileQuota }
+        var isOverQuota = plan.IsOverQuota && request is WriteRequest or PartRequest;
+        return isOverFileQuota || isOverQuota || plan.Splits > 0
+            ? request with { IsOverQuota = isOverQuota, IsOverFileQuota = isOverFileQuota, Splits = plan.Splits }
             : request;
     }
 

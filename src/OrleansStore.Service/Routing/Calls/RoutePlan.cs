@@ -29,6 +29,15 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 
     public Topology Topology => map.Topology;
 
+    /// <summary>The map by which the request was planned.</summary>
+    public PlacementMap Map => map;
+
+    /// <inheritdoc cref="Buckets.Replicas.BucketRequest.Splits"/>
+    public byte Splits { get; } = map.RangeOf(bucket).Splits;
+
+    /// <summary>Tells the routes that a bucket has at least so many splits, and returns whether their map reflects that.</summary>
+    public Func<BucketId, int, bool>? TryLearnSplit { get; init; }
+
     /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverQuota"/>
     public bool IsOverQuota { get; init; }
 

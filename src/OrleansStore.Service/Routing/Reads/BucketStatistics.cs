@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Routes;
 
@@ -17,7 +18,7 @@ internal sealed class BucketStatistics(RouterEnvironment environment, KeyspaceRo
     public async ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken)
     {
         var surveys = await QueryAllBucketsAsync(
-            bucket => ReadAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
+            (map, bucket) => ReadAsync(map, bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
         return surveys.Contains(null)
             ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace reported their size in time.", isTransient: true)
             : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records))
@@ -28,22 +29,22 @@ internal sealed class BucketStatistics(RouterEnvironment environment, KeyspaceRo
     }
 
     /// <summary>Reads the statistics of a bucket; null if it does not answer in time.</summary>
-    public async Task<BucketSurvey?> ReadAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
+    public async Task<BucketSurvey?> ReadAsync(PlacementMap map, BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
     {
         var context = new RequestContext(Timeout, InternalPrincipal.Store);
         using var clock = environment.StartClock(context, cancellationToken);
-        return await reader.ReadAsync(routes.Map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record }
+        return await reader.ReadAsync(map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record }
             ? BucketSurvey.Read(record.Value.Span)
             : null;
     }
 
-    /// <summary>Queries the buckets of the keyspace in ascending order and in groups. It stops after the first group with a failure.</summary>
-    public async Task<List<T>> QueryAllBucketsAsync<T>(Func<BucketId, Task<T>> query, Predicate<T> isFailure)
+    /// <summary>Queries the buckets of the keyspace in groups, so that the answers cover each key once. It stops after a group with a failure.</summary>
+    public async Task<List<T>> QueryAllBucketsAsync<T>(Func<PlacementMap, BucketId, Task<T>> query, Predicate<T> isFailure)
     {
         var (map, answers) = (routes.Map, new List<T>());
-        foreach (var group in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace).Chunk(Parallelism))
+        foreach (var group in map.Buckets.Chunk(Parallelism))
         {
-            var next = await Task.WhenAll(group.Select(query));
+            var next = (await Task.WhenAll(group.Select(bucket => routes.CoverAsync(map, bucket, query)))).SelectMany(static each => each).ToArray();
             answers.AddRange(next);
             if (Array.Exists(next, isFailure))
             {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Placement;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
@@ -24,9 +25,15 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
 
     /// <summary>Performs a write of the store itself, without an id and without the limits for callers. The write must be idempotent.</summary>
     /// <returns>The result; <see cref="WriteStatus.Unavailable"/> if the bucket belongs to another keyspace.</returns>
-    public async ValueTask<WriteResult> DeliverAsync(BucketId target, Transaction delivery, CancellationToken cancellationToken)
+    /// <remarks>Only an outbox message may ignore which keys the bucket has. Other writes name the map that has chosen it.</remarks>
+    public ValueTask<WriteResult> DeliverAsync(BucketId target, Transaction delivery, CancellationToken cancellationToken) =>
+        DeliverAsync(routes.Map, target, delivery, cancellationToken);
+
+    /// <summary>Performs such a write in a bucket of the given map.</summary>
+    /// <exception cref="BucketSplitException">The bucket has split since.</exception>
+    public async ValueTask<WriteResult> DeliverAsync(PlacementMap map, BucketId target, Transaction delivery, CancellationToken cancellationToken)
     {
-        if (target.Keyspace != routes.Map.Keyspace)
+        if (target.Keyspace != map.Keyspace || !map.Contains(target))
         {
             return new WriteResult(WriteStatus.Unavailable, Revision.None);
         }
@@ -34,7 +41,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         var context = new RequestContext(DeliveryTimeout, InternalPrincipal.Store);
         using var clock = environment.StartClock(context, cancellationToken);
         return await environment.Caller.CallAsync(
-            routes.ToLeader(target), new WriteTracker(delivery, default(RequestIdentity), environment.Options), context, clock);
+            routes.ToLeader(map, target), new WriteTracker(delivery, default(RequestIdentity), environment.Options), context, clock);
     }
 
     /// <summary>Performs a read-only transaction in one bucket as a linearizable read, without the log.</summary>
