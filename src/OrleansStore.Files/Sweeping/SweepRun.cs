@@ -190,12 +190,18 @@ internal sealed class SweepRun(UpkeepContext context)
     {
         // A time from earlier in this sweep is safe to use. It only makes fewer copies count as expired.
         var bucket = await _catalog.FindBucketAsync(home, cancellationToken);
-        if (!_bucketTimes.TryGetValue(bucket, out var time))
+        while (!_bucketTimes.ContainsKey(bucket))
         {
-            _bucketTimes[bucket] = time = await _catalog.AdvanceTimeAsync(home, cancellationToken);
+            // If a split has moved the content meanwhile, the time may be that of either half, and their clocks can differ.
+            var (asked, time) = (bucket, await _catalog.AdvanceTimeAsync(home, cancellationToken));
+            bucket = await _catalog.FindBucketAsync(home, cancellationToken);
+            if (bucket == asked)
+            {
+                _bucketTimes[bucket] = time;
+            }
         }
 
-        return time;
+        return _bucketTimes[bucket];
     }
 
     // Only a datacenter with a master key looks into the copies that have no record.

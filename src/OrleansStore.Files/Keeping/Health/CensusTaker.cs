@@ -1,6 +1,7 @@
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Keepers;
 using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Files.Keeping.Health;
@@ -19,12 +20,16 @@ internal sealed class CensusTaker(KeyspaceRouter router, IDiskControl disks, Kee
     public async Task<List<BlockGroup>> CountAllAsync(CancellationToken cancellationToken)
     {
         var silos = await AskAsync(cancellationToken);
-        List<BlockGroup> groups = [.. silos.SelectMany(static silo => silo.Groups)];
-        var (map, counted) = (router.Map, silos.SelectMany(static silo => silo.Buckets));
-        var rest = map.AllBuckets.Except(counted).Where(bucket => CopyPolicy.Of(map.Topology, bucket.Keyspace) is not null);
+        var map = router.Map;
+
+        // During a doubling, the count of a keeper may or may not include the bucket's child.
+        List<BlockGroup> groups = [.. silos.SelectMany(static silo => silo.Groups).Where(group => !map.Topology.SplitPlanOf(group.Keyspace).IsOpen)];
+        var counted = silos.SelectMany(static silo => silo.Buckets).Where(bucket => !map.IsSplitting(bucket)).ToHashSet();
+        var rest = map.ListRanges().Where(each => !counted.Contains(each.Bucket) && CopyPolicy.Of(map.Topology, each.Bucket.Keyspace) is not null);
         foreach (var buckets in rest.Chunk(ParallelScans))
         {
-            groups.AddRange((await Task.WhenAll(buckets.Select(bucket => ScanAsync(bucket, cancellationToken)))).SelectMany(static found => found));
+            var scans = await Task.WhenAll(buckets.Select(each => ScanAsync(each.Bucket, each.Range, cancellationToken)));
+            groups.AddRange(scans.SelectMany(static found => found));
         }
 
         return [.. BlockGroup.Merge(groups)];
@@ -33,11 +38,11 @@ internal sealed class CensusTaker(KeyspaceRouter router, IDiskControl disks, Kee
     private async Task<List<SiloCensus>> AskAsync(CancellationToken cancellationToken) =>
         [.. (await disks.AskSilosAsync(cancellationToken)).Select(SiloCensus.TryDecode).OfType<SiloCensus>()];
 
-    private async Task<IEnumerable<BlockGroup>> ScanAsync(BucketId bucket, CancellationToken cancellationToken)
+    private async Task<IEnumerable<BlockGroup>> ScanAsync(BucketId bucket, HashRange range, CancellationToken cancellationToken)
     {
         var records = await router.OpenRecordsAsync(bucket.Keyspace, options.RequestTimeout, cancellationToken);
         var groups = new Dictionary<CopySet, BlockGroup>();
-        await foreach (var record in records.ScanBucketAsync(ContentKind.Block, bucket.Number, cancellationToken))
+        await foreach (var record in records.ScanBucketAsync(ContentKind.Block, range, cancellationToken))
         {
             var block = BlockRecord.Decode(record.Value);
             var copies = CopySet.Of(block);

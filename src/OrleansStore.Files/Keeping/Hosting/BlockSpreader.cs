@@ -68,11 +68,11 @@ internal sealed class BlockSpreader(KeepingEnvironment environment, KeeperContex
         SiloShares shares, HashSet<KeyspaceId> keyspaces, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // The order is random, so that datacenters that grow at the same time seldom change the same record.
-        var buckets = environment.Router.Map.AllBuckets.Where(bucket => keyspaces.Contains(bucket.Keyspace)).OrderBy(_ => context.Random.NextUInt64());
-        foreach (var bucket in buckets)
+        var buckets = environment.Router.Map.ListRanges().Where(each => keyspaces.Contains(each.Bucket.Keyspace)).OrderBy(_ => context.Random.NextUInt64());
+        foreach (var (bucket, range) in buckets)
         {
             var records = await environment.Router.OpenRecordsAsync(bucket.Keyspace, context.Options.RequestTimeout, cancellationToken);
-            await foreach (var record in records.ScanBucketAsync(ContentKind.Block, bucket.Number, cancellationToken))
+            await foreach (var record in records.ScanBucketAsync(ContentKind.Block, range, cancellationToken))
             {
                 if (!shares.IsUneven(SiloShares.EndTolerance))
                 {

@@ -25,23 +25,23 @@ internal sealed class KeeperHost(KeyspaceRouter router, KeeperContext context, W
     /// <summary>Passes a change of a bucket to its keeper. It does not block.</summary>
     public void OnChanged(BucketId bucket, RecordChange change) => _keepers.GetValueOrDefault(bucket)?.OnChanged(change);
 
-    /// <summary>Starts and stops keepers, so that exactly the given buckets have one for the given term. Its calls must not overlap.</summary>
-    public void Follow(List<(BucketId Bucket, Term Term)> led)
+    /// <summary>Starts and stops keepers, so that exactly the given buckets have one for their term and keys. Its calls must not overlap.</summary>
+    public void Follow(List<(BucketId Bucket, Term Term, byte Splits)> led)
     {
         List<Post> ended;
         List<(BucketId Bucket, Post Post)> vacant = [];
         lock (_gate)
         {
-            var terms = led.ToDictionary();
-            ended = [.. _posts.Values.Where(post => !terms.TryGetValue(post.Bucket, out var term) || term != post.Term)];
+            var wanted = led.ToHashSet();
+            ended = [.. _posts.Values.Where(post => !wanted.Contains((post.Bucket, post.Term, post.Splits)))];
             foreach (var post in ended.Where(static post => !post.IsTaken))
             {
                 _posts.Remove(post.Bucket);
             }
 
-            foreach (var (bucket, term) in led)
+            foreach (var (bucket, term, splits) in led)
             {
-                _posts.TryAdd(bucket, new Post(bucket, term));
+                _posts.TryAdd(bucket, new Post(bucket, term, splits));
                 if (_posts[bucket] is { IsTaken: false, Start.IsCompleted: true } post)
                 {
                     vacant.Add((bucket, post));
@@ -115,16 +115,19 @@ internal sealed class KeeperHost(KeyspaceRouter router, KeeperContext context, W
         async Task KeepAsync()
         {
             var records = await router.OpenRecordsAsync(post.Bucket.Keyspace, context.Options.RequestTimeout, either.Token);
-            await (_keepers[post.Bucket] = new BucketKeeper(post.Bucket, records, context)).RunAsync(either.Token);
+            var range = records.Router.Map.RangeOf(post.Bucket) with { Splits = post.Splits };
+            await (_keepers[post.Bucket] = new BucketKeeper(post.Bucket, range, records, context)).RunAsync(either.Token);
         }
     }
 
-    /// <summary>The need for a keeper of one bucket in one term. At most one keeper takes it.</summary>
-    private sealed class Post(BucketId bucket, Term term)
+    /// <summary>The need for a keeper of one bucket in one term, until it splits. At most one keeper takes it.</summary>
+    private sealed class Post(BucketId bucket, Term term, byte splits)
     {
         public BucketId Bucket => bucket;
 
         public Term Term => term;
+
+        public byte Splits => splits;
 
         /// <summary>The latest attempt to start the keeper.</summary>
         public Task Start { get; set; } = Task.CompletedTask;

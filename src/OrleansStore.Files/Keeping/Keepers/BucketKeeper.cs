@@ -2,16 +2,17 @@ using System.Collections.Concurrent;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Files.Records;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Files.Keeping.Keepers;
 
 /// <summary>Collects the trash and keeps the copies of one bucket, for one term of its leader in this process. Safe for concurrent use.</summary>
 /// <remarks>It counts the bucket's blocks once, and then follows their changes. It stores nothing of its own, so it can end at any time.</remarks>
-internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperContext context)
+internal sealed class BucketKeeper(BucketId bucket, HashRange range, FileRecords records, KeeperContext context)
 {
     private readonly int _pageLength = QueueLengthOf(records, context);
     private readonly BlockIndex _index = new(bucket.Keyspace, context.Options, QueueLengthOf(records, context), records.Router.Now);
-    private readonly TrashCollector _collector = new(bucket.Number, records, context, QueueLengthOf(records, context));
+    private readonly TrashCollector _collector = new(range, records, context, QueueLengthOf(records, context));
     private readonly BlockMover _mover = new(records, context);
     private readonly ConcurrentQueue<RecordChange> _changes = new();
     private readonly CountedPages _pages = new();
@@ -112,7 +113,7 @@ internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperC
     {
         for (ReadOnlyMemory<byte>? next = ReadOnlyMemory<byte>.Empty; next is { } start;)
         {
-            var page = await records.ReadBucketPageAsync(ContentKind.Block, bucket.Number, start, _pageLength, cancellationToken);
+            var page = await records.ReadBucketPageAsync(ContentKind.Block, range, start, _pageLength, cancellationToken);
             foreach (var block in page.Records.Select(Summarize).OfType<BlockSummary>())
             {
                 _index.Add(block);
@@ -132,7 +133,7 @@ internal sealed class BucketKeeper(BucketId bucket, FileRecords records, KeeperC
         {
             try
             {
-                var page = await records.ReadBucketPageAsync(ContentKind.Block, bucket.Number, start, _pageLength, cancellationToken);
+                var page = await records.ReadBucketPageAsync(ContentKind.Block, range, start, _pageLength, cancellationToken);
                 _index.EndSearch(page.Records.Select(Summarize).OfType<BlockSummary>(), page.Next, Now);
             }
             catch (StoreException failure)

@@ -1,5 +1,6 @@
 using OrleansStore.Files.Records;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Routing.Scans;
@@ -23,17 +24,27 @@ internal static class BucketRecords
 
     /// <summary>Reads a page of the records of one kind in one bucket, linearizably. An empty start gives the first page.</summary>
     public static ValueTask<ScanReply> ReadBucketPageAsync(
-        this FileRecords records, ContentKind kind, uint bucket, ReadOnlyMemory<byte> start, int limit, CancellationToken cancellationToken)
+        this FileRecords records, ContentKind kind, HashRange bucket, ReadOnlyMemory<byte> start, int limit, CancellationToken cancellationToken)
     {
-        var range = ContentRanges.RangeOf(kind, bucket, records.Router.Map.BucketCount);
+        var range = KeysOf(kind, bucket);
         var scan = new ScanRequest(NamespaceId.Contents, start: start.IsEmpty ? range.Start : start, end: range.End, limit: limit);
         return records.ScanPageAsync(scan, cancellationToken);
     }
 
     /// <summary>Lists the records of one kind in one bucket, linearizably.</summary>
-    public static IAsyncEnumerable<StoreRecord> ScanBucketAsync(this FileRecords records, ContentKind kind, uint bucket, CancellationToken cancellationToken)
+    public static IAsyncEnumerable<StoreRecord> ScanBucketAsync(
+        this FileRecords records, ContentKind kind, HashRange bucket, CancellationToken cancellationToken)
     {
-        var range = ContentRanges.RangeOf(kind, bucket, records.Router.Map.BucketCount);
+        var range = KeysOf(kind, bucket);
         return records.ScanAsync(new ScanRequest(NamespaceId.Contents, start: range.Start, end: range.End, limit: ScanRequest.MaxLimit), cancellationToken);
     }
+
+    /// <summary>Lists ranges that cover each keyspace exactly once. In an open doubling, a parent's range includes its child.</summary>
+    public static IEnumerable<(BucketId Bucket, HashRange Range)> ListRanges(this PlacementMap map) =>
+        from bucket in map.AllBuckets
+        where !map.IsNewChild(bucket)
+        select (bucket, map.RangeOf(bucket) with { Splits = map.Topology.SplitPlanOf(bucket.Keyspace).Done });
+
+    // A scan goes by these keys, so it also finds the records that a split has moved meanwhile.
+    private static KeyRange KeysOf(ContentKind kind, HashRange bucket) => ContentRanges.RangeOf(kind, bucket.Position, new BucketCount(1 << bucket.Bits));
 }

@@ -23,14 +23,14 @@ internal sealed class ContentFeed(LoadedHosts loaded, CutTable cuts)
     public bool HasContents => loaded.Monitored.Any(static each => each.Value.LastStatus is { NeedsKeeper: true });
 
     /// <summary>Lists the buckets that this process leads and that have block records, trash entries or leftovers, in ascending order.</summary>
-    public List<(BucketId Bucket, Term Term)> ListLed()
+    public List<(BucketId Bucket, Term Term, byte Splits)> ListLed()
     {
-        List<(BucketId Bucket, Term Term)> led = [];
+        List<(BucketId Bucket, Term Term, byte Splits)> led = [];
         foreach (var (bucket, host) in loaded.Monitored)
         {
             if (host.LastStatus is { Role: RaftRole.Leader, NeedsKeeper: true } status)
             {
-                led.Add((bucket, status.Term));
+                led.Add((bucket, status.Term, status.Splits));
             }
         }
 
