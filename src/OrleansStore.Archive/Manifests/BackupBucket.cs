@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace OrleansStore.Archive.Manifests;
 
 /// <summary>The records of one bucket in a backup.</summary>
-/// <param name="Number">The number of the bucket in its keyspace.</param>
+/// <param name="Number">Its place in the order of hashes. That is its number in the store only if the keyspace has never split.</param>
 /// <param name="Position">The position of its log at the cut.</param>
 internal sealed record BackupBucket(uint Number, BucketPosition Position)
 {

@@ -19,6 +19,7 @@ internal sealed class BackupWriter
     private readonly UnfinishedRuns _unfinished;
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, BackupBucket> _previous = [];
+    private readonly Dictionary<uint, int> _previousCounts = [];
     private readonly List<string> _notes = [];
     private Attempt? _attempt;
     private bool _mayBePublished;
@@ -30,6 +31,7 @@ internal sealed class BackupWriter
         _uploader = new ObjectUploader(folder, id, codec, unfinished);
         foreach (var keyspace in parent?.Manifest.Keyspaces ?? [])
         {
+            _previousCounts[keyspace.Id] = keyspace.BucketCount;
             foreach (var bucket in keyspace.Buckets)
             {
                 _previous[IdOf(keyspace, bucket.Number)] = bucket;
@@ -102,6 +104,7 @@ internal sealed class BackupWriter
             }
 
             _attempt = new Attempt(time, epoch, [.. keyspaces]);
+            Array.ForEach(_attempt.Keyspaces, FollowSplits);
         }
     }
 
@@ -270,6 +273,22 @@ internal sealed class BackupWriter
         {
             throw new StoreException(
                 ErrorCode.BackupDamaged, $"Backup {Id} was given up, because its objects have vanished from {_folder.Location}. Check that it is mounted.");
+        }
+    }
+
+    /// <summary>After a split, each bucket must be read again, but it finds its blobs in the previous bucket that had its hashes.</summary>
+    private void FollowSplits(BackupKeyspace keyspace)
+    {
+        var before = _previousCounts.GetValueOrDefault(keyspace.Id, keyspace.BucketCount);
+        _previousCounts[keyspace.Id] = keyspace.BucketCount;
+        if (before != keyspace.BucketCount)
+        {
+            var sources = Enumerable.Range(0, before).Select(number => _previous.GetValueOrDefault(IdOf(keyspace, (uint)number))).ToList();
+            for (uint number = 0; number < keyspace.BucketCount; number++)
+            {
+                var chunks = sources[(int)(number * before / keyspace.BucketCount)]?.Chunks ?? [];
+                _previous[IdOf(keyspace, number)] = new BackupBucket(number, Position: default) { Chunks = chunks };
+            }
         }
     }
 

@@ -53,15 +53,12 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         }
     }
 
-    public static BackupKeyspace Describe(KeyspaceStatus keyspace) =>
-        new(keyspace.Id.Value, keyspace.Name, keyspace.Buckets)
+    public static BackupKeyspace Describe(KeyspaceStatus keyspace, int buckets) =>
+        new(keyspace.Id.Value, keyspace.Name, buckets)
         {
             Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,
             Policy = keyspace.Policy,
         };
-
-    private static List<BucketId> BucketsOf(KeyspaceStatus keyspace) =>
-        [.. Enumerable.Range(0, keyspace.Buckets).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id })];
 
     private async Task CopyAsync(Cut cut, BackupWriter writer, CancellationToken cancellationToken)
     {
@@ -81,7 +78,8 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         keyspaces.RemoveAll(restoring.Contains);
         List<KeyspaceStatus> unavailable = keyspaces.FindAll(keyspace => cut.Unavailable.Contains(keyspace.Id));
         keyspaces.RemoveAll(unavailable.Contains);
-        writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, keyspaces.Select(Describe));
+        var described = keyspaces.Select(keyspace => Describe(keyspace, topology.CountOf(keyspace.Id).Value));
+        writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, described);
         unavailable.ForEach(keyspace => writer.AddOmission($"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
         foreach (var keyspace in keyspaces)
         {
@@ -101,11 +99,12 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     private async Task CopyAsync(Cut cut, KeyspaceStatus keyspace, BackupWriter writer, CancellationToken cancellationToken)
     {
         var reader = new CutReader(cut, router, silo);
+        var buckets = cut.Placement.In(keyspace.Id)!.Buckets.ToList();
         var blocks = new BlockReader(await router.Directory.OpenAsync(keyspace.Name, cancellationToken));
         var (copier, origin) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), Interlocked.Read(ref _origin));
         try
         {
-            await Workers.ForEachAsync(BucketsOf(keyspace), ConcurrentBuckets, CopyBucketAsync, cancellationToken);
+            await Workers.ForEachAsync(buckets, ConcurrentBuckets, CopyBucketAsync, cancellationToken);
         }
         finally
         {
@@ -118,22 +117,25 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
 
         if (!blocks.Unreadable.IsEmpty)
         {
-            await Workers.ForEachAsync(BucketsOf(keyspace), ConcurrentBuckets, CheckNamesAsync, cancellationToken);
+            await Workers.ForEachAsync([.. buckets.SelectMany(cut.HalvesOf)], ConcurrentBuckets, CheckNamesAsync, cancellationToken);
         }
 
         async Task CopyBucketAsync(BucketId id, CancellationToken stop)
         {
-            var index = cut.IndexOf(id).Value;
-            if (!writer.TryReuse(id, origin, index))
+            // The halves of an open doubling are saved as one bucket. Indexes only grow, so their sum stays the same only if both do.
+            var (halves, saved) = (cut.HalvesOf(id), id with { Number = cut.Placement.RangeOf(id).Position });
+            var index = halves.Aggregate(0UL, (sum, half) => sum + cut.IndexOf(half).Value);
+            if (!writer.TryReuse(saved, origin, index))
             {
-                var bucket = await reader.DecideAsync(id, stop);
-                if (bucket.HasUndecided)
+                var decided = await Task.WhenAll(halves.Select(half => reader.DecideAsync(half, stop)));
+                if (decided.Any(static half => half.HasUndecided))
                 {
                     writer.AddOmission($"Bucket {id.Number} of the keyspace {keyspace.Name} may lack a transaction with a keyspace that has no majority.");
                 }
 
-                using var target = writer.OpenBucket(id, new BucketPosition(origin, index, bucket.Revision.Value, bucket.HadPrepared));
-                await copier.CopyAsync(after => reader.ListAsync(bucket, after, stop), target, stop);
+                var position = new BucketPosition(origin, index, decided.Max(static half => half.Revision.Value), decided.Any(static half => half.HadPrepared));
+                using var target = writer.OpenBucket(saved, position);
+                await copier.CopyAsync(after => decided.Select(half => reader.ListAsync(half, after, stop)).Aggregate(RecordLists.MergeAsync), target, stop);
                 await target.CompleteAsync(stop);
             }
         }

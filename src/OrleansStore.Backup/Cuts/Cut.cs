@@ -44,6 +44,10 @@ internal sealed class Cut : IAsyncDisposable
     public List<DatacenterId> SourcesOf(BucketId bucket) =>
         [.. _second.EndingAt(bucket, IndexOf(bucket)).OrderBy(source => Placement.Topology.HomeOf(source) != Placement.Topology.HomeOf(_silo.Local))];
 
+    /// <summary>Returns a bucket, followed by its child if the cut has one from an open doubling.</summary>
+    public BucketId[] HalvesOf(BucketId bucket) =>
+        bucket with { Number = Placement.RangeOf(bucket).Child.Number } is var child && IndexOf(child) != LogIndex.None ? [bucket, child] : [bucket];
+
     public async ValueTask DisposeAsync()
     {
         await _timer.DisposeAsync();

@@ -31,23 +31,37 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
     // The keyspaces with a bucket that has no majority. The cut leaves them out.
     private ImmutableHashSet<KeyspaceId> _unavailable = [];
 
+    // No split begins while the silos keep any cut. This one has no other purpose, and covers the pauses between the attempts.
+    private CutMessage? _splitPause;
+
     /// <exception cref="StoreException">A bucket of the default keyspace has no majority, or no attempt succeeded.</exception>
     public async Task<Cut> FindAsync(CancellationToken cancellationToken)
     {
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            var (cut, obstacle) = await TryFindAsync(cancellationToken);
-            if (cut is not null)
+            for (var attempt = 1; ; attempt++)
             {
-                return cut;
-            }
+                PauseSplits();
+                var (cut, obstacle) = await TryFindAsync(cancellationToken);
+                if (cut is not null && (obstacle = await DropIfChildIsMissingAsync(cut, cancellationToken)) is null)
+                {
+                    return cut;
+                }
 
-            if (attempt == MaxAttempts)
+                if (attempt == MaxAttempts)
+                {
+                    throw Unavailable($"The backup found no consistent state of the store in {MaxAttempts} attempts. In the last one, {obstacle}");
+                }
+
+                await Task.Delay(_hold * Math.Min(attempt, MaxPauseInHolds), router.Time, cancellationToken);
+            }
+        }
+        finally
+        {
+            if (_splitPause is not null)
             {
-                throw Unavailable($"The backup found no consistent state of the store in {MaxAttempts} attempts. In the last one, {obstacle}");
+                silo.Announce(_splitPause with { Step = CutStep.Release });
             }
-
-            await Task.Delay(_hold * Math.Min(attempt, MaxPauseInHolds), router.Time, cancellationToken);
         }
     }
 
@@ -55,6 +69,44 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
     private static string Describe(PlacementMap placement, BucketId bucket) =>
         $"bucket {bucket.Number} of the keyspace {placement.KeyspaceOf(bucket)?.Name ?? Keyspace.DefaultName}";
+
+    private void PauseSplits()
+    {
+        if (silo.Placement.Topology.KeyspaceSet.Splits.Values.Any(static plan => plan.IsOpen))
+        {
+            silo.Announce(_splitPause ??= new CutMessage(random.NextUInt64(), CutStep.Keep, router.Wall));
+        }
+    }
+
+    /// <summary>A split is committed before its child exists. A cut in between lacks half of the records, which only the parent's state shows.</summary>
+    /// <returns>The reason why the cut was disposed of; null if it is whole.</returns>
+    private async Task<string?> DropIfChildIsMissingAsync(Cut cut, CancellationToken cancellationToken)
+    {
+        var (placement, reader, isWhole) = (cut.Placement, new CutReader(cut, router, silo), false);
+        try
+        {
+            List<BucketId> parents = [.. placement.AllBuckets.Where(bucket => placement.IsSplitting(bucket) && cut.HalvesOf(bucket) is [_])];
+            await Workers.ForEachAsync(parents, MaxWaking, RequireUndividedAsync, cancellationToken);
+            isWhole = true;
+            return null;
+        }
+        catch (CutLostException lost)
+        {
+            return $"{lost.Message}.";
+        }
+        finally
+        {
+            await (isWhole ? ValueTask.CompletedTask : cut.DisposeAsync());
+        }
+
+        async Task RequireUndividedAsync(BucketId parent, CancellationToken stop)
+        {
+            if (await reader.CountSplitsAsync(parent, stop) != placement.RangeOf(parent).Splits && !cut.Unavailable.Contains(parent.Keyspace))
+            {
+                throw new CutLostException($"{Describe(placement, parent)} was being split");
+            }
+        }
+    }
 
     private async Task<(Cut? Cut, string? Obstacle)> TryFindAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +137,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         var prompt = all.FindAll(each => each.From == silo.Local || each.Took * RoundsPerHold <= _hold);
         ExtendHold(all.Select(static each => each.Took).DefaultIfEmpty().Max() * RoundTripsPerHold);
         var round = new PositionRound(placement, prompt.Select(static each => (each.From, each.Report)));
-        var isEnough = BucketsOf(placement).All(bucket => round.Compare(bucket, LogIndex.None) != LogComparison.TooFewVoters);
+        var isEnough = BucketsOf(placement, round).All(bucket => round.Compare(bucket, LogIndex.None) != LogComparison.TooFewVoters);
         return (new(placement, all.Select(static each => (each.From, each.Report))), [.. (isEnough ? prompt : all).Select(static each => each.From)]);
     }
 
@@ -95,7 +147,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
     /// </summary>
     private async Task WakeUnsettledAsync(PlacementMap placement, PositionRound round, CancellationToken cancellationToken)
     {
-        List<BucketId> unsettled = [.. BucketsOf(placement).Where(bucket => round.Compare(bucket, round.CommitOf(bucket)) != LogComparison.Confirmed)];
+        List<BucketId> unsettled = [.. BucketsOf(placement, round).Where(bucket => round.Compare(bucket, round.CommitOf(bucket)) != LogComparison.Confirmed)];
         await Workers.ForEachAsync(unsettled, MaxWaking, WakeAsync, cancellationToken);
 
         async Task WakeAsync(BucketId bucket, CancellationToken stop)
@@ -159,7 +211,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
     private (BucketId Bucket, LogComparison Comparison)? FindUnconfirmed(PlacementMap placement, PositionRound first, PositionRound second)
     {
-        foreach (var bucket in BucketsOf(placement))
+        foreach (var bucket in BucketsOf(placement, first))
         {
             if (second.Compare(bucket, first.CommitOf(bucket)) is not LogComparison.Confirmed and var comparison)
             {
@@ -172,7 +224,8 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
     private void ExtendHold(TimeSpan wanted) => _hold = fixedHold ?? TimeSpan.FromTicks(Math.Clamp(wanted.Ticks, _hold.Ticks, BackupRunner.MaxHold.Ticks));
 
-    private IEnumerable<BucketId> BucketsOf(PlacementMap placement) => placement.AllBuckets.Where(bucket => !_unavailable.Contains(bucket.Keyspace));
+    private IEnumerable<BucketId> BucketsOf(PlacementMap placement, PositionRound round) =>
+        placement.AllBuckets.Where(bucket => !_unavailable.Contains(bucket.Keyspace) && !round.LacksChild(bucket));
 
     private bool IsCurrent(PlacementMap placement) => router.Map.Topology.Epoch == placement.Topology.Epoch;
 

@@ -75,6 +75,10 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
         }
     }
 
+    /// <summary>Returns the number of splits that a bucket had passed.</summary>
+    public async Task<byte> CountSplitsAsync(BucketId bucket, CancellationToken cancellationToken) =>
+        (await AskAsync(bucket, RequestOf(bucket, CutQuery.Records).AtSplitRecord(), cancellationToken)).CountSplits();
+
     private CutRequest RequestOf(BucketId bucket, CutQuery query) => new(cut.Id, cut.IndexOf(bucket), query, MonotonicTime.Never);
 
     private async Task<CutAnswer> AskAsync(BucketId bucket, CutRequest request, CancellationToken cancellationToken)

@@ -60,5 +60,8 @@ internal sealed class PositionRound
     public IEnumerable<DatacenterId> EndingAt(BucketId bucket, LogIndex index) =>
         _reports.Where(each => each.Value[bucket].Last == index).Select(static each => new DatacenterId(each.Key));
 
+    /// <summary>Whether a bucket is the child of an open doubling that no silo had yet.</summary>
+    public bool LacksChild(BucketId bucket) => _placement.IsNewChild(bucket) && _reports.Values.All(report => report[bucket].Last == LogIndex.None);
+
     private PositionReport? ReportOf(DatacenterId silo) => _reports.GetValueOrDefault(silo.Value);
 }

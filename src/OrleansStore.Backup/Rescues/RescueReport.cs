@@ -41,7 +41,8 @@ internal sealed class RescueReport(Topology topology, IReadOnlyList<SurvivingBuc
 
     /// <summary>Returns one line for each bucket that was ever written, or may have been.</summary>
     public IEnumerable<string> ListBuckets() => buckets.Where(static bucket => bucket.Log is null || bucket.Revision != Revision.None).Select(bucket =>
-        $"Bucket {bucket}: " + (bucket.Log is { } log
+        $"Bucket {bucket}: " + (bucket.Log is not null && bucket.Holder != bucket.Id ? $"its records are still in bucket {bucket.Holder.Number}."
+            : bucket.Log is { } log
             ? $"{log.Records} records from {topology.NameOf(bucket.Source)}, last write {log.Time}, {log.Uncommitted} entries not known to be committed."
             : bucket.Filling is { } saved ? $"{saved.Records} records from the backup." : "lost."));
 

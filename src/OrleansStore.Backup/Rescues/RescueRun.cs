@@ -12,12 +12,11 @@ namespace OrleansStore.Backup.Rescues;
 /// <summary>Saves what the surviving datacenters have, as a backup without a cut. It needs no majority, and changes nothing in the store.</summary>
 internal sealed class RescueRun
 {
-    private const int ParallelSurveys = 16;
     private const int ParallelCopies = 4;
 
     private readonly KeyspaceRouter _router;
     private readonly BackupReader? _filling;
-    private readonly Topology _topology;
+    private readonly PlacementMap _map;
     private readonly SurvivorReader _survivors;
     private readonly List<KeyspaceStatus> _keyspaces;
 
@@ -26,10 +25,10 @@ internal sealed class RescueRun
     public RescueRun(KeyspaceRouter router, BackupReader? filling)
     {
         var map = router.Map;
-        (_router, _filling, _topology, _survivors) = (router, filling, map.Topology, new SurvivorReader(router, map));
+        (_router, _filling, _map, _survivors) = (router, filling, map, new SurvivorReader(router, map));
         _keyspaces =
         [
-            .. _topology.Keyspaces.Select(keyspace => KeyspaceStatus.Of(_topology, keyspace)).Prepend(KeyspaceStatus.Of(_topology, null))
+            .. _map.Topology.Keyspaces.Select(keyspace => KeyspaceStatus.Of(_map.Topology, keyspace)).Prepend(KeyspaceStatus.Of(_map.Topology, null))
                 .Where(static keyspace => !keyspace.IsDeleting),
         ];
     }
@@ -46,8 +45,8 @@ internal sealed class RescueRun
         _keyspaces.RemoveAll(static keyspace => keyspace.RestoringFrom is not null);
         var buckets = await SurveyAsync(cancellationToken);
         var transactions = await TransactionDecisions.MakeAsync(_survivors, buckets, cancellationToken);
-        var report = new RescueReport(_topology, buckets, _filling?.Manifest.Summary.Id);
-        notes.InsertRange(0, report.Summarize([.. _topology.Silos.Where(each => !_router.Environment.Client.IsReachable(each.Id))], transactions));
+        var report = new RescueReport(_map.Topology, buckets, _filling?.Manifest.Summary.Id);
+        notes.InsertRange(0, report.Summarize([.. _map.Topology.Silos.Where(each => !_router.Environment.Client.IsReachable(each.Id))], transactions));
         notes.ForEach(operation.AddNote);
         if (startWriter is null)
         {
@@ -61,7 +60,8 @@ internal sealed class RescueRun
         operation.FollowRecords(() => writer.Records);
         try
         {
-            writer.Begin(_router.Time.GetUtcNow(), _topology.Epoch.Value, _keyspaces.Select(BackupRunner.Describe));
+            var described = _keyspaces.Select(keyspace => BackupRunner.Describe(keyspace, buckets.Count(bucket => bucket.Id.Keyspace == keyspace.Id)));
+            writer.Begin(_router.Time.GetUtcNow(), _map.Topology.Epoch.Value, described);
             foreach (var keyspace in buckets.GroupBy(static bucket => bucket.Keyspace))
             {
                 foreach (var note in await CopyAsync(keyspace.Key, [.. keyspace], transactions, writer, cancellationToken))
@@ -80,27 +80,17 @@ internal sealed class RescueRun
         }
     }
 
-    private async Task<SurvivingBucket[]> SurveyAsync(CancellationToken cancellationToken)
+    private async Task<List<SurvivingBucket>> SurveyAsync(CancellationToken cancellationToken)
     {
-        SurvivingBucket[] buckets =
-        [
-            .. _keyspaces.SelectMany(static keyspace => Enumerable.Range(0, keyspace.Buckets)
-                .Select(number => new SurvivingBucket(new BucketId((uint)number) { Keyspace = keyspace.Id }, keyspace.Name))),
-        ];
-        await Workers.ForEachAsync(
-            [.. Enumerable.Range(0, buckets.Length)],
-            ParallelSurveys,
-            async (i, token) => buckets[i] = Fill(await _survivors.FindAsync(buckets[i].Id, buckets[i].Keyspace, token)),
-            cancellationToken);
+        List<SurvivingBucket> buckets = [];
+        foreach (var keyspace in _keyspaces)
+        {
+            var saved = _filling?.Manifest.Keyspaces.FirstOrDefault(each => each.Id == keyspace.Id.Value);
+            buckets.AddRange(await new KeyspaceSurvey(_survivors, _map.In(keyspace.Id)!, keyspace.Name, saved).RunAsync(cancellationToken));
+        }
+
         return buckets;
     }
-
-    // A survivor that was cut off for a long time can be older than the backup.
-    private SurvivingBucket Fill(SurvivingBucket bucket) =>
-        _filling?.Manifest.Keyspaces.FirstOrDefault(saved => saved.Id == bucket.Id.Keyspace.Value)?.Buckets[(int)bucket.Id.Number] is { } saved
-            && (bucket.Log is null || (saved.Position.Index > bucket.Log.Last.Value && saved.Position.Revision > bucket.Revision.Value))
-            ? bucket with { Log = null, Filling = saved, Revision = new Revision(saved.Position.Revision) }
-            : bucket;
 
     /// <returns>The notes for the operator.</returns>
     private async Task<List<string>> CopyAsync(
@@ -124,16 +114,22 @@ internal sealed class RescueRun
 
         async Task CopyBucketAsync(SurvivingBucket bucket, CancellationToken token)
         {
-            using var target = writer.OpenBucket(bucket.Id, new BucketPosition(0, bucket.Log?.Last.Value ?? 0, bucket.Revision.Value));
+            using var target = writer.OpenBucket(
+                bucket.Id with { Number = bucket.Range.Position }, new BucketPosition(0, bucket.Log?.Last.Value ?? 0, bucket.Revision.Value));
             HashSet<Revision> revisions = [];
-            if (bucket.Filling is { } saved)
+            if (bucket.Filling is not null)
             {
-                await CopyAsync(_filling!, saved, target, writer.IsEncrypted, token);
+                await CopyAsync(_filling!, bucket, target, writer.IsEncrypted, token);
             }
             else if (bucket.Log is not null)
             {
-                var commits = transactions.CommitsOf(bucket.Id);
-                await copier.CopyAsync(after => _survivors.ListAsync(bucket, commits, after, revision => revisions.Add(revision), token), target, token);
+                var commits = transactions.CommitsOf(bucket.Holder);
+                await copier.CopyAsync(
+                    after => _survivors.ListAsync(bucket, commits, after, revision => revisions.Add(revision), token).Where(bucket.Contains), target, token);
+                if (await _survivors.CountSplitsAsync(bucket, token) != bucket.Splits)
+                {
+                    throw new StoreException(ErrorCode.Unavailable, $"Bucket {bucket} has split while it was copied. Try again.", isTransient: true);
+                }
             }
 
             Interlocked.Add(ref changing, revisions.Count > 1 ? 1 : 0);
@@ -141,11 +137,11 @@ internal sealed class RescueRun
         }
     }
 
-    private static async Task CopyAsync(BackupReader reader, BackupBucket saved, BucketWriter target, bool withCredentials, CancellationToken token)
+    private static async Task CopyAsync(BackupReader reader, SurvivingBucket bucket, BucketWriter target, bool withCredentials, CancellationToken token)
     {
-        await foreach (var chunk in reader.ReadAsync(saved, token))
+        await foreach (var chunk in reader.ReadAsync(bucket.Filling!, token))
         {
-            foreach (var (record, blob) in chunk.Where(each => BackupContents.Includes(each.Record, withCredentials)))
+            foreach (var (record, blob) in chunk.Where(each => bucket.Contains(each.Record) && BackupContents.Includes(each.Record, withCredentials)))
             {
                 await (blob is null ? target.AddAsync(record, token) : target.AddAsync(record, async stop => await reader.ReadBlobAsync(blob, stop), token));
             }

@@ -1,13 +1,21 @@
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Backup.Rescues;
 
 /// <summary>The source from which a rescue takes one bucket. If it has neither a log nor a backup, the bucket is lost.</summary>
 /// <param name="Id">The bucket.</param>
 /// <param name="Keyspace">The name of its keyspace.</param>
-internal sealed record SurvivingBucket(BucketId Id, string Keyspace)
+/// <param name="Range">The hashes that the rescue saves for it. A source from before a split has more.</param>
+internal sealed record SurvivingBucket(BucketId Id, string Keyspace, HashRange Range)
 {
+    /// <summary>The bucket whose replica is read: this one, or an ancestor that has not given these keys away.</summary>
+    public BucketId Holder { get; init; } = Id;
+
+    /// <summary>The number of splits that the replica has applied.</summary>
+    public byte Splits { get; init; }
+
     /// <summary>The datacenter with the most complete log.</summary>
     public DatacenterId Source { get; init; }
 
@@ -21,6 +29,8 @@ internal sealed record SurvivingBucket(BucketId Id, string Keyspace)
     public BackupBucket? Filling { get; init; }
 
     public bool IsLost => Log is null && Filling is null;
+
+    public bool Contains(StoreRecord record) => Range.Splits == 0 || Range.Contains(record.Key.Namespace, record.Key.Bytes.Span);
 
     public override string ToString() => $"{Keyspace}/{Id.Number}";
 }

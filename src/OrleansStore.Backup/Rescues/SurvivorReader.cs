@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using OrleansStore.Backup.Cuts;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
@@ -22,9 +23,9 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
 
     /// <summary>Finds the replica that Raft would elect among the survivors: the one whose log ends with the highest term and index.</summary>
     /// <exception cref="StoreException">A silo is reachable and should have the bucket, but does not answer.</exception>
-    public async Task<SurvivingBucket> FindAsync(BucketId id, string keyspace, CancellationToken cancellationToken)
+    public async Task<SurvivingBucket> FindAsync(SurvivingBucket bucket, CancellationToken cancellationToken)
     {
-        var best = new SurvivingBucket(id, keyspace);
+        var (id, best) = (bucket.Id, bucket);
 
         // After a change of the topology, any silo may still have the bucket.
         foreach (var silo in map.Topology.Silos.Select(static each => each.Id).Where(each => map.HasChanged || map.IsHeldBy(id, each)))
@@ -36,8 +37,12 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
             }
         }
 
-        return best;
+        return best.Log is null ? best : best with { Splits = await CountSplitsAsync(best, cancellationToken) };
     }
+
+    /// <summary>Returns the number of splits that the source of a bucket has applied by now.</summary>
+    public async Task<byte> CountSplitsAsync(SurvivingBucket bucket, CancellationToken cancellationToken) =>
+        (await AskAsync(bucket, RequestOf(CutQuery.Records).AtSplitRecord(), cancellationToken)).CountSplits();
 
     /// <summary>Lists the parts of a bucket that are prepared, or those that are committed but perhaps not in all participants.</summary>
     public async Task<List<(PartId Id, ImmutableArray<Participant> Others)>> ListPartsAsync(SurvivingBucket bucket, CutQuery query, CancellationToken token)
@@ -84,7 +89,7 @@ internal sealed class SurvivorReader(KeyspaceRouter router, PlacementMap map)
     private static CutRequest RequestOf(CutQuery query) => new(CutRequest.WholeLog, LogIndex.None, query, MonotonicTime.Never);
 
     private async Task<CutAnswer> AskAsync(SurvivingBucket bucket, CutRequest request, CancellationToken cancellationToken) =>
-        await TryAskAsync(bucket.Source, bucket.Id, request, isExpected: true, cancellationToken) ?? throw Silent(bucket.Source, bucket.Id);
+        await TryAskAsync(bucket.Source, bucket.Holder, request, isExpected: true, cancellationToken) ?? throw Silent(bucket.Source, bucket.Holder);
 
     /// <returns>Null if the silo is unreachable, or has no replica with records.</returns>
     private async Task<CutAnswer?> TryAskAsync(DatacenterId silo, BucketId bucket, CutRequest request, bool isExpected, CancellationToken token)

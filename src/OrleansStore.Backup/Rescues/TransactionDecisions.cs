@@ -25,7 +25,7 @@ internal sealed class TransactionDecisions
     public static async Task<TransactionDecisions> MakeAsync(SurvivorReader reader, IReadOnlyList<SurvivingBucket> buckets, CancellationToken token)
     {
         var decisions = new TransactionDecisions();
-        var survivors = buckets.Where(static bucket => bucket.Log is { Last.Value: > 0 }).ToList();
+        var survivors = buckets.Where(static bucket => bucket.Log is { Last.Value: > 0 } && bucket.Holder == bucket.Id).ToList();
         foreach (var bucket in survivors)
         {
             decisions.Add(bucket.Id, await reader.ListPartsAsync(bucket, CutQuery.Prepared, token), isCommitted: false);

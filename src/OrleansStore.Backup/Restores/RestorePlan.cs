@@ -79,6 +79,12 @@ internal static class RestorePlan
         var mark = topology.FindRestore(name);
         var isResumed = mark is not null && (mark.Backup, mark.Source) == (spec.MarkedBackup, source.Name);
         var replaces = !isResumed && (mark is not null || topology.FindKeyspace(name) is not null);
+        var filled = name == Keyspace.DefaultName ? KeyspaceId.Default : spec.Replaces ? null : topology.FindKeyspace(name)?.Id;
+        if (filled is { } id && topology.SplitPlanOf(id).IsOpen)
+        {
+            throw Refuse($"The keyspace {name} is being split. Try again when the split has ended.");
+        }
+
         var keyspace = SpecOf(name, source, spec.UsesDefaultPlacement);
         return !replaces || spec.Replaces ? new KeyspaceRestore(source, keyspace, isResumed, replaces)
             : mark is null ? new KeyspaceRestore(source, keyspace with { MustExist = true }, IsResumed: false, Replaces: false)

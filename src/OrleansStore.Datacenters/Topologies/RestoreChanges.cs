@@ -63,7 +63,10 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
         var next = spec.Name == Keyspace.DefaultName || spec.MustExist
             ? topology.Renew()
             : KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
-        return next.AmendWithRestore(new RestoreMark(next.FindKeyspace(spec.Name)?.Id ?? KeyspaceId.Default, next.Epoch, backup, source));
+        var id = next.FindKeyspace(spec.Name)?.Id ?? KeyspaceId.Default;
+        return next.SplitPlanOf(id).IsOpen
+            ? throw new StoreException(ErrorCode.PreconditionFailed, $"The keyspace {spec.Name} has just begun to split. Restore it afterwards.")
+            : next.AmendWithRestore(new RestoreMark(id, next.Epoch, backup, source));
     }
 
     private Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>

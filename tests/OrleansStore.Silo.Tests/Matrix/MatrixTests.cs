@@ -7,25 +7,25 @@ public sealed class MatrixTests
 {
     // An x means that the mechanism applies. A capital letter names the reason why it does not, and the test then asserts that it does not.
     private const string Table = """
-        kind            encrypt  rotate  restore  quota  file-quota  ttl  access  move  witness  async  refill  disk  inodes  memory
-        record          x        x       x        x      F           x    x       x     x        x      x       x     x       x
-        transaction     x        x       x        x      F           x    x       x     x        x      x       x     x       x
-        lock            x        x       H        C      F           L    x       x     x        x      x       x     x       x
-        lease           N        N       H        C      F           L    x       x     x        x      x       x     x       x
-        leased-record   x        x       H        x      F           L    x       x     x        x      x       x     x       x
-        inline-file     x        x       x        x      x           x    x       x     x        x      x       x     x       x
-        block-file      x        x       x        x      x           x    x       x     x        B      x       x     x       x
-        file-of-parts   x        x       x        x      x           x    x       x     x        B      x       x     x       x
-        deleted-file    x        x       P        x      x           L    x       x     x        B      x       x     x       x
-        open-upload     x        x       P        x      x           L    x       x     x        B      x       x     x       x
-        s3-bucket       x        x       x        x      F           M    x       x     x        x      x       x     x       x
-        s3-object       x        x       x        x      x           x    x       x     x        B      x       x     x       x
-        etcd-key        x        x       x        x      F           R    x       x     x        x      x       x     x       x
-        etcd-lease      N        N       H        C      F           R    V       x     x        x      x       x     x       x
-        consul-key      x        x       x        x      F           R    x       x     x        x      x       x     x       x
-        consul-session  x        x       H        C      F           R    V       x     x        x      x       x     x       x
-        service         x        x       x        x      F           R    x       x     x        x      x       x     x       x
-        user            x        x       x        D      D           D    x       D     D        x      x       x     x       x
+        kind            encrypt  rotate  restore  quota  file-quota  ttl  access  move  witness  async  refill  disk  inodes  memory  split
+        record          x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
+        transaction     x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
+        lock            x        x       H        C      F           L    x       x     x        x      x       x     x       x       x
+        lease           N        N       H        C      F           L    x       x     x        x      x       x     x       x       x
+        leased-record   x        x       H        x      F           L    x       x     x        x      x       x     x       x       x
+        inline-file     x        x       x        x      x           x    x       x     x        x      x       x     x       x       x
+        block-file      x        x       x        x      x           x    x       x     x        B      x       x     x       x       x
+        file-of-parts   x        x       x        x      x           x    x       x     x        B      x       x     x       x       x
+        deleted-file    x        x       P        x      x           L    x       x     x        B      x       x     x       x       x
+        open-upload     x        x       P        x      x           L    x       x     x        B      x       x     x       x       x
+        s3-bucket       x        x       x        x      F           M    x       x     x        x      x       x     x       x       x
+        s3-object       x        x       x        x      x           x    x       x     x        B      x       x     x       x       x
+        etcd-key        x        x       x        x      F           R    x       x     x        x      x       x     x       x       O
+        etcd-lease      N        N       H        C      F           R    V       x     x        x      x       x     x       x       O
+        consul-key      x        x       x        x      F           R    x       x     x        x      x       x     x       x       O
+        consul-session  x        x       H        C      F           R    V       x     x        x      x       x     x       x       O
+        service         x        x       x        x      F           R    x       x     x        x      x       x     x       x       O
+        user            x        x       x        D      D           D    x       D     D        x      x       x     x       x       x
         """;
 
     private static readonly Dictionary<string, string> Exemptions = new()
@@ -38,6 +38,7 @@ public sealed class MatrixTests
         ["L"] = "It has its own lifetime: that of a lock, a lease, an upload or the history.",
         ["M"] = "A bucket outlives its objects.",
         ["N"] = "It has no name or content to search the disk for. It must still survive.",
+        ["O"] = "Its keyspace has one bucket, which never splits.",
         ["P"] = "A backup has only the files that are present.",
         ["R"] = Mechanisms.FrontRefusesTimeToLive,
         ["V"] = "It has no key, so every user of the keyspace may see it.",

@@ -30,6 +30,7 @@ internal static class Mechanisms
         new("disk", FillDiskAsync, "DatacenterOptions.Storage"),
         new("inodes", UseUpInodesAsync),
         new("memory", FillMemoryAsync, "DatacenterOptions.Buckets"),
+        new("split", SplitAsync),
     ];
 
     /// <summary>A datacenter that gets a key keeps nothing readable: neither older data, nor data that a datacenter without a key sends.</summary>
@@ -234,6 +235,32 @@ internal static class Mechanisms
         await column.EachAsync(cell => cell.Applies ? AwaitOnDiskAsync(store, 3, cell.Old) : AssertNotOnDiskAsync(store, 3, cell.Old));
         await StopSafelyAsync(store, 1);
         await FinishAsync(column, store.Owner(through: 3));
+    }
+
+    /// <summary>Two doublings change nothing that a client sees. The halves are encrypted, and follow a rotation of the keys.</summary>
+    private static async Task SplitAsync(Column column)
+    {
+        await using var store = column.CreateStore();
+        await store.CreateAsync("{}", "--encryption-key-file", WriteKeys(store, NewKey()));
+        await column.EachAsync(cell => cell.Old.WriteAsync(store.Owner()));
+
+        await column.EachAsync(async cell =>
+        {
+            var path = $"keyspaces/{cell.Kind.Keyspace}";
+            var refusal = await RefusedException.OfAsync(store.Administrator().RestAsync("POST", $"{path}/split", new { buckets = 8 }));
+            Assert.True(cell.Applies ? refusal is null : refusal is { Status: 400 }, refusal?.Message);
+        });
+        await store.Administrator().RestAsync("POST", "encryption/rotate");
+        await column.EachAsync(cell => cell.New.WriteAsync(store.Owner()));
+        await column.EachAsync(cell => Until.TrueAsync(
+            "the split has ended",
+            async () => (await store.Administrator().RestAsync("GET", $"keyspaces/{cell.Kind.Keyspace}"))["buckets"] == (cell.Applies ? "8" : "1")));
+        await AwaitEncryptedAsync(store);
+        await store.StopAsync(1);
+        await store.StartAsync(1, "--encryption-key-file", store.PathOf("keys"));
+
+        Assert.Empty(store.Find(1, $"{MatrixStore.Prefix}old-"));
+        await FinishAsync(column, store.Owner());
     }
 
     private static Task FillDiskAsync(Column column) => RunShortAsync(
