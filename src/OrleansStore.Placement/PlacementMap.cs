@@ -188,7 +188,11 @@ public sealed class PlacementMap
     /// <summary>Returns a view that knows that a bucket of <see cref="Keyspace"/> has split in the open doubling.</summary>
     internal PlacementMap WithSplit(BucketId parent)
     {
-        Invariant.Check(parent.Keyspace == Keyspace && IsSplitting(parent), "only a bucket of an open doubling splits");
+        if (parent.Keyspace != Keyspace || !IsSplitting(parent))
+        {
+            throw new ArgumentException($"Bucket {parent} is not a parent in an open doubling.", nameof(parent));
+        }
+
         var view = (PlacementMap)MemberwiseClone();
         view._split = _split.Add(parent.Number);
         return view;

@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Diagnostics;
 using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Splits;

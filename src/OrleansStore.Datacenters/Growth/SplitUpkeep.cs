@@ -54,8 +54,8 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         }
 
         // Hashing keeps buckets even, so the local ones are a fair sample. Most must be large, because no split divides one large partition key.
-        var own = map.Buckets.Where(bucket => map.IsHeldBy(bucket, local.Local)).Select(local.StatusOf).ToList();
-        if (own.Count(status => status?.Splits == plan.Done && status?.RecordBytes > plan.SplitBytes) <= own.Count / 2)
+        var own = map.Buckets.Where(bucket => map.IsHeldBy(bucket, local.Local)).ToList();
+        if (own.Count(bucket => local.RecordBytesOf(bucket, plan.Done) > plan.SplitBytes) <= own.Count / 2)
         {
             return;
         }

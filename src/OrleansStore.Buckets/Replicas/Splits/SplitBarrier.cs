@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
+using OrleansStore.Diagnostics;
 using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Replicas.Splits;

@@ -66,7 +66,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     }
 
     /// <summary>Makes this the only writer of the child. An empty replica of it may be loaded, to vote.</summary>
-    private async Task<OpenedBucket?> OpenChildAsync()
+    private async Task<OpenedReplica?> OpenChildAsync()
     {
         services.Holds.Hold(_child);
         while (services.Hosts.Find(_child) is { State: HostState.Active or HostState.Activating } host && !services.Holds.IsWaiting(_child))
