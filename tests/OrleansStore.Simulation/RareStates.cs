@@ -28,6 +28,7 @@ internal static class RareStates
 
         // The features of a whole datacenter.
         "crash during bootstrap", "damaged records copied again", "return to the older release", "upgrade finalized under faults",
+        "bucket split under faults", "second split under faults", "leader change in a doubling", "child without records",
         "silo Drain", "silo Resume", "silo absent", "voters exchanged within a datacenter",
         "table read", "table read failed", "tables in a joining datacenter",
         "files read back", "copy of a block damaged",

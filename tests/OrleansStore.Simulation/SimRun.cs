@@ -68,6 +68,7 @@ internal sealed class SimRun : IDisposable
             .. Many(3, number => new SimReader(cluster, number)),
             .. Many(faults.TopologyChanges ? 1 : 0, _ => new SimMoves(cluster)),
             .. Many(Math.Sign(faults.AddedSilos), _ => new SimSilos(cluster)),
+            .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
             .. For(SimFeatures.Policies, () => new SimPolicies(cluster)),
             .. For(SimFeatures.Tenants, () => new SimTenant(cluster)),
             .. For(SimFeatures.Abandonment, () => new SimAbandonment(cluster)),

@@ -138,7 +138,8 @@ internal sealed partial class SimChecks
             _requests.Observe(answered);
         }
 
-        if (result.Status == WriteStatus.Applied && VotersOf(bucket) is { } voters)
+        // A write to a key of a child may be in the log of its parent.
+        if (result.Status == WriteStatus.Applied && bucket.Number < _cluster.FoundingBuckets && VotersOf(bucket) is { } voters)
         {
             _durability.ObserveAcknowledged(bucket, SimMarks.Of(id), voters);
         }

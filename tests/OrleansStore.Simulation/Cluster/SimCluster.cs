@@ -16,6 +16,8 @@ internal sealed class SimCluster : IDisposable
 {
     public const int BucketCount = 8;
 
+    private const byte Doublings = 2;
+
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly SortedDictionary<string, int> _reached = new(StringComparer.Ordinal);
@@ -29,7 +31,7 @@ internal sealed class SimCluster : IDisposable
         // Files and access control keep buckets of the default keyspace awake, and that keyspace can have no policy.
         var isApart = faults.Uses(SimFeatures.Policies | SimFeatures.Abandonment | SimFeatures.Files | SimFeatures.Access);
         WorkKeyspace = isApart ? "work" : Keyspace.DefaultName;
-        Machines = new VirtualCluster(CreateSettings(isApart ? 2 : BucketCount), starts: false);
+        Machines = new VirtualCluster(CreateSettings(isApart ? 2 : FoundingBuckets), starts: false);
         Checks = new SimChecks(this);
         Nemesis = new SimNemesis(this);
         Datacenters = [.. Machines.Numbers.Select(number => new SimDatacenter(this, number))];
@@ -53,7 +55,9 @@ internal sealed class SimCluster : IDisposable
     /// <summary>The keyspace whose records the checkers follow. Every value in it has a mark (<see cref="SimMarks"/>).</summary>
     public string WorkKeyspace { get; }
 
-    /// <summary>The buckets of <see cref="WorkKeyspace"/>.</summary>
+    public int FoundingBuckets => Faults.Uses(SimFeatures.Splits) ? BucketCount >> Doublings : BucketCount;
+
+    /// <summary>The buckets of <see cref="WorkKeyspace"/> after all its splits. The checkers assign a key to its final bucket from the start.</summary>
     public ImmutableArray<BucketId> Buckets { get; private set; } = [];
 
     /// <summary>The latest topology that any datacenter has adopted.</summary>
@@ -66,7 +70,7 @@ internal sealed class SimCluster : IDisposable
     public bool IsAnyGroupJoint => Datacenters.Any(each => each.Silo is { } silo && Buckets.Any(bucket => silo.StatusOf(bucket) is { Config.IsJoint: true }));
 
     /// <summary>Whether every datacenter knows the latest topology, and every bucket is where that wants it.</summary>
-    public bool HasSettled => Datacenters.All(each =>
+    public bool HasSettled => !Placement.AllBuckets.Any(Placement.IsSplitting) && Datacenters.All(each =>
         each.Silo is { } silo && silo.Epoch == Placement.Topology.Epoch && (!Placement.HasChanged || silo.Moves is { IsComplete: true }));
 
     public SimDatacenter this[int number] => Datacenters[number - 1];
@@ -120,11 +124,16 @@ internal sealed class SimCluster : IDisposable
     {
         if (WorkKeyspace != Keyspace.DefaultName)
         {
-            Machines.PutKeyspace(new KeyspaceWish(WorkKeyspace) { Buckets = BucketCount });
+            Machines.PutKeyspace(new KeyspaceWish(WorkKeyspace) { Buckets = FoundingBuckets });
         }
 
         _work = PlacementOf(WorkKeyspace);
-        Buckets = [.. Placement.AllBuckets.Where(bucket => bucket.Keyspace == _work.Keyspace)];
+        if (Faults.Uses(SimFeatures.Splits))
+        {
+            _work = PlacementMap.Create(Placement.Topology.AmendWithPlan(_work.Keyspace, new(Doublings, Doublings, 0, 0))).In(_work.Keyspace)!;
+        }
+
+        Buckets = [.. _work.Buckets];
         World.Recur(WatchInterval, () =>
         {
             Nemesis.RestartFailed();

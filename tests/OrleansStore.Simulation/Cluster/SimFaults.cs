@@ -186,6 +186,7 @@ internal sealed class SimFaults
             | If(Seed % 8 is 2 or 5, SimFeatures.Policies)
             | If(TopologyChanges || Seed % 8 == 4, SimFeatures.Tenants)
             | If(Seed % 8 == 0, SimFeatures.Abandonment)
+            | If(Seed % 5 == 1, SimFeatures.Splits)
             | tables;
 
         static SimFeatures If(bool condition, SimFeatures feature) => condition ? feature : SimFeatures.None;

@@ -24,4 +24,7 @@ internal enum SimFeatures
 
     /// <summary>The memory budgets are so small that nearly everything is in tables.</summary>
     Tables = 256,
+
+    /// <summary>The work keyspace doubles twice, and other keyspaces once.</summary>
+    Splits = 512,
 }

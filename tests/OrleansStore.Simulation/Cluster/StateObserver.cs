@@ -60,6 +60,9 @@ internal sealed class StateObserver(SimCluster cluster)
             isLeader && silo.ClusterView.RefusesWritesWith is not null && (status.Config.IsJoint || !status.Config.Learners.IsEmpty));
         cluster.Reached(
             "asleep soon after a lock ended", status.Hibernation != HibernationPhase.Awake && _lockEnds.TryGetValue(bucket, out var end) && Now - end < Soon);
+        cluster.Reached(status.Splits == 1 ? "bucket split under faults" : "second split under faults", status.Splits > 0 && cluster.IsHostile);
+        cluster.Reached("leader change in a doubling", status.Role == RaftRole.Candidate && cluster.Placement.IsSplitting(bucket));
+        cluster.Reached("child without records", status.IsHollow && cluster.Placement.IsChild(bucket));
         ObservePlace(datacenter, bucket, status);
         ObserveVotes(bucket, status.Config);
     }

@@ -1,0 +1,119 @@
+using OrleansStore.Service.Status;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+[Trait("Category", "Simulation")]
+public sealed class SplitReplicaTests
+{
+    private static readonly TimeSpan While = TimeSpan.FromSeconds(5);
+
+    [Theory]
+    [InlineData(1, false, false)]
+    [InlineData(3, true, false)]
+    [InlineData(3, false, true)]
+    public void Keyspace_DoublesTwice_AndKeepsItsRecordsOverARestart(int datacenters, bool usesTables, bool hasWitness)
+    {
+        using var store = new SplittingStore(datacenters, usesTables, hasWitness ? new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" } : null);
+        Assert.Equal(8, store.Order(8).WantedBuckets);
+        store.AwaitCount(8);
+        store.AssertAll("old");
+        store.WriteAll("new");
+        store.Cluster.Numbers.ToList().ForEach(number => store.Cluster.Kill(number));
+        store.Cluster.Numbers.ToList().ForEach(number => store.Cluster.Start(number));
+        store.Cluster.AwaitReady();
+        store.AssertAll("new");
+    }
+
+    [Fact]
+    public void Child_IsSavedBeforeTheParentAppliesTheSplit()
+    {
+        using var store = new SplittingStore(datacenters: 1);
+        store.HoldSnapshots(store.Child, 1);
+        store.Order(4);
+        store.Cluster.World.RunFor(While);
+        Assert.True(store.StatusOf(1, store.Parent) is { Splits: 0 } status && status.Commit > status.Applied);
+
+        Crash(store, 1);
+        store.AwaitCount(4);
+        store.AssertAll("old");
+    }
+
+    [Fact]
+    public void Child_IsNeverOverwritten_WhenTheParentReplaysTheSplit()
+    {
+        using var store = new SplittingStore(datacenters: 1, usesTables: false);
+        store.HoldSnapshots(store.Parent, 1);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        store.WriteAll("new");
+
+        Crash(store, 1);
+        store.AssertAll("new");
+        Crash(store, 1);
+        store.AssertAll("new");
+    }
+
+    [Fact]
+    public void Voter_ThatMissedTheSplit_HasTheChildBeforeASnapshotOfTheParent()
+    {
+        using var store = new SplittingStore();
+        store.HoldSnapshots(store.Child, 3);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        store.Cluster.Kill(3);
+        store.WriteAll(new string('x', 500));
+        store.WriteAll("new");
+
+        var held = store.HoldSnapshots(store.Child, 3);
+        store.Cluster.Start(3);
+        store.Cluster.World.RunFor(While);
+        Assert.Equal(0, store.StatusOf(3, store.Parent)!.Value.Splits);
+        held.SetResult();
+        store.AwaitCount(4);
+        store.Cluster.Kill(1);
+        store.AssertAll("new");
+    }
+
+    [Fact]
+    public void Voter_WithAnEmptyChild_ElectsTheOneThatHasIt()
+    {
+        using var store = new SplittingStore();
+        store.HoldSnapshots(store.Child, 3);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        store.Cluster.Kill(3);
+        store.WriteAll(new string('x', 500));
+        store.WriteAll("new");
+        store.Cluster.Kill(1);
+
+        store.Cluster.DiskOf(3).Latency = null;
+        store.Cluster.Start(3);
+        store.AssertAll("new");
+    }
+
+    [Fact]
+    public void Parent_MovesOnlyAfterAMajorityHasTheChild()
+    {
+        using var store = new SplittingStore(datacenters: 4, policy: new() { Synchronous = ["dc1", "dc2", "dc3"] });
+        var held = store.HoldSnapshots(store.Child, 2, 3);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        Put(store.Cluster, 1, new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2", "dc4"] } });
+        store.Cluster.World.RunFor(While);
+        Assert.Equal([1, 2, 3], store.StatusOf(1, store.Parent)!.Value.Config.Members.Select(static member => (int)member.Datacenter).Order());
+
+        held.SetResult();
+        store.AwaitCount(4);
+        store.Cluster.Kill(1);
+        store.AssertAll("old");
+    }
+
+    private static void Crash(SplittingStore store, int number)
+    {
+        store.Cluster.Kill(number);
+        store.Cluster.DiskOf(number).Latency = null;
+        store.Cluster.Start(number);
+        store.Cluster.AwaitReady();
+    }
+}
