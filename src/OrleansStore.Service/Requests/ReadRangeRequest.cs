@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Service.Paging;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -107,7 +108,7 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
             }
 
             records.AddRange(page.Records);
-            bytes += page.Records.Sum(record => ScanSelection.SizeOf(record, IncludeValues));
+            bytes += page.Records.Sum(record => PageMerge.SizeOf(record, IncludeValues));
             var left = Math.Min(MaxBytes, MaxMemoryBytes - ((long)records.Count * RecordOverheadBytes)) - bytes;
             if (page.Next is not { } next || records.Count == Limit || left <= 0)
             {

@@ -1,3 +1,6 @@
+using OrleansStore.Placement;
+using OrleansStore.Service.Paging;
+using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Reads;
 using OrleansStore.Service.Routing.Routes;
 
@@ -23,7 +26,7 @@ internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRou
             environment.ScanParallelism,
             clock,
             bucket => !environment.ReachesAnyReplica(map, bucket),
-            (bucket, page) => reader.ReadPageAsync(map, bucket, page, context, clock));
+            (bucket, page) => ReadAcrossSplitsAsync(map, bucket, page, context, clock));
         return await run.RunAsync();
     }
 
@@ -52,6 +55,27 @@ internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRou
                 ErrorCode.CrossBucket,
                 "A revision belongs to one bucket, but these keys are spread over all buckets. " +
                 "Read at a time instead, or name a partition key in braces, such as {cart-7}/.");
+        }
+    }
+
+    /// <summary>Reads the keys that a map assigns to a bucket, from all buckets that have them now.</summary>
+    /// <remarks>A scan that started again after each split might not finish before the doubling does.</remarks>
+    private async ValueTask<ScanPage> ReadAcrossSplitsAsync(PlacementMap map, BucketId bucket, ScanRequest request, RequestContext context, RequestClock clock)
+    {
+        try
+        {
+            return await reader.ReadPageAsync(map, bucket, request, context, clock);
+        }
+        catch (BucketSplitException) when (routes.Map.RangeOf(bucket).Splits > map.RangeOf(bucket).Splits)
+        {
+            var (later, earlierCount) = (routes.Map, 1u << map.RangeOf(bucket).Bits);
+            List<ScanPage> pages = [];
+            foreach (var part in ScanRun.BucketsOf(later, request).Where(each => each.Number % earlierCount == bucket.Number))
+            {
+                pages.Add(await ReadAcrossSplitsAsync(later, part, request, context, clock));
+            }
+
+            return PageMerge.Join(request, pages);
         }
     }
 }

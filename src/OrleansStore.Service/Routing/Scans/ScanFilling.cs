@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Service.Paging;
 
 namespace OrleansStore.Service.Routing.Scans;
 
@@ -74,7 +75,7 @@ internal sealed class ScanFilling
         foreach (var record in page.Records)
         {
             _records.Add(record);
-            _bytes += ScanSelection.SizeOf(record, includeValue: true);
+            _bytes += PageMerge.SizeOf(record, includeValue: true);
         }
 
         if (page.Next is { } next)
@@ -91,7 +92,7 @@ internal sealed class ScanFilling
         long bytes = 0;
         foreach (var record in _records)
         {
-            bytes += ScanSelection.SizeOf(record, includeValue: true);
+            bytes += PageMerge.SizeOf(record, includeValue: true);
             if (!IsInPage(record.Key.Bytes.Span))
             {
                 break;
@@ -151,7 +152,7 @@ internal sealed class ScanFilling
         {
             _last = record.Key.Bytes;
             Count++;
-            Bytes += ScanSelection.SizeOf(record, includeValue: true);
+            Bytes += PageMerge.SizeOf(record, includeValue: true);
         }
     }
 }

@@ -114,16 +114,19 @@ internal sealed class ScanRun(
             return [map.BucketOf(request.Namespace, request.Start.Span)];
         }
 
-        var (first, last) = request.Namespace == NamespaceId.Contents
-            ? ContentRanges.BucketsOf(KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End), map.BucketCount)
-            : (0, (uint)map.BucketCount.Value - 1);
-        var all = ImmutableArray.CreateBuilder<BucketId>((int)(last - first + 1));
-        for (var number = first; number <= last; number++)
-        {
-            all.Add(new BucketId(number) { Keyspace = map.Keyspace });
-        }
+        return request.Namespace == NamespaceId.Contents
+            ? ContentBucketsOf(map, KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End))
+            : [.. map.Buckets];
+    }
 
-        return all.MoveToImmutable();
+    private static ImmutableArray<BucketId> ContentBucketsOf(PlacementMap map, KeyRange range)
+    {
+        // During a doubling, each half of a bucket's hashes may have a bucket of its own.
+        var count = map.Topology.SplitPlanOf(map.Keyspace).IsOpen ? new BucketCount(2 * map.BucketCount.Value) : map.BucketCount;
+        var (first, last) = ContentRanges.BucketsOf(range, count);
+        var keys = Enumerable.Range((int)first, (int)(last - first + 1))
+            .Select(position => ContentKeys.Of(ContentKind.Block, FileHash.FirstBitsOf((uint)position, count)));
+        return [.. keys.Select(key => map.BucketOf(key.Namespace, key.Bytes.Span)).Distinct().Order()];
     }
 
     private ScanReply Failed() => new(_failure!.Status, [], null) { RetryAfter = _failure.RetryAfter, Oldest = _failure.Oldest };
