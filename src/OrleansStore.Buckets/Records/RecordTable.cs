@@ -52,6 +52,9 @@ internal sealed class RecordTable
     /// <summary>A reader of the current records, valid until the next change.</summary>
     public RecordReader Reader => new(_records.Current);
 
+    /// <summary>Returns a reader that later changes do not affect.</summary>
+    public RecordReader FreezeReader() => new(_records.View());
+
     public RecordsView View() => new(_records.View(), _expiring.View(), _owned.View());
 
     /// <inheritdoc cref="LayeredTree{TKey}.Fork"/>

@@ -228,6 +228,8 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>The time of the latest input.</summary>
     internal MonotonicTime LastInputAt => _parts.Clock.Now;
 
+    internal LogIndex LastIndex => _core.LastEntry.Index;
+
     internal ReplicaTables Tables => _parts.Tables;
 
     internal Splits.SplitBarrier SplitBarrier => _parts.SplitBarrier;

@@ -278,6 +278,9 @@ public sealed class BucketState
     /// <summary>Returns a copy that any thread may use for reads, pages and queries.</summary>
     internal BucketState Freeze() => new(_state.ForkRecords(withHistory: true));
 
+    /// <summary>Returns the present records for any thread, without an allocation. The caller must pin the tables.</summary>
+    internal RecordReader FreezeRecords() => _state.Records.FreezeReader();
+
     /// <summary>Takes the changes for a new table. The state goes on, and frees their memory in <see cref="StateTables.Complete"/>.</summary>
     internal StateFlush BeginFlush() => new(Tables, TakeView(), Revision);
 

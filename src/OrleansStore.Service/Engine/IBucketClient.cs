@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Paging;
 
 namespace OrleansStore.Service.Engine;
 
@@ -35,6 +36,9 @@ public interface IBucketClient
 
     /// <summary>The source of change events for watches; null if the engine has none.</summary>
     IChangeSource? Changes => null;
+
+    /// <summary>Reads pages from whole silos; null if each bucket must be read by itself.</summary>
+    internal ISiloScans? Scans => null;
 
     /// <summary>Registers the carrier that delivers outbox messages from the buckets of this process to other buckets.</summary>
     void UseCarrier(IErrandCarrier carrier)

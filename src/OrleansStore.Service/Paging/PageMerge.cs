@@ -2,7 +2,8 @@ namespace OrleansStore.Service.Paging;
 
 /// <summary>Keeps the first records in key order that fit into a page, of those that several sources offer. Not thread-safe.</summary>
 /// <param name="request">The page that is wanted.</param>
-internal sealed class PageMerge(ScanRequest request)
+/// <param name="firstBound">The first value of <see cref="Bound"/>.</param>
+internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? firstBound = null)
 {
     private static readonly Comparer<StoreKey> Descending = Comparer<StoreKey>.Create(static (left, right) => right.CompareTo(left));
 
@@ -15,7 +16,7 @@ internal sealed class PageMerge(ScanRequest request)
 
     /// <summary>The smallest key that is known not to be in the page; null while all known records fit.</summary>
     // Invariant: it only decreases, and every selected key is below it.
-    public ReadOnlyMemory<byte>? Bound { get; private set; }
+    public ReadOnlyMemory<byte>? Bound { get; private set; } = firstBound;
 
     /// <summary>The size that a record counts towards the byte limit of a page.</summary>
     public static long SizeOf(StoreRecord record, bool includeValue) =>

@@ -7,6 +7,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Paging;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
@@ -122,6 +123,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     IChangeSource IBucketClient.Changes => _parts.Watches;
 
+    ISiloScans? IBucketClient.Scans => _parts.Scans;
+
     DatacenterId IBucketClient.Home => Topology.Home;
 
     internal SiloCalls SiloCalls => _parts.SiloCalls;
@@ -194,6 +197,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
         _parts.Quorums.Tick();
         _parts.Tables.Tick();
+        _parts.Scans?.Start();
         _ticker.Start(_parts.Clock.Time, Options.Raft.TickInterval);
     }
 

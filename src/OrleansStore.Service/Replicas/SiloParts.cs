@@ -14,6 +14,7 @@ using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Moves;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Scans;
 using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Splits;
 using OrleansStore.Service.Replicas.Tables;
@@ -76,6 +77,10 @@ internal sealed class SiloParts
         CutAnnouncer = new CutAnnouncer(Cuts, PeerPositions, localPositions, Messenger, Peers, Topology, gate, Clock);
         Loads = new LoadExchange(Topology, Cluster, Messenger, gate, mayClaimDefault: !environment.KeepsRingLeaders);
         Dispatcher = CreateDispatcher(logger);
+
+        // With shared storage, any silo of the datacenter may have appended to a log, so none knows its end.
+        Scans = gate.IsShared ? null
+            : new SiloScanner(Hosts, SiloCalls, new LogEndExchange(Hosts, SiloCalls, Topology, Storage, PositionResponder), Topology, TableThreads);
 
         // Upkeep and health.
         Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);
@@ -202,6 +207,8 @@ internal sealed class SiloParts
     public StopAdvisor StopAdvisor { get; }
 
     public WatchHub Watches { get; }
+
+    public SiloScanner? Scans { get; }
 
     private HostServices CreateHostServices(SiloEnvironment environment, SiloOptions options, FailureReporter failures) => new()
     {

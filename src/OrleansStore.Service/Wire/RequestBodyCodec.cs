@@ -233,7 +233,7 @@ internal static class RequestBodyCodec
         return new ReadRequest(RecordCodec.ReadKey(ref reader), consistency, deadline) { After = after };
     }
 
-    private static void WriteScan(ref WireWriter writer, ScanRequest scan, LogIndex after)
+    internal static void WriteScan(ref WireWriter writer, ScanRequest scan, LogIndex after)
     {
         WriteConsistency(ref writer, scan.Consistency, after);
         var moment = scan.Moment.IsNow ? 0 : scan.Moment.Time is null ? AtRevision : scan.Moment.ShowsDeleted ? DeletedSince : AtTime;
@@ -260,7 +260,7 @@ internal static class RequestBodyCodec
         }
     }
 
-    private static PageRequest ReadPage(ref WireReader reader, MonotonicTime deadline)
+    internal static PageRequest ReadPage(ref WireReader reader, MonotonicTime deadline)
     {
         var (consistency, after) = ReadConsistencyOf(ref reader);
         var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift) | WithDelimiter | WithTotals);

@@ -11,5 +11,7 @@ internal enum SiloTopic : byte
     Load = 3,
     StopAdvice = 4,
     ProposeTopology = 5,
+    Scan = 14,
+    LogEnds = 15,
     PrepareSplit = 16,
 }

@@ -59,6 +59,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _cuts = new CutParticipant(bucket, services.Cuts);
         _sleep = new SleepTimer(bucket, services.DueTimes, _clock);
         _lifecycle = new ReplicaLifecycle(bucket, Mailbox, services, _log, _replies, _history, _membership, Snapshots, _cuts, _sleep);
+        Viewer = new ReplicaViewer(Mailbox, _lifecycle, _log, _parking, _sleep);
     }
 
     private enum TurnCause
@@ -78,6 +79,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     public TickCounter Ticks { get; }
 
     public BucketSnapshots Snapshots { get; }
+
+    public ReplicaViewer Viewer { get; }
 
     public BudgetShare Share => _lifecycle.Share;
 
@@ -173,11 +176,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             _lifecycle.OnTurnFailed(reason);
         }
 
-        Mailbox.ReleaseTurn();
-        if (State == HostState.Activating ? _lifecycle.HasFinishedLoading : !Mailbox.IsEmpty)
-        {
-            Mailbox.Schedule();
-        }
+        _lifecycle.ReleaseTurn();
     }
 
     private void RunReplica(TurnCause cause, HeartbeatBatch? heartbeats, in RaftMessage heartbeat)
@@ -465,6 +464,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _replies.Traced?.BeforeFlush(_clock.Now);
         replica.Flush();
         _replies.AfterFlush(replica);
+        Viewer.BeforeEffects(replica);
         if (replica.State.FeatureLevel > _services.SupportedLevel)
         {
             throw new UnknownCommandException(

@@ -108,6 +108,16 @@ internal sealed class ReplicaLifecycle(
         }
     }
 
+    /// <summary>Ends a turn, and schedules the next one if it has work.</summary>
+    public void ReleaseTurn()
+    {
+        mailbox.ReleaseTurn();
+        if (State == HostState.Activating ? HasFinishedLoading : !mailbox.IsEmpty)
+        {
+            mailbox.Schedule();
+        }
+    }
+
     /// <summary>Unloads an active bucket that has no pending requests.</summary>
     public void Unload()
     {

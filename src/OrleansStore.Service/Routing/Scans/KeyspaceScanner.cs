@@ -26,7 +26,12 @@ internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRou
             environment.ScanParallelism,
             clock,
             bucket => !environment.ReachesAnyReplica(map, bucket),
-            (bucket, page) => ReadAcrossSplitsAsync(map, bucket, page, context, clock));
+            (bucket, page) => ReadAcrossSplitsAsync(map, bucket, page, context, clock))
+        {
+            Silos = request is { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true } && environment.Client.Scans is { } scans
+                ? new SiloFanOut(environment.Client, scans, map, clock)
+                : null,
+        };
         return await run.RunAsync();
     }
 
@@ -62,20 +67,9 @@ internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRou
     /// <remarks>A scan that started again after each split might not finish before the doubling does.</remarks>
     private async ValueTask<ScanPage> ReadAcrossSplitsAsync(PlacementMap map, BucketId bucket, ScanRequest request, RequestContext context, RequestClock clock)
     {
-        try
-        {
-            return await reader.ReadPageAsync(map, bucket, request, context, clock);
-        }
-        catch (BucketSplitException) when (routes.Map.RangeOf(bucket).Splits > map.RangeOf(bucket).Splits)
-        {
-            var (later, earlierCount) = (routes.Map, 1u << map.RangeOf(bucket).Bits);
-            List<ScanPage> pages = [];
-            foreach (var part in ScanRun.BucketsOf(later, request).Where(each => each.Number % earlierCount == bucket.Number))
-            {
-                pages.Add(await ReadAcrossSplitsAsync(later, part, request, context, clock));
-            }
-
-            return PageMerge.Join(request, pages);
-        }
+        // The keys of one partition stay in one half, and their page must keep the revision of that half.
+        var pages = await routes.CoverAsync(map, bucket, async (later, heir) =>
+            later == map || ScanRun.BucketsOf(later, request).Contains(heir) ? await reader.ReadPageAsync(later, heir, request, context, clock) : null);
+        return PageMerge.Join(request, [.. pages.OfType<ScanPage>()]);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
+using OrleansStore.Service.Paging;
 using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing.Scans;
@@ -24,6 +25,9 @@ internal sealed class ScanRun(
 
     private delegate bool TakeWork(out BucketId bucket, out ScanRequest page);
 
+    /// <summary>Reads as many buckets as it can first; null if each is read by itself.</summary>
+    public SiloFanOut? Silos { get; init; }
+
     /// <summary>Reads the page.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<ScanReply> RunAsync()
@@ -35,13 +39,33 @@ internal sealed class ScanRun(
 
         var all = BucketsOf(map, request);
         var buckets = request.Consistency == ReadConsistency.Uncommitted ? all.RemoveAll(bucket => isLost(bucket)) : all;
-        var reply = buckets.IsEmpty ? new ScanReply(ReadStatus.Unavailable, [], null) : await RunAsync(buckets);
+        var reply = buckets.IsEmpty ? new ScanReply(ReadStatus.Unavailable, [], null)
+            : Silos is { } silos && buckets.Length > 1 ? await CompleteAsync(await silos.ReadAsync(request, buckets))
+            : await RunAsync(buckets);
         return reply with { LostBuckets = all.Length - buckets.Length, Gap = _deleted?.Gap };
     }
 
     private ValueTask<ScanPage> ReadAsync(BucketId bucket, ScanRequest page) => _deleted?.ReadAsync(bucket, page) ?? readAsync(bucket, page);
 
-    private async ValueTask<ScanReply> RunAsync(ImmutableArray<BucketId> buckets)
+    /// <summary>Adds the buckets that the silos could not read.</summary>
+    private async ValueTask<ScanReply> CompleteAsync(SiloPage read)
+    {
+        var page = read.Page;
+        if (!read.Unread.IsEmpty)
+        {
+            var rest = await RunAsync(read.Unread, page.Next);
+            if (rest.Status != ReadStatus.Found)
+            {
+                return rest;
+            }
+
+            page = PageMerge.Join(request, [page, page with { Records = rest.Records, Next = rest.Next, Totals = rest.Totals }]);
+        }
+
+        return new ScanReply(page.Status, page.Records, page.Next) { Totals = page.Totals };
+    }
+
+    private async ValueTask<ScanReply> RunAsync(ImmutableArray<BucketId> buckets, ReadOnlyMemory<byte>? bound = null)
     {
         if (buckets.Length == 1)
         {
@@ -61,7 +85,7 @@ internal sealed class ScanRun(
             return await CountAsync(new Queue<BucketId>(buckets));
         }
 
-        var selection = new ScanSelection(request, buckets);
+        var selection = new ScanSelection(request, buckets, bound);
         if (!await TryReadAsync(selection.TryTakeWork, selection.Add))
         {
             return Failed();

@@ -20,11 +20,12 @@ internal sealed class ScanSelection
     /// <summary>Begins a selection.</summary>
     /// <param name="request">The page that is wanted.</param>
     /// <param name="buckets">The buckets to scan.</param>
-    public ScanSelection(ScanRequest request, ImmutableArray<BucketId> buckets)
+    /// <param name="bound">A key that is already known not to be in the page, or null.</param>
+    public ScanSelection(ScanRequest request, ImmutableArray<BucketId> buckets, ReadOnlyMemory<byte>? bound)
     {
         _request = request;
         _buckets = buckets;
-        _merge = new PageMerge(request);
+        _merge = new PageMerge(request, bound);
 
         // Twice a bucket's even share, so that most buckets are read once.
         const int least = 16;

@@ -1,0 +1,14 @@
+using System.Collections.Immutable;
+
+namespace OrleansStore.Service.Paging;
+
+/// <summary>A request to one silo for a linearizable page of the present, over many of its replicas.</summary>
+/// <param name="Page">The page that is wanted.</param>
+/// <param name="Buckets">Buckets of one keyspace in ascending order, each with the number of splits that the router has planned with. Not empty.</param>
+/// <param name="Timeout">How long the silo may wait for its peers.</param>
+internal sealed record SiloScan(ScanRequest Page, ImmutableArray<(BucketId Bucket, byte Splits)> Buckets, TimeSpan Timeout);
+
+/// <summary>The answer to a <see cref="SiloScan"/>.</summary>
+/// <param name="Page">The page over the buckets that were read.</param>
+/// <param name="Unread">The other buckets, which must be read through their leaders.</param>
+internal sealed record SiloPage(ScanPage Page, ImmutableArray<BucketId> Unread);

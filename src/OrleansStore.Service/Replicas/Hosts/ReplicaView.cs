@@ -1,0 +1,13 @@
+using OrleansStore.Buckets.Records;
+using OrleansStore.Consensus.Membership;
+using OrleansStore.Tables;
+
+namespace OrleansStore.Service.Replicas.Hosts;
+
+/// <summary>The records of a replica that has applied its whole log. Any thread may read them.</summary>
+/// <param name="Records">The records.</param>
+/// <param name="Tables">Their tables, with a pin that the holder must release; null if there are none.</param>
+/// <param name="Index">The last entry of the log.</param>
+/// <param name="Config">The members at that entry.</param>
+/// <param name="HasLease">Whether the replica led with a lease, which proves that it had missed nothing.</param>
+internal readonly record struct ReplicaView(RecordReader Records, ITableSet? Tables, LogIndex Index, GroupConfig Config, bool HasLease);

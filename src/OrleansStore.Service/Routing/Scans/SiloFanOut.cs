@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using OrleansStore.Placement;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Paging;
+using OrleansStore.Service.Routing.Calls;
+
+namespace OrleansStore.Service.Routing.Scans;
+
+/// <summary>Reads a page with one request to each silo that has buckets of it, in this datacenter if possible.</summary>
+internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, PlacementMap map, RequestClock clock)
+{
+    // A silo that hangs must leave time to read its buckets through their leaders.
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
+
+    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    public async Task<SiloPage> ReadAsync(ScanRequest request, ImmutableArray<BucketId> buckets)
+    {
+        var timeout = TimeSpan.FromTicks(Math.Clamp((clock.LastAttempt - client.Now).Ticks / 4, 0, MaxTimeout.Ticks));
+        var reads = buckets.GroupBy(SourceOf).Select(async share =>
+            await scans.ScanAsync(share.Key, new SiloScan(request, [.. share.Select(bucket => (bucket, map.RangeOf(bucket).Splits))], timeout))
+            ?? new SiloPage(PageMerge.Join(request, []), [.. share]));
+        try
+        {
+            var answers = await Task.WhenAll(reads).WaitAsync(clock.Token);
+            var page = PageMerge.Join(request, Array.ConvertAll(answers, static answer => answer.Page));
+            return new SiloPage(page, [.. answers.SelectMany(static answer => answer.Unread)]);
+        }
+        catch (OperationCanceledException) when (clock.HasEnded)
+        {
+            clock.ThrowIfCallerCancelled();
+            return new SiloPage(new ScanPage(ReadStatus.Unavailable, [], null, Revision.None, LogIndex.None), []);
+        }
+    }
+
+    private SiloId SourceOf(BucketId bucket)
+    {
+        var (near, witness) = (map.SiloOf(bucket, client.Home), map.WitnessOf(bucket));
+        if (near != witness && map.IsHeldBy(bucket, near) && client.IsReachable(near))
+        {
+            return near;
+        }
+
+        foreach (var voter in map.SilosOf(bucket))
+        {
+            if (voter != witness && client.IsReachable(voter))
+            {
+                return voter;
+            }
+        }
+
+        return map.PrimaryOf(bucket);
+    }
+}
