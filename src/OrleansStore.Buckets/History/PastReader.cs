@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Records;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.History;
 
@@ -8,7 +9,8 @@ namespace OrleansStore.Buckets.History;
 /// <param name="revision">The revision of the state.</param>
 /// <param name="appliedTime">The time of the state.</param>
 /// <param name="mark">The compaction mark of the state. It limits reads at a revision, but not reads at a time.</param>
-internal readonly struct PastReader(RecordReader records, HistoryView history, Revision revision, WallTime appliedTime, Revision mark)
+/// <param name="hashes">The hashes of the bucket.</param>
+internal readonly struct PastReader(RecordReader records, HistoryView history, Revision revision, WallTime appliedTime, Revision mark, HashRange hashes)
 {
     /// <summary>The special moment that selects all deletions in the history, however far back it reaches.</summary>
     public static ReadMoment AllKnownDeletions => ReadMoment.DeletedSince(WallTime.Zero);
@@ -31,7 +33,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         }
 
         var start = request.Moment == AllKnownDeletions ? FindOldest(range).Revision : FindRevision(request.Moment);
-        if (start is not { } moment || RecordsAsOf.After(records, history, moment, range) is not { } past)
+        if (start is not { } moment || RecordsAsOf.After(records, history, moment, range, hashes) is not { } past)
         {
             var oldest = FindOldest(range);
             oldest.Revision = request.Moment.Time is null && mark > oldest.Revision ? mark : oldest.Revision;

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.History;
 
@@ -42,10 +43,13 @@ internal sealed class RecordsAsOf
 
     /// <summary>Returns the records of a range as of a revision, which must not exceed the current one.</summary>
     /// <returns>Null if the history no longer covers that revision.</returns>
-    public static RecordsAsOf? After(RecordReader records, HistoryView history, Revision revision, KeyRange range)
+    public static RecordsAsOf? After(RecordReader records, HistoryView history, Revision revision, KeyRange range, HashRange hashes)
     {
-        var past = revision < history.Compacted ? null : Collect(records, history, revision.Next, change => range.Contains(change.StoreKey));
+        var past = revision < history.Compacted ? null : Collect(records, history, revision.Next, IsWanted);
         return past?._changed.Values.Any(static change => change.First.LacksPrevious || change.Last.LacksPrevious) == true ? null : past;
+
+        // Both halves of a split inherit the whole history.
+        bool IsWanted(ChangeEvent change) => range.Contains(change.StoreKey) && hashes.Contains(change.Record.Namespace, change.Record.Key.Span);
     }
 
     /// <summary>Returns the records as of a revision while a command may be in progress. <see cref="Find"/> and <see cref="Of"/> can be used on them.</summary>

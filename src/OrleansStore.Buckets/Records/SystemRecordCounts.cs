@@ -38,6 +38,9 @@ internal struct SystemRecordCounts
     /// <summary>The hashes of the bucket since its last split. Before the first, it is the default range, which contains every key.</summary>
     public HashRange Range { get; private set; }
 
+    /// <summary>The splits of the bucket; null before the first.</summary>
+    public Lineage? Lineage { get; private set; }
+
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>
@@ -72,6 +75,7 @@ internal struct SystemRecordCounts
         else if (SplitRecord.Read(record) is { } range)
         {
             Range = change > 0 ? range : default;
+            Lineage = change > 0 ? SplitRecord.ReadLineage(record) : null;
         }
         else if (CompactionMarkRecord.Read(record) is { } mark)
         {

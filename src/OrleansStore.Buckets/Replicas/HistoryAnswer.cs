@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Replicas;
 
@@ -18,4 +19,7 @@ public sealed record HistoryAnswer(HistoryAnswerStatus Status, ImmutableArray<Re
 
     /// <summary>The <see cref="HistoryRequest.Offset"/> of the next piece if the only revision of this answer is incomplete; otherwise 0.</summary>
     internal int NextOffset { get; init; }
+
+    /// <summary>The splits that the replica has applied, also after <see cref="Through"/>. An answer without a new revision may leave them out.</summary>
+    internal Lineage Lineage { get; init; } = Lineage.None;
 }

@@ -66,7 +66,7 @@ internal sealed class StateSplit
 
     private static void End(StateParts half, HashRange range)
     {
-        half.Writer.Put(SplitRecord.Put(range));
+        half.Writer.Put(SplitRecord.Put(range, [.. half.Records.Own.Lineage?.Revisions ?? [], half.Journal.RevisionOfNextChange]));
         half.Journal.EndCommand();
     }
 

@@ -113,6 +113,8 @@ public sealed class BucketState
     /// <inheritdoc cref="SystemRecordCounts.Range"/>
     internal HashRange Range => _state.Records.Own.Range;
 
+    internal Lineage Lineage => _state.Records.Own.Lineage ?? Lineage.None;
+
     internal bool HasTables => Tables.Current is not null;
 
     /// <summary>The size of the records that stay in memory, and that every snapshot writes again.</summary>
@@ -216,7 +218,7 @@ public sealed class BucketState
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        return new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark).Read(request, page);
+        return new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark, Range).Read(request, page);
     }
 
     /// <summary>Looks up a request before it is proposed. Does not change the state.</summary>
@@ -280,6 +282,16 @@ public sealed class BucketState
 
     /// <summary>Returns the present records for any thread, without an allocation. The caller must pin the tables.</summary>
     internal RecordReader FreezeRecords() => _state.Records.FreezeReader();
+
+    /// <summary>Passes the evicted changes to the half that replaces this state, with those that the split has pushed out of the history.</summary>
+    internal void PassEvictedTo(BucketState half)
+    {
+        if (Evicted is not null)
+        {
+            _state.Journal.History.TrimBelow(half.CompactedRevision.Next);
+            half.Evicted = half.CompactedRevision == CompactedRevision ? Evicted : null;
+        }
+    }
 
     /// <summary>Takes the changes for a new table. The state goes on, and frees their memory in <see cref="StateTables.Complete"/>.</summary>
     internal StateFlush BeginFlush() => new(Tables, TakeView(), Revision);

@@ -7,7 +7,7 @@ public interface IChangeSource
 {
     /// <summary>Watches keys, with the guarantees of <see cref="IStoreService.WatchAsync"/>.</summary>
     /// <param name="request">The keys to watch, and the options.</param>
-    /// <param name="buckets">The buckets that the keys are in, in order and without a gap.</param>
+    /// <param name="buckets">The buckets that the keys are in, in order. The watch finds the children of later splits by itself.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ImmutableArray<BucketId> buckets, CancellationToken cancellationToken);
 }

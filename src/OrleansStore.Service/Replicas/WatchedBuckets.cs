@@ -47,6 +47,12 @@ internal sealed class WatchedBuckets(
         var allowsPieces = request.Offset is null && topology.Members.FeatureFloor >= FeatureLevels.Trimming && !IsNear(bucket);
         var result = await CallSourceAsync(bucket, allowsPieces ? request with { Offset = 0 } : request, cancellationToken);
         var answer = result.Reply.History ?? HistoryAnswer.Unavailable;
+        if (answer.Through == Revision.None && topology.Placement.IsChild(bucket))
+        {
+            // The replica has not received its inheritance yet.
+            return HistoryAnswer.Unavailable;
+        }
+
         return request.Offset is null ? await Large.CompleteAsync(bucket, request, answer, cancellationToken) : answer;
     }
 
@@ -74,6 +80,12 @@ internal sealed class WatchedBuckets(
     private DatacenterId? SourceOf(BucketId bucket)
     {
         var (placement, local, voters) = (topology.Placement, topology.Local, topology.VotersWhileMoving(bucket));
+        if (!placement.Contains(bucket))
+        {
+            // A bucket can split before this silo has the epoch that allows it.
+            return null;
+        }
+
         var holders = voters is not null ? voters : placement.SilosOf(bucket);
         var witness = holders.Length > 1 ? placement.WitnessOf(bucket) : DatacenterId.None;
         if (local != witness && (holders.Contains(local) || (voters is null && placement.LearnersOf(bucket).Contains(local))))

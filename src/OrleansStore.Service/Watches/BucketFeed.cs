@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Watches;
@@ -51,6 +52,9 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
+    /// <summary>The splits up to <see cref="Through"/>, and possibly later ones.</summary>
+    public Lineage Lineage { get; private set; } = Lineage.None;
+
     /// <summary>The applied index of the replica in its latest response.</summary>
     public LogIndex Applied { get; private set; }
 
@@ -59,6 +63,9 @@ internal sealed class BucketFeed(BucketId bucket)
 
     /// <summary>The feed has read every write that was acknowledged before this time. Null before the first proof.</summary>
     public MonotonicTime? ProvenAt { get; private set; }
+
+    /// <summary>When the feed was created.</summary>
+    public MonotonicTime CreatedAt { get; init; }
 
     /// <summary>The number of watches that hold the feed, attached or not.</summary>
     public int Count { get; private set; }
@@ -123,13 +130,29 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
+    /// <summary>Returns the split that follows a number of earlier ones, which must include the one that created the bucket; null if none is known.</summary>
+    public FeedSplit? FindSplit(int passed) => Lineage is var lineage && passed < lineage.Count && lineage.AncestorOf(bucket, passed).Child is var child
+        ? new FeedSplit(lineage.Revisions[passed], bucket with { Number = child.Number }, child)
+        : null;
+
+    /// <summary>Notes the splits of an answer, before any of its revisions is delivered.</summary>
+    public void Learn(Lineage lineage)
+    {
+        lock (_gate)
+        {
+            Lineage = lineage.Count > Lineage.Count ? lineage : Lineage;
+        }
+    }
+
     /// <summary>Adds a history response to the feed. Revisions that it already has, for example from another replica, are skipped.</summary>
     /// <param name="answer">The answer to a request that started no later than the revision after <see cref="Through"/>.</param>
     /// <param name="skippedTime">If the answer leaves out revisions, a time that is not before any of theirs.</param>
     public void Take(HistoryAnswer answer, WallTime skippedTime)
     {
+        Learn(answer.Lineage);
         lock (_gate)
         {
+            var before = Through;
             _latestTime = skippedTime > _latestTime ? skippedTime : _latestTime;
             foreach (var revision in answer.Changes)
             {
@@ -142,6 +165,7 @@ internal sealed class BucketFeed(BucketId bucket)
             }
 
             Skip(answer.Through);
+            AnnounceSplits(before);
             foreach (var (watch, revision) in _awaiting)
             {
                 if (revision <= Through)
@@ -271,6 +295,19 @@ internal sealed class BucketFeed(BucketId bucket)
             cursor.Next = cursor.IsCalled || cursor.Next > missed ? cursor.Next : missed;
             if (cursor.Next <= through)
             {
+                Call(cursor);
+            }
+        }
+    }
+
+    /// <summary>Notifies every watch if the feed has passed a split since a revision.</summary>
+    private void AnnounceSplits(Revision before)
+    {
+        foreach (var split in Lineage.Revisions)
+        {
+            foreach (var cursor in split > before && split <= Through ? _cursors.All : [])
+            {
+                cursor.Next = cursor.IsCalled || cursor.Next > Through ? cursor.Next : Through.Next;
                 Call(cursor);
             }
         }

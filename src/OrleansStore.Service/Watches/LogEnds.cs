@@ -21,7 +21,7 @@ internal sealed class LogEnds(
     /// <summary>The index that a replica must have applied to have missed nothing; null if too few voters have responded.</summary>
     public LogIndex? Of(BucketId bucket)
     {
-        var holders = placement.HasChanged ? KnownVoters.Of(placement, bucket, ReportOf) : placement.SilosOf(bucket);
+        var holders = placement.Contains(bucket) ? KnownVoters.Of(placement, bucket, ReportOf) : [];
         var (end, heard) = (LogIndex.None, 0);
         foreach (var holder in holders)
         {

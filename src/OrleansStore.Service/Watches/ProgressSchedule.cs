@@ -25,7 +25,9 @@ internal sealed class ProgressSchedule : IDisposable
             _requested = revision;
         }
 
-        var isDue = _requested is { } wanted && _watch.Feeds[0].HasReached(wanted, _watch);
+        // The keys may be in another bucket after a split. Passing it wakes the reader again.
+        var cursor = _watch.Cursors[0];
+        var isDue = _requested is { } wanted && cursor.Feed.HasReached(wanted, _watch) && !(cursor.Feed.FindSplit(cursor.Splits)?.Revision < wanted);
         _requested = isDue ? null : _requested;
         return isDue;
     }

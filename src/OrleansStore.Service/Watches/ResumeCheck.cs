@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Watches;
@@ -9,8 +8,8 @@ namespace OrleansStore.Service.Watches;
 /// token is ahead of it. Afterwards, the revision with that number has a later time than the token allows.
 /// </remarks>
 /// <param name="buckets">The replicas.</param>
-/// <param name="feeds">The feeds of the watch. They must be up to date if <see cref="NeedsCurrentFeeds"/> said so.</param>
-internal sealed class ResumeCheck(IWatchedBuckets buckets, ImmutableArray<BucketFeed> feeds)
+/// <param name="starts">The positions of the watch. Their feeds must be up to date if <see cref="NeedsCurrentFeeds"/> said so.</param>
+internal sealed class ResumeCheck(IWatchedBuckets buckets, List<FeedStart> starts)
 {
     private const int ParallelReads = 32;
     private const string Advice = "Read the records again, for example with initial=true, and watch from there.";
@@ -19,31 +18,31 @@ internal sealed class ResumeCheck(IWatchedBuckets buckets, ImmutableArray<Bucket
     public static WatchEvent DeletedKeyspace(BucketId bucket) => End(bucket, "The token comes from a keyspace that has since been deleted.");
 
     /// <summary>Whether the feeds must first read everything that was acknowledged, because a lagging replica would look like a restored one.</summary>
-    public static bool NeedsCurrentFeeds(ResumePoint point, ImmutableArray<BucketFeed> feeds) =>
-        point.Width > 0 || feeds.Where((feed, place) => point.Positions[place] > feed.Through).Any();
+    public static bool NeedsCurrentFeeds(ResumePoint point, List<FeedStart> starts) =>
+        point.Width > 0 || starts.Exists(static start => start.Position > start.Feed.Through);
 
     /// <returns>The positions to resume from, or else the event that ends the watch.</returns>
     /// <exception cref="StoreException">A replica cannot be read now.</exception>
     public async ValueTask<(Revision[]? Positions, WatchEvent? End)> RunAsync(ResumePoint point, CancellationToken cancellationToken)
     {
-        if (point.Expand([.. feeds.Select(static feed => feed.Through)]) is not { } positions)
+        if (!point.Confirms(starts.Select(static start => (start.Feed.Bucket, start.Position))))
         {
             var limit = ulong.MaxValue >> (64 - (8 * point.Width));
-            return (null, End(feeds[0].Bucket, $"A bucket is more than {limit} revisions past the token, or the store was restored from a copy."));
+            return (null, End(point.First, $"A bucket is more than {limit} revisions past the token, or the store was restored from a copy."));
         }
 
-        foreach (var places in Enumerable.Range(0, feeds.Length).Chunk(ParallelReads))
+        foreach (var chunk in starts.Chunk(ParallelReads))
         {
-            var checks = Array.ConvertAll(places, place => IsLostAsync(feeds[place], positions[place], point.Time, cancellationToken));
+            var checks = Array.ConvertAll(chunk, start => IsLostAsync(start.Feed, start.Position, point.Time, cancellationToken));
             if (Array.IndexOf(await Task.WhenAll(checks), true) is >= 0 and var index)
             {
-                var (bucket, position) = (feeds[places[index]].Bucket, positions[places[index]]);
+                var (bucket, position) = (chunk[index].Feed.Bucket, chunk[index].Position);
                 var reason = $"The store was restored from a copy: bucket {bucket} no longer has the revision {position} that this watch has seen.";
                 return (null, End(bucket, reason));
             }
         }
 
-        return (positions, null);
+        return ([.. starts.Select(static start => start.Position)], null);
     }
 
     private static WatchEvent End(BucketId bucket, string reason) => new(WatchEventKind.Compacted) { Bucket = bucket, Detail = $"{reason} {Advice}" };

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
-
 namespace OrleansStore.Service.Watches;
 
 /// <summary>The content of a <see cref="WatchToken"/>.</summary>
 /// <remarks>
-/// If the revisions would make the token too long, it holds only their low bytes and a hash of the whole numbers. <see cref="Expand"/> takes the high
+/// If the revisions would make the token too long, it holds only their low bytes and a hash of the whole numbers. <see cref="PositionIn"/> takes the high
 /// bytes from the current revisions, and the hash confirms the result.
 /// </remarks>
 /// <param name="First">The first of the consecutive buckets.</param>
@@ -33,41 +31,38 @@ internal sealed record ResumePoint(BucketId First, Revision[] Positions, WallTim
         return hash;
     }
 
-    /// <summary>Selects the buckets of a watch, which may be fewer than those of the token.</summary>
-    /// <exception cref="StoreException">The token does not cover the buckets.</exception>
-    public ResumePoint For(ImmutableArray<BucketId> buckets)
+    /// <summary>Refuses to give a part of the positions to a watch of fewer buckets, if the hash would be needed to confirm them.</summary>
+    public void RequireWholeRevisions()
     {
-        if (buckets[0] < First || buckets[^1].Packed >= First.Packed + (uint)Positions.Length)
-        {
-            throw new StoreException(
-                ErrorCode.BadRequest, "The token comes from a watch of other keys. Use it with the same keys, or start a new watch without it.");
-        }
-
-        if (Width > 0 && buckets.Length < Positions.Length)
+        if (Width > 0)
         {
             throw new StoreException(ErrorCode.BadRequest, $"This token covers {Positions.Length} buckets and can only resume a watch of all of them.");
         }
-
-        return this with { First = buckets[0], Positions = Positions.AsSpan((int)(buckets[0].Packed - First.Packed), buckets.Length).ToArray() };
     }
 
-    /// <summary>Completes truncated revisions.</summary>
-    /// <param name="current">The current revision of each bucket.</param>
-    /// <returns>Null if a bucket is behind its position, or further ahead than the low bytes can express.</returns>
-    public Revision[]? Expand(IReadOnlyList<Revision> current)
+    /// <summary>Returns the position in a bucket, or null if the token does not cover it.</summary>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="current">Its current revision, which completes a truncated position.</param>
+    public Revision? PositionIn(BucketId bucket, Revision current)
     {
-        if (Width == 0)
+        if (bucket < First || bucket.Packed >= First.Packed + (uint)Positions.Length)
         {
-            return Positions;
+            return null;
         }
 
-        var mask = ulong.MaxValue >> (64 - (8 * Width));
+        var known = Positions[bucket.Packed - First.Packed];
+        return Width == 0 ? known : new Revision(unchecked(current.Value - ((current.Value - known.Value) & (ulong.MaxValue >> (64 - (8 * Width))))));
+    }
+
+    /// <summary>Checks completed positions. One is wrong if its bucket is behind it, or further ahead than the low bytes can express.</summary>
+    public bool Confirms(IEnumerable<(BucketId Bucket, Revision Position)> completed)
+    {
         var whole = new Revision[Positions.Length];
-        for (var i = 0; i < whole.Length; i++)
+        foreach (var (bucket, position) in Width == 0 ? [] : completed)
         {
-            whole[i] = new Revision(unchecked(current[i].Value - ((current[i].Value - Positions[i].Value) & mask)));
+            whole[bucket.Packed - First.Packed] = position;
         }
 
-        return HashOf(whole) == Hash ? whole : null;
+        return Width == 0 || HashOf(whole) == Hash;
     }
 }

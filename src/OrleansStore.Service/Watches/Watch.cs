@@ -1,40 +1,40 @@
-using System.Collections.Immutable;
-
 namespace OrleansStore.Service.Watches;
 
 /// <summary>The state of one watch: its cursors and its pending notifications. Feeds notify it from any thread, and a single consumer reads it.</summary>
+/// <remarks>
+/// Invariant: a watch of all buckets has a cursor in a child exactly if it has delivered the parent up to the split. A watch of one bucket has one cursor,
+/// which moves to the child that takes its keys.
+/// </remarks>
 internal sealed class Watch
 {
     private readonly Lock _gate = new();
     private readonly Queue<int> _called = new();
     private readonly StoreId _store;
-    private readonly Revision[] _delivered;
+    private readonly Func<BucketId, BucketFeed> _holdFeed;
     private TaskCompletionSource? _waiting;
     private WatchEvent? _end;
     private bool _isProgressDue;
+    private bool _isTokenOld;
 
-    // Invariant: no revision up to those in _delivered was applied later than this.
+    // Invariant: no revision up to the delivered ones was applied later than this.
     private WallTime _latestTime;
 
     /// <param name="range">The keys.</param>
     /// <param name="store">The store.</param>
-    /// <param name="feeds">The feeds of its buckets, in order.</param>
-    public Watch(KeyRange range, StoreId store, ImmutableArray<BucketFeed> feeds)
+    /// <param name="starts">Its buckets, beginning with the lowest.</param>
+    /// <param name="holdFeed">Returns the feed of a child, and keeps it until the watch ends.</param>
+    public Watch(KeyRange range, StoreId store, IEnumerable<FeedStart> starts, Func<BucketId, BucketFeed> holdFeed)
     {
-        (Range, _store, Feeds) = (range, store, feeds);
-        _delivered = new Revision[feeds.Length];
-        Cursors = new WatchCursor[feeds.Length];
-        for (var i = 0; i < feeds.Length; i++)
-        {
-            Cursors[i] = new WatchCursor(this, i);
-        }
+        (Range, _store, _holdFeed) = (range, store, holdFeed);
+        Cursors = [.. starts.Select((start, place) => new WatchCursor(this, place, start.Feed) { Splits = start.Splits })];
     }
 
     public KeyRange Range { get; }
 
-    public ImmutableArray<BucketFeed> Feeds { get; }
+    /// <summary>The cursors. A split replaces the array, so any thread may enumerate it.</summary>
+    public WatchCursor[] Cursors { get; private set; }
 
-    public WatchCursor[] Cursors { get; }
+    public IEnumerable<BucketFeed> Feeds => Cursors.Select(static cursor => cursor.Feed);
 
     /// <summary>Whether tokens hold a time; see <see cref="ResumePoint.Time"/>.</summary>
     public required Func<bool> UsesTimedTokens { get; init; }
@@ -43,7 +43,8 @@ internal sealed class Watch
     public Revision StartsAfter { get; set; }
 
     /// <summary>In a watch of one bucket, the latest revision of the bucket up to which everything was delivered at the last <see cref="Advance"/>.</summary>
-    public Revision Position => _delivered[0] > StartsAfter ? _delivered[0] : new Revision(Math.Min(StartsAfter.Value, Feeds[0].Through.Value));
+    public Revision Position =>
+        Cursors[0].Delivered > StartsAfter ? Cursors[0].Delivered : new Revision(Math.Min(StartsAfter.Value, Cursors[0].Feed.Through.Value));
 
     /// <summary>The error that takes the place of <see cref="End"/> if no datacenter can resume the watch.</summary>
     public StoreException? Failure { get; private set; }
@@ -152,7 +153,7 @@ internal sealed class Watch
     /// <summary>Records that a bucket was delivered up to a revision, and returns the resume token.</summary>
     public string RecordDelivery(int place, Revision revision)
     {
-        _delivered[place] = revision;
+        MoveTo(Cursors[place], revision);
         return EncodeToken();
     }
 
@@ -161,48 +162,114 @@ internal sealed class Watch
     /// <returns>Whether any bucket has advanced since the last token.</returns>
     public bool Advance(out string token)
     {
-        var (hasMoved, isAhead) = (false, Feeds[0].Through < StartsAfter);
-        for (var i = 0; i < _delivered.Length; i++)
+        var first = Cursors[0];
+        var wasAhead = first.Feed.Through < StartsAfter;
+        foreach (var cursor in Cursors)
         {
-            var position = Feeds[i].PositionOf(Cursors[i]);
-            hasMoved |= position > _delivered[i];
-            _delivered[i] = position > _delivered[i] ? position : _delivered[i];
-            NoteTime(Feeds[i].LatestTime);
+            Advance(cursor);
         }
 
         // An ordinary token that is ahead of its bucket would look like one from before a restore.
+        var (hasMoved, isAhead) = (_isTokenOld, (wasAhead || Cursors[0] != first) && Cursors[0].Delivered <= StartsAfter);
         token = isAhead ? RevisionToken.Of(StartsAfter.Next) : EncodeToken();
+        _isTokenOld = false;
         return hasMoved;
     }
 
     /// <summary>Updates the positions of all buckets except the one whose revision is about to be delivered.</summary>
     public void AdvanceOthers(int place)
     {
-        for (var i = 0; i < _delivered.Length; i++)
+        foreach (var cursor in Cursors)
         {
-            if (i != place && Feeds[i].PositionOf(Cursors[i]) is var position && position > _delivered[i])
+            if (cursor.Index != place)
             {
-                _delivered[i] = position;
-                NoteTime(Feeds[i].LatestTime);
+                Advance(cursor);
             }
         }
     }
 
-    private string EncodeToken() => WatchToken.Encode(_store, Feeds[0].Bucket, _delivered, UsesTimedTokens() ? _latestTime : null);
-
-    // The reader may be updating _delivered concurrently. A progress event then comes one interval early or late.
-    private bool HasMoved()
+    /// <summary>Passes the splits that a cursor has reached. Everything that it has read must have been delivered.</summary>
+    public void FollowSplits(WatchCursor cursor)
     {
-        for (var i = 0; i < _delivered.Length; i++)
+        if (cursor.Feed.FindSplit(cursor.Splits) is not null)
         {
-            if (Feeds[i].PositionOf(Cursors[i]) > _delivered[i])
+            Advance(cursor);
+            WakeForProgress();
+        }
+    }
+
+    /// <summary>Passes the next split of a cursor.</summary>
+    /// <returns>The cursor in the child, which the caller must attach; null if the child has none of the keys.</returns>
+    /// <exception cref="StoreException">The watch would have too many buckets.</exception>
+    public WatchCursor? Pass(WatchCursor parent, FeedSplit split)
+    {
+        parent.Splits++;
+        var isSingle = Cursors.Length == 1;
+        if (isSingle && !split.Moves(Range))
+        {
+            return null;
+        }
+
+        WatchToken.RequireBuckets(isSingle ? 1 : 1 << split.Hashes.Bits);
+        var start = split.Revision > StartsAfter ? split.Revision : StartsAfter;
+        var child = new WatchCursor(this, isSingle ? 0 : Cursors.Length, _holdFeed(split.Child))
+        {
+            Next = start.Next,
+            Delivered = start,
+            Splits = parent.Splits,
+        };
+        NoteTime(parent.Feed.LatestTime);
+        Cursors = isSingle ? [child] : [.. Cursors, child];
+        if (isSingle)
+        {
+            parent.Feed.Detach(parent);
+            lock (_gate)
             {
-                return true;
+                // The notifications were the parent's, and a request for progress must now wait in the child's feed.
+                _called.Clear();
+                _isProgressDue = true;
             }
         }
 
-        return false;
+        return child;
     }
+
+    private void Advance(WatchCursor cursor)
+    {
+        MoveTo(cursor, cursor.Feed.PositionOf(cursor));
+        NoteTime(cursor.Feed.LatestTime);
+    }
+
+    private void MoveTo(WatchCursor cursor, Revision position)
+    {
+        _isTokenOld |= position > cursor.Delivered;
+        cursor.Delivered = position > cursor.Delivered ? position : cursor.Delivered;
+        while (Cursors[cursor.Index] == cursor && cursor.Feed.FindSplit(cursor.Splits) is { } split && split.Revision <= cursor.Delivered)
+        {
+            if (Pass(cursor, split) is { } child)
+            {
+                child.Feed.Attach(child);
+                MoveTo(child, child.Delivered);
+            }
+        }
+    }
+
+    private string EncodeToken()
+    {
+        var first = Cursors[0].Feed.Bucket;
+        Span<Revision> positions = stackalloc Revision[(int)(Cursors.Max(static cursor => cursor.Feed.Bucket.Number) - first.Number) + 1];
+        positions.Clear();
+        foreach (var cursor in Cursors)
+        {
+            positions[(int)(cursor.Feed.Bucket.Number - first.Number)] = cursor.Delivered;
+        }
+
+        _isTokenOld = false;
+        return WatchToken.Encode(_store, first, positions, UsesTimedTokens() ? _latestTime : null);
+    }
+
+    // The reader may be updating the positions concurrently. A progress event then comes one interval early or late.
+    private bool HasMoved() => _isTokenOld || Array.Exists(Cursors, static cursor => cursor.Feed.PositionOf(cursor) > cursor.Delivered);
 
     private void Signal()
     {

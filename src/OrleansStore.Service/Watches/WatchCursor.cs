@@ -3,9 +3,12 @@ namespace OrleansStore.Service.Watches;
 /// <summary>The position of one watch in one bucket. Once attached, it is guarded by the lock of the feed.</summary>
 /// <param name="watch">The watch.</param>
 /// <param name="place">The index of the bucket among the buckets of the watch.</param>
-internal sealed class WatchCursor(Watch watch, int place)
+/// <param name="feed">The feed of the bucket.</param>
+internal sealed class WatchCursor(Watch watch, int place, BucketFeed feed)
 {
     public Watch Watch => watch;
+
+    public BucketFeed Feed => feed;
 
     public int Index => place;
 
@@ -17,4 +20,10 @@ internal sealed class WatchCursor(Watch watch, int place)
 
     /// <summary>Whether the watch was notified and has not yet read to the end of the feed.</summary>
     public bool IsCalled { get; set; }
+
+    /// <summary>The position that tokens hold. Only the reader of the watch sets it.</summary>
+    public Revision Delivered { get; set; }
+
+    /// <summary>How many splits of the feed's lineage the watch has passed. Only its reader uses it.</summary>
+    public int Splits { get; set; }
 }

@@ -17,6 +17,9 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     /// </summary>
     public static readonly TimeSpan ProofLifetime = TimeSpan.FromSeconds(6.5);
 
+    // A new watch of all buckets waits for this many generations of children, or it might never open during a doubling. It adds later ones as it runs.
+    private const int AwaitedGenerations = 2;
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan FirstCheckInterval = TimeSpan.FromMilliseconds(50);
 
@@ -56,23 +59,20 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     public async IAsyncEnumerable<WatchEvent> WatchAsync(
         WatchRequest request, ImmutableArray<BucketId> bucketIds, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (bucketIds.Length > WatchToken.MaxBuckets)
-        {
-            throw new StoreException(
-                ErrorCode.BadRequest,
-                $"The keys are in {bucketIds.Length} buckets, but a watch can cover at most {WatchToken.MaxBuckets}. " +
-                $"Watch one key, or a prefix that contains a complete {{partition key}}.");
-        }
-
+        WatchToken.RequireBuckets(bucketIds.Length);
         var point = request.From is { } token ? ReadToken(token) : null;
         var isOfDeletedKeyspace = point is not null && buckets.IsDeleted(point.First);
-        point = isOfDeletedKeyspace ? null : point?.For(bucketIds);
-        var watch = await OpenAsync(request.Range, bucketIds, point, isFresh: request.From is null && request.Initial, cancellationToken);
+        point = isOfDeletedKeyspace ? null : point;
+        var held = Begin(bucketIds);
+        Watch? watch = null;
         try
         {
+            var starts = await PlanAsync(request, bucketIds, point, held, cancellationToken);
+            watch = new Watch(request.Range, buckets.StoreId, starts, bucket => Hold(held, bucket)) { UsesTimedTokens = () => buckets.UsesTimedTokens };
+            Register(watch);
             var (positions, end) = point is null
                 ? (null, isOfDeletedKeyspace ? ResumeCheck.DeletedKeyspace(bucketIds[0]) : null)
-                : await new ResumeCheck(buckets, watch.Feeds).RunAsync(point, cancellationToken);
+                : await new ResumeCheck(buckets, starts).RunAsync(point, cancellationToken);
             if (end is not null)
             {
                 // The token is repeated, so a caller that ignores the end and reconnects gets the same answer.
@@ -101,7 +101,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
         finally
         {
-            Close(watch);
+            Close(watch, held.Values);
         }
     }
 
@@ -127,38 +127,44 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         ? throw new StoreException(ErrorCode.Unavailable, "The storage of this datacenter is not open yet.", isTransient: true)
         : WatchToken.Decode(token, buckets.StoreId);
 
-    private async ValueTask<Watch> OpenAsync(
-        KeyRange range, ImmutableArray<BucketId> bucketIds, ResumePoint? point, bool isFresh, CancellationToken cancellationToken)
+    /// <summary>Waits until the position of every bucket is known and proven complete. Each proof can reveal splits, and with them further buckets.</summary>
+    private async ValueTask<List<FeedStart>> PlanAsync(
+        WatchRequest request, ImmutableArray<BucketId> routed, ResumePoint? point, Dictionary<BucketId, BucketFeed> held, CancellationToken cancellationToken)
     {
-        var feeds = Begin(bucketIds);
-        try
+        var (began, planner) = (buckets.Now, new StartPlanner(request.Range, point, bucket => Hold(held, bucket)));
+
+        // An initial list must include every write that was acknowledged before the call, because the caller may have made some of them.
+        var isFresh = request.From is null && request.Initial;
+        for (var generation = 0; ; generation++)
         {
-            // The watch opens when the position of every bucket is known and proven complete. An initial list must also include every write that was
-            // acknowledged before the call, because the caller may have made some of them.
-            var began = buckets.Now;
-            await AwaitProofAsync(feeds, isFresh ? began : null, began + OpenTimeout, cancellationToken);
-            if (point is not null && ResumeCheck.NeedsCurrentFeeds(point, feeds))
+            var proven = held.Count;
+            await AwaitProofAsync([.. held.Values], isFresh ? began : null, began + OpenTimeout, cancellationToken);
+            var starts = planner.Plan(routed);
+            if (held.Count > proven && (point is not null || routed.Length == 1 || generation < AwaitedGenerations))
             {
-                await AwaitProofAsync(feeds, began, began + OpenTimeout, cancellationToken);
+                continue;
             }
 
-            var watch = new Watch(range, buckets.StoreId, feeds) { UsesTimedTokens = () => buckets.UsesTimedTokens };
-            lock (_gate)
+            if (isFresh || point is null || (starts is not null && !ResumeCheck.NeedsCurrentFeeds(point, starts)))
             {
-                _watches.Add(watch);
+                return starts ?? throw new StoreException(
+                    ErrorCode.BadRequest, "The token comes from a watch of other keys. Use it with the same keys, or start a new watch without it.");
             }
 
-            if (_stop.IsCancellationRequested)
-            {
-                watch.Finish(Stopping());
-            }
-
-            return watch;
+            isFresh = true;
         }
-        catch
+    }
+
+    private void Register(Watch watch)
+    {
+        lock (_gate)
         {
-            Release(feeds);
-            throw;
+            _watches.Add(watch);
+        }
+
+        if (_stop.IsCancellationRequested)
+        {
+            watch.Finish(Stopping());
         }
     }
 
@@ -193,10 +199,10 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         throw KeyspaceDeleted();
     }
 
-    /// <summary>Finds the feeds of some buckets, and starts those that do not run.</summary>
-    private ImmutableArray<BucketFeed> Begin(ImmutableArray<BucketId> bucketIds)
+    /// <summary>Admits a watch, and holds the feeds of its first buckets.</summary>
+    private Dictionary<BucketId, BucketFeed> Begin(ImmutableArray<BucketId> bucketIds)
     {
-        var feeds = ImmutableArray.CreateBuilder<BucketFeed>(bucketIds.Length);
+        var held = new Dictionary<BucketId, BucketFeed>(bucketIds.Length);
         lock (_gate)
         {
             if (_stop.IsCancellationRequested)
@@ -213,17 +219,36 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             _count++;
             foreach (var bucket in bucketIds)
             {
-                if (!_feeds.TryGetValue(bucket, out var running))
-                {
-                    running = new RunningFeed(new BucketFeed(bucket), buckets, _stop.Token);
-                    _feeds.Add(bucket, running);
-                    buckets.Run(() => RunAsync(running));
-                    _hurriesUntil = buckets.Now + OpenTimeout;
-                    _pause?.Cancel();
-                }
+                Hold(held, bucket);
+            }
+        }
 
-                running.Feed.Hold();
-                feeds.Add(running.Feed);
+        return held;
+    }
+
+    /// <summary>Adds the feed of a bucket to those that a watch holds, and starts it if it does not run.</summary>
+    private BucketFeed Hold(Dictionary<BucketId, BucketFeed> held, BucketId bucket)
+    {
+        lock (_gate)
+        {
+            if (held.TryGetValue(bucket, out var feed))
+            {
+                return feed;
+            }
+
+            if (_stop.IsCancellationRequested)
+            {
+                // The watch is ending, and needs the child only for its last token.
+                return held[bucket] = new BucketFeed(bucket);
+            }
+
+            if (!_feeds.TryGetValue(bucket, out var running))
+            {
+                running = new RunningFeed(new BucketFeed(bucket) { CreatedAt = buckets.Now }, buckets, _stop.Token);
+                _feeds.Add(bucket, running);
+                buckets.Run(() => RunAsync(running));
+                _hurriesUntil = buckets.Now + OpenTimeout;
+                _pause?.Cancel();
             }
 
             if (!_isChecking)
@@ -231,9 +256,10 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 _isChecking = true;
                 buckets.Run(CheckFeedsAsync);
             }
-        }
 
-        return feeds.MoveToImmutable();
+            running.Feed.Hold();
+            return held[bucket] = running.Feed;
+        }
     }
 
     private async Task RunAsync(RunningFeed running)
@@ -296,7 +322,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private bool IsAwaited(RunningFeed[] feeds) =>
         buckets.Now < _hurriesUntil && Array.Exists(feeds, each => each.Feed.Count > 0 && !(each.Feed.ProvenAt >= _wantedProof));
 
-    private BucketId? FindMissing(ImmutableArray<BucketFeed> feeds, MonotonicTime? since = null)
+    private BucketId? FindMissing(IEnumerable<BucketFeed> feeds, MonotonicTime? since = null)
     {
         foreach (var feed in feeds)
         {
@@ -311,24 +337,17 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
 
     private bool IsProven(BucketFeed feed) => feed.ProvenAt is { } at && buckets.Now - at <= ProofLifetime;
 
-    private void Close(Watch watch)
+    // A running watch adds the feed of a child before its first proof.
+    private bool IsDueForProof(BucketFeed feed) => buckets.Now - feed.CreatedAt > OpenTimeout;
+
+    private void Close(Watch? watch, IEnumerable<BucketFeed> held)
     {
-        foreach (var cursor in watch.Cursors)
+        foreach (var cursor in watch?.Cursors ?? [])
         {
-            watch.Feeds[cursor.Index].Detach(cursor);
+            cursor.Feed.Detach(cursor);
         }
 
-        lock (_gate)
-        {
-            _watches.Remove(watch);
-        }
-
-        Release(watch.Feeds);
-    }
-
-    private void Release(ImmutableArray<BucketFeed> feeds)
-    {
-        foreach (var feed in feeds)
+        foreach (var feed in held)
         {
             feed.Release(buckets.Now);
         }
@@ -336,6 +355,10 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         lock (_gate)
         {
             _count--;
+            if (watch is not null)
+            {
+                _watches.Remove(watch);
+            }
         }
     }
 
@@ -408,11 +431,11 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     {
         foreach (var watch in ListWatches())
         {
-            if (buckets.IsDeleted(watch.Feeds[0].Bucket))
+            if (buckets.IsDeleted(watch.Cursors[0].Feed.Bucket))
             {
                 watch.Fail(KeyspaceDeleted());
             }
-            else if (FindMissing(watch.Feeds) is { } missing)
+            else if (FindMissing(watch.Feeds.Where(IsDueForProof)) is { } missing)
             {
                 watch.Finish(new WatchEvent(WatchEventKind.Unavailable)
                 {

@@ -11,6 +11,7 @@ namespace OrleansStore.Service.Watches;
 /// 2. From the history, deliver the changes since the previous page to the keys that were already listed.
 /// 3. Deliver the page.
 /// The history therefore needs to cover only the time of one page, however long the list takes. Buckets that are already listed are watched as usual.
+/// If a bucket splits, its changes are delivered up to the split, and the halves then take turns with the remaining keys.
 /// </remarks>
 internal sealed partial class WatchReader
 {
@@ -21,9 +22,12 @@ internal sealed partial class WatchReader
     {
         foreach (var cursor in watch.Cursors)
         {
-            await foreach (var reported in ListAsync(watch.Feeds[cursor.Index], cursor, cancellationToken))
+            for (var open = new Queue<Listing>([new Listing(cursor, Revision.None, Start: null)]); open.TryDequeue(out var listing);)
             {
-                yield return reported;
+                await foreach (var reported in ContinueAsync(listing, open, cancellationToken))
+                {
+                    yield return reported;
+                }
             }
 
             await foreach (var reported in ReadCalledAsync(cancellationToken))
@@ -33,62 +37,50 @@ internal sealed partial class WatchReader
         }
     }
 
-    private async IAsyncEnumerable<WatchEvent> ListAsync(BucketFeed feed, WatchCursor cursor, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Lists one page or passes one split, and queues the rest.</summary>
+    private async IAsyncEnumerable<WatchEvent> ContinueAsync(Listing listing, Queue<Listing> open, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (seen, start) = (Revision.None, watch.Range.Start);
-        for (var isFirst = true; ; isFirst = false)
+        var (cursor, feed) = (listing.Cursor, listing.Cursor.Feed);
+        var page = await ReadPageAsync(listing, cancellationToken);
+        if (watch.End is { } end)
         {
-            var page = await ReadPageAsync(feed, start, seen, cancellationToken);
-            if (page is null)
+            yield return end;
+            yield break;
+        }
+
+        var split = feed.FindSplit(cursor.Splits).GetValueOrDefault();
+        var seen = page?.Revision ?? split.Revision;
+        await foreach (var reported in CatchUpAsync(listing, seen, cancellationToken))
+        {
+            yield return reported;
+        }
+
+        if (page is null)
+        {
+            if (watch.Pass(cursor, split) is { } child)
             {
-                // The watch has ended meanwhile.
-                yield return watch.End!;
-                yield break;
+                open.Enqueue(new Listing(child, seen, listing.Start));
             }
 
-            while (!isFirst && seen < page.Revision)
+            if (watch.Cursors[cursor.Index] == cursor)
             {
-                var reported = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
-                var answer = await buckets.ReadAsync(
-                    feed.Bucket, new HistoryRequest(reported, seen.Next, Waits: false, buckets.Now + ReadTimeout), cancellationToken);
-                if (answer.Status == HistoryAnswerStatus.Compacted || watch.End is not null)
-                {
-                    yield return watch.End ?? Compacted(feed, answer);
-                    yield break;
-                }
-
-                // Another silo may have taken over the bucket and still be behind. Its next revisions were already delivered.
-                if (answer.Status == HistoryAnswerStatus.Unavailable || answer.Through <= seen)
-                {
-                    await Task.Delay(RetryDelay, buckets.Time, cancellationToken);
-                    continue;
-                }
-
-                foreach (var found in answer.Changes)
-                {
-                    if (found.Revision <= page.Revision)
-                    {
-                        yield return ToEvent(feed, cursor, found);
-                    }
-                }
-
-                seen = answer.Through < page.Revision ? answer.Through : page.Revision;
+                open.Enqueue(listing with { Seen = seen });
             }
 
-            seen = page.Revision;
-            if (!page.Records.IsEmpty)
-            {
-                var records = ImmutableArray.CreateRange(
-                    page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record));
-                yield return ToEvent(feed, cursor, new RevisionChanges(page.Revision, buckets.Wall, records));
-            }
+            yield break;
+        }
 
-            if (page.Next is not { } next)
-            {
-                break;
-            }
+        if (!page.Records.IsEmpty)
+        {
+            var records = ImmutableArray.CreateRange(
+                page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record));
+            yield return ToEvent(feed, cursor, new RevisionChanges(seen, buckets.Wall, records));
+        }
 
-            start = next;
+        if (page.Next is { } next)
+        {
+            open.Enqueue(new Listing(cursor, seen, next));
+            yield break;
         }
 
         if (seen > feed.Through)
@@ -100,16 +92,49 @@ internal sealed partial class WatchReader
         feed.Attach(cursor);
     }
 
-    /// <returns>Null if the watch has ended.</returns>
-    private async ValueTask<ScanPage?> ReadPageAsync(BucketFeed feed, ReadOnlyMemory<byte> start, Revision atLeast, CancellationToken cancellationToken)
+    /// <summary>Delivers the changes up to a revision to the keys that were already listed.</summary>
+    private async IAsyncEnumerable<WatchEvent> CatchUpAsync(Listing listing, Revision through, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, PageRecords, PageBytes, includeValues, ReadConsistency.Eventual);
-        while (watch.End is null)
+        var (feed, seen) = (listing.Cursor.Feed, listing.Seen);
+        while (listing.Start is { } start && seen < through)
         {
-            var page = await buckets.ReadPageAsync(feed.Bucket, new PageRequest(scan, buckets.Now + ReadTimeout), cancellationToken);
+            var listed = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
+            var request = new HistoryRequest(listed, seen.Next, Waits: false, buckets.Now + ReadTimeout);
+            var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
+            if (answer.Status == HistoryAnswerStatus.Compacted || watch.End is not null)
+            {
+                yield return watch.End ?? Compacted(feed, answer);
+                yield break;
+            }
+
+            // Another silo may have taken over the bucket and still be behind. Its next revisions were already delivered.
+            if (answer.Status == HistoryAnswerStatus.Unavailable || answer.Through <= seen)
+            {
+                await Task.Delay(RetryDelay, buckets.Time, cancellationToken);
+                continue;
+            }
+
+            foreach (var found in answer.Changes.Where(found => found.Revision <= through))
+            {
+                yield return ToEvent(feed, listing.Cursor, found);
+            }
+
+            seen = answer.Through;
+        }
+    }
+
+    /// <returns>Null if the watch has ended, or the bucket has split.</returns>
+    private async ValueTask<ScanPage?> ReadPageAsync(Listing listing, CancellationToken cancellationToken)
+    {
+        var (cursor, start) = (listing.Cursor, listing.Start ?? watch.Range.Start);
+        var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, PageRecords, PageBytes, includeValues, ReadConsistency.Eventual);
+        while (watch.End is null && cursor.Feed.FindSplit(cursor.Splits) is null)
+        {
+            var request = new PageRequest(scan, buckets.Now + ReadTimeout) { Splits = (byte)cursor.Splits };
+            var page = await buckets.ReadPageAsync(cursor.Feed.Bucket, request, cancellationToken);
 
             // Another silo may have taken over the bucket and still be behind.
-            if (page is not null && page.Revision >= atLeast)
+            if (page is not null && page.Revision >= listing.Seen)
             {
                 return page;
             }
@@ -119,4 +144,7 @@ internal sealed partial class WatchReader
 
         return null;
     }
+
+    /// <summary>The progress in one bucket: the keys before <paramref name="Start"/> were delivered as of the revision <paramref name="Seen"/>.</summary>
+    private readonly record struct Listing(WatchCursor Cursor, Revision Seen, ReadOnlyMemory<byte>? Start);
 }

@@ -36,7 +36,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             foreach (var cursor in watch.Cursors)
             {
                 cursor.Next = positions?[cursor.Index].Next ?? Revision.None;
-                watch.Feeds[cursor.Index].Attach(cursor);
+                cursor.Feed.Attach(cursor);
             }
         }
 
@@ -117,7 +117,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
                 yield break;
             }
 
-            var (feed, cursor) = (watch.Feeds[place], watch.Cursors[place]);
+            var (feed, cursor) = (watch.Cursors[place].Feed, watch.Cursors[place]);
             if (!feed.TryRead(cursor, out var found))
             {
                 await foreach (var reported in ReadHistoryAsync(feed, cursor, cancellationToken))
@@ -126,8 +126,13 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
                 }
 
                 watch.Call(place);
+                watch.FollowSplits(cursor);
             }
-            else if (found is not null)
+            else if (found is null)
+            {
+                watch.FollowSplits(cursor);
+            }
+            else
             {
                 // Queue this bucket behind the others, so that a busy bucket cannot starve them.
                 watch.Call(place);
@@ -142,6 +147,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
     {
         var request = new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious };
         var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
+        feed.Learn(answer.Lineage);
         if (answer.Status == HistoryAnswerStatus.Compacted)
         {
             yield return Compacted(feed, answer);

@@ -16,6 +16,7 @@ namespace OrleansStore.Service.Watches;
 /// revisions   for each bucket: revision v; a 0 is followed by v, the number of further zeros
 /// </code>
 /// The check is the FNV-1a hash of all bytes before it, so a damaged token is refused and never names another position.
+/// A child that the watch has not reached has the revision 0, or lies beyond the last bucket.
 /// <see cref="ResumePoint"/> explains the time and the truncated revisions.
 /// </remarks>
 internal static class WatchToken
@@ -30,6 +31,17 @@ internal static class WatchToken
     private const byte Version = 2;
     private const int CheckBytes = sizeof(uint);
     private const int MaxPositionBytes = 2 * MaxBuckets;
+
+    /// <summary>Refuses a watch of more buckets than a token can cover.</summary>
+    public static void RequireBuckets(int count)
+    {
+        if (count > MaxBuckets)
+        {
+            throw Refuse(
+                $"The keys are in {count} buckets, but a watch can cover at most {MaxBuckets}. " +
+                "Watch one key, or a prefix that contains a complete {partition key}.");
+        }
+    }
 
     /// <summary>Writes a token.</summary>
     /// <param name="store">The store.</param>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Service.Wire;
 
@@ -10,12 +12,13 @@ namespace OrleansStore.Service.Wire;
 /// little-endian; v = varint (PayloadHeader)
 /// request   options 1: bit 0 may wait, bit 1 a range follows, bit 2 an offset follows, bit 3 omits previous records, others 0 | from v
 ///             | [offset v] | [namespace v | start: length v, bytes | end: length v, bytes]
-/// answer    status 1, or 4 for a piece that was read and the next offset v | through v | oldest v | applied index v | Read: count v, revisions
+/// answer    [5 | founding bits 1 | splits v | the revision of each v]
+///             | status 1, or 4 for a piece that was read and the next offset v | through v | oldest v | applied index v | Read: count v, revisions
 /// revision  revision v, above the one before | time 8, Unix milliseconds | count v, at least 1, changes
 /// change    kind 1, with bit 6 if the previous record follows, bit 7 if it existed but is not known | Put: record (RecordCodec),
 ///             else: key (RecordCodec) | [previous record]
 /// </code>
-/// Offsets and pieces are used from feature level 4 of the data on.
+/// Offsets, pieces and splits are used from feature level 4 of the data on.
 /// </remarks>
 internal static class HistoryCodec
 {
@@ -26,6 +29,7 @@ internal static class HistoryCodec
     private const byte WithOffset = 4;
     private const byte OmitsPrevious = 8;
     private const byte PieceStatus = 4;
+    private const byte WithLineage = 5;
     private const byte WithPrevious = 64;
     private const byte LacksPrevious = 128;
 
@@ -72,6 +76,11 @@ internal static class HistoryCodec
     public static void Write(ref WireWriter writer, HistoryAnswer answer)
     {
         Invariant.Check(answer.Status == HistoryAnswerStatus.Read || answer.Changes.IsEmpty, $"{answer.Status} with {answer.Changes.Length} revisions");
+        if (answer.Lineage.Count > 0)
+        {
+            Write(ref writer, answer.Lineage);
+        }
+
         writer.Byte(answer.NextOffset > 0 ? PieceStatus : (byte)answer.Status);
         if (answer.NextOffset > 0)
         {
@@ -114,7 +123,9 @@ internal static class HistoryCodec
 
     public static HistoryAnswer ReadAnswer(ref WireReader reader)
     {
-        var code = reader.Enum("history status", PieceStatus);
+        var code = reader.Enum("history status", WithLineage);
+        var lineage = code == WithLineage ? ReadLineage(ref reader) : Lineage.None;
+        code = code == WithLineage ? reader.Enum("history status", PieceStatus) : code;
         var status = code == PieceStatus ? HistoryAnswerStatus.Read : (HistoryAnswerStatus)code;
         var nextOffset = code == PieceStatus ? (int)reader.Varint("next offset", 1, int.MaxValue) : 0;
         var through = new Revision(reader.Varint("through"));
@@ -122,7 +133,7 @@ internal static class HistoryCodec
         var applied = new LogIndex(reader.Varint("applied index"));
         if (status != HistoryAnswerStatus.Read)
         {
-            return new HistoryAnswer(status, [], through, oldest, applied);
+            return new HistoryAnswer(status, [], through, oldest, applied) { Lineage = lineage };
         }
 
         var count = reader.Count("revision count", 0, HistoryRequest.MaxChanges);
@@ -137,7 +148,30 @@ internal static class HistoryCodec
             revisions.Add(revision);
         }
 
-        return new HistoryAnswer(status, revisions.MoveToImmutable(), through, oldest, applied) { NextOffset = nextOffset };
+        return new HistoryAnswer(status, revisions.MoveToImmutable(), through, oldest, applied) { NextOffset = nextOffset, Lineage = lineage };
+    }
+
+    private static void Write(ref WireWriter writer, Lineage lineage)
+    {
+        writer.Byte(WithLineage);
+        writer.Byte(lineage.FoundingBits);
+        writer.Varint((uint)lineage.Count);
+        foreach (var revision in lineage.Revisions)
+        {
+            writer.Varint(revision.Value);
+        }
+    }
+
+    private static Lineage ReadLineage(ref WireReader reader)
+    {
+        var foundingBits = reader.Count("founding bits", 1, HashRange.MaxBits - 1);
+        var revisions = new Revision[reader.Count("splits", 1, HashRange.MaxBits - foundingBits)];
+        for (var i = 0; i < revisions.Length; i++)
+        {
+            revisions[i] = new Revision(reader.Varint("revision of a split", 1, ulong.MaxValue));
+        }
+
+        return new Lineage((byte)foundingBits, [.. revisions]);
     }
 
     private static RevisionChanges ReadRevision(ref WireReader reader)

@@ -14,7 +14,10 @@ public sealed class ListingTests
     public async Task Changes_AreToldOnce_WhenTheNextReplicaIsBehind()
     {
         var buckets = new LaggingBuckets();
-        var watch = new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new BucketFeed(new BucketId(0))]) { UsesTimedTokens = static () => true };
+        var watch = new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new(new BucketFeed(new BucketId(0)))], static child => new(child))
+        {
+            UsesTimedTokens = static () => true,
+        };
         var told = new List<Revision>();
         await foreach (var each in new WatchReader(watch, buckets, includeValues: true).ReadAsync(positions: null, isInitial: true, CancellationToken.None))
         {

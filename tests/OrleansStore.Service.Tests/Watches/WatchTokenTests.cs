@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Watches;
 
 namespace OrleansStore.Service.Tests.Watches;
@@ -20,12 +21,12 @@ public sealed class WatchTokenTests
             var positions = Draw(1 + random.Next(70), () => random.Next(3) == 0 ? random.NextUInt64() >> (1 + random.Next(63)) : 0);
             var (first, time) = ((uint)random.Next(10), round % 2 == 0 ? Time : (WallTime?)null);
             var point = WatchToken.Decode(WatchToken.Encode(Store, new BucketId(first), positions, time), Store);
-            Assert.Equal(positions, point.For(Buckets(first, positions.Length)).Positions);
+            Assert.Equal(positions, Plan(point, Buckets(first, positions.Length)));
             Assert.Equal(time, point.Time);
 
             // A watch of one key resumes from the token of a watch of all keys.
             var one = random.Next(positions.Length);
-            Assert.Equal([positions[one]], point.For(Buckets(first + (uint)one, 1)).Positions);
+            Assert.Equal([positions[one]], Plan(point, Buckets(first + (uint)one, 1))!);
         }
     }
 
@@ -57,7 +58,7 @@ public sealed class WatchTokenTests
             var current = Array.ConvertAll(positions, position => new Revision(position.Value + (ulong)random.Next(65_536)));
 
             Assert.InRange(token.Length, 1, WatchToken.MaxLength);
-            Assert.Equal(positions, WatchToken.Decode(token, Store).Expand(current));
+            Assert.Equal(positions, Expand(WatchToken.Decode(token, Store), current));
         }
     }
 
@@ -72,8 +73,8 @@ public sealed class WatchTokenTests
 
         positions[17] = new Revision((ulong)((long)positions[17].Value + distance));
 
-        Assert.Null(point.Expand(positions));
-        Assert.Equal(ErrorCode.BadRequest, Assert.Throws<StoreException>(() => point.For(Buckets(17, 1))).Code);
+        Assert.Null(Expand(point, positions));
+        Assert.Equal(ErrorCode.BadRequest, Assert.Throws<StoreException>(() => Plan(point, Buckets(17, 1))).Code);
     }
 
     [Fact]
@@ -89,19 +90,47 @@ public sealed class WatchTokenTests
         Refused("not a token!");
     }
 
+    [Fact]
+    public void Token_IsRefused_WhenItIsOfAnotherStore() =>
+        Assert.Contains("another store", Refused(WatchToken.Encode(new StoreId(43), default, Draw(2, () => 5), Time)), StringComparison.Ordinal);
+
     [Theory]
-    [InlineData(43, 0, 2, "another store")]
-    [InlineData(42, 0, 1, "other keys")]
-    [InlineData(42, 1, 2, "other keys")]
-    public void Token_IsRefused_WhenItIsOfAnotherStoreOrOfOtherBuckets(uint store, uint first, int count, string reason)
+    [InlineData(0, 1)]
+    [InlineData(1, 2)]
+    public void Token_NamesNoPosition_WhenItIsOfOtherBuckets(uint first, int count) =>
+        Assert.Null(Plan(new ResumePoint(new BucketId(first), Draw(count, () => 5), Time), Buckets(0, 2)));
+
+    // The low bytes of a child's position may be 0, like those of a child that the watch has not reached.
+    [Fact]
+    public void TruncatedToken_HasTheChildrenWhoseSplitsItHasPassed()
     {
-        var token = WatchToken.Encode(new StoreId(store), new BucketId(first), Draw(count, () => 5), Time);
-        Assert.Contains(reason, Refused(token), StringComparison.Ordinal);
+        Revision[] whole = [new(499), new(500), Revision.None, new(512)];
+        var point = new ResumePoint(default, [.. whole.Select(each => new Revision(each.Value % 256))], Time) { Width = 1, Hash = ResumePoint.HashOf(whole) };
+        var feeds = Buckets(0, 4).ToDictionary(bucket => bucket, bucket => new BucketFeed(bucket));
+        foreach (var feed in feeds.Values)
+        {
+            feed.Take(new(HistoryAnswerStatus.Read, [], new Revision(600), Revision.None, LogIndex.None) { Lineage = new(1, [new Revision(500)]) }, Time);
+        }
+
+        var starts = new StartPlanner(new KeyRange(NamespaceId.Default), point, bucket => feeds[bucket]).Plan(Buckets(0, 4))!;
+
+        Assert.Equal([0U, 1U, 3U], starts.Select(start => start.Feed.Bucket.Number));
+        Assert.True(point.Confirms(starts.Select(start => (start.Feed.Bucket, start.Position))));
+    }
+
+    private static IEnumerable<Revision>? Plan(ResumePoint point, ImmutableArray<BucketId> buckets) =>
+        new StartPlanner(new KeyRange(NamespaceId.Default), point, bucket => new BucketFeed(bucket)).Plan(buckets)?.Select(start => start.Position);
+
+    private static IEnumerable<Revision>? Expand(ResumePoint point, Revision[] current)
+    {
+        var buckets = current.Select((_, number) => point.First with { Number = (uint)number }).ToList();
+        var whole = buckets.ConvertAll(bucket => point.PositionIn(bucket, current[bucket.Number])!.Value);
+        return point.Confirms(buckets.Zip(whole)) ? whole : null;
     }
 
     private static string Refused(string token)
     {
-        var refusal = Assert.Throws<StoreException>(() => WatchToken.Decode(token, Store).For(Buckets(0, 2)));
+        var refusal = Assert.Throws<StoreException>(() => WatchToken.Decode(token, Store));
         Assert.Equal(ErrorCode.BadRequest, refusal.Code);
         return refusal.Message;
     }

@@ -138,6 +138,9 @@ public sealed class GoldenForwardTests
             "07 00 01 09 02 64 01 06 0110A5D4E8000000 02 42 " + RecordHead + RecordHead + "01 " + RecordNumbers + "6869 82 " + RecordHead);
         Check(new BucketReply(0) { History = new HistoryAnswer(HistoryAnswerStatus.Compacted, [], new Revision(9), new Revision(2), LogIndex.None) },
             "07 00 02 09 02 00");
+
+        var split = new HistoryAnswer(HistoryAnswerStatus.Read, [], new Revision(9), new Revision(2), LogIndex.None) { Lineage = new(4, [new(3), new(8)]) };
+        Check(new BucketReply(0) { History = split }, "07 00 05 04 02 03 08 01 09 02 00 00");
     }
 
     [Fact]

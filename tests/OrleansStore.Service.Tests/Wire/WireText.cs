@@ -93,7 +93,7 @@ internal static class WireText
 
     private static string Of(HistoryAnswer? h) => h is null
         ? "none"
-        : $"{h.Status} {h.Through} {h.Oldest} {h.Applied} "
+        : $"{h.Status} {h.Through} {h.Oldest} {h.Applied} {h.Lineage.FoundingBits} {string.Join(',', h.Lineage.Revisions)} "
             + string.Join('\n', h.Changes.Select(each => $"{each.Revision} at {each.Time}: " + string.Join(' ', each.Changes.Select(change =>
                 $"{change.Kind} {change.Key} {change.Revision} {Of(change.Record)} before {change.LacksPrevious} {Of(change.Previous)}"))));
 

@@ -47,8 +47,8 @@ internal sealed class AppliedState(ReplicaId id, BucketState initial, LogIndex i
     /// <summary>Replaces the state with the half that it keeps in a split.</summary>
     public void KeepHalf(BucketState half)
     {
+        State.PassEvictedTo(half);
         State.Tables.Release();
-        half.Evicted = half.CompactedRevision == State.CompactedRevision ? State.Evicted : null;
         State = half;
     }
 

@@ -23,14 +23,18 @@ internal static class HistoryReader
         {
             if (request.From < oldest)
             {
-                return new HistoryAnswer(HistoryAnswerStatus.Compacted, [], through, oldest, LogIndex.None);
+                return new HistoryAnswer(HistoryAnswerStatus.Compacted, [], through, oldest, LogIndex.None) { Lineage = state.Lineage };
             }
 
             (through, nextOffset) = Collect(state, request, changes);
         }
 
         var reached = through == state.Revision && nextOffset == 0 ? applied : LogIndex.None;
-        return new HistoryAnswer(HistoryAnswerStatus.Read, changes.DrainToImmutable(), through, oldest, reached) { NextOffset = nextOffset };
+        return new HistoryAnswer(HistoryAnswerStatus.Read, changes.DrainToImmutable(), through, oldest, reached)
+        {
+            NextOffset = nextOffset,
+            Lineage = state.Lineage,
+        };
     }
 
     /// <returns>The last revision that was examined, and the offset of its next piece if it is incomplete.</returns>
