@@ -32,13 +32,6 @@ internal sealed class WatchingClient(VirtualCluster store, WatchRequest request,
     public IEnumerable<(BucketId Bucket, RecordChange Change)> Changes =>
         _events.Where(each => each.Kind == WatchEventKind.Change).SelectMany(each => each.Changes!.Changes.Select(change => (each.Bucket, change)));
 
-    /// <summary>Whether a revision of a bucket was told.</summary>
-    public bool Has(BucketId bucket, Revision revision) => _events.Exists(each => each.Changes?.Revision == revision && each.Bucket == bucket);
-
-    /// <summary>What was told of a bucket.</summary>
-    public List<RevisionChanges> ListOf(BucketId bucket) =>
-        [.. _events.Where(each => each.Changes is not null && each.Bucket == bucket).Select(each => each.Changes!)];
-
     /// <summary>Begins to watch, or goes on elsewhere, where the present watch has ended.</summary>
     public void Look()
     {

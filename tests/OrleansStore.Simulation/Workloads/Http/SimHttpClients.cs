@@ -126,13 +126,24 @@ internal sealed class SimHttpClients : SimUser, IDisposable
 
     private void CheckWatches(BucketId bucket)
     {
-        var happened = ReadHistory(bucket);
+        var (happened, map) = (ReadHistory(bucket), Cluster.PlacementOf(Name));
         foreach (var watcher in _watchers)
         {
-            var watched = happened.Select(revision => revision.Within(watcher.Range)).OfType<RevisionChanges>().ToList();
-            AwaitWatcher(watcher, () => watched is [] || watcher.Has(bucket, watched[^1].Revision), $"a watcher misses the last change of bucket {bucket}");
-            WatchChecker.Check(bucket, watcher.ListOf(bucket), watched, Cluster.Checks.Report);
+            var watched = OfBucket(happened.Select(revision => revision.Within(watcher.Range)));
+            var told = watcher.Events.Select(static each => each.Changes);
+            AwaitWatcher(
+                watcher, () => watched is [] || OfBucket(told).Exists(each => each.Revision == watched[^1].Revision),
+                $"a watcher misses the last change of bucket {bucket}");
+            WatchChecker.Check(bucket, OfBucket(told), watched, Cluster.Checks.Report);
         }
+
+        // The changes of the bucket's keys have one order, whichever of its ancestors made them.
+        List<RevisionChanges> OfBucket(IEnumerable<RevisionChanges?> revisions) =>
+        [
+            .. revisions.OfType<RevisionChanges>()
+                .Select(each => each with { Changes = each.Changes.RemoveAll(change => map.BucketOf(change.Key.Namespace, change.Key.Bytes.Span) != bucket) })
+                .Where(static each => !each.Changes.IsEmpty),
+        ];
     }
 
     /// <summary>Returns all changes of a bucket, from the replica that has applied the most.</summary>
