@@ -34,7 +34,7 @@ public interface IStore
     /// <exception cref="ArgumentException">This client's transport cannot express part of the transaction.</exception>
     /// <exception cref="StoreException">
     /// No attempt of this call changed anything: the store was unavailable until the deadline, or refused the write. The code is
-    /// <see cref="ErrorCode.CrossBucket"/> if a range spans several buckets, or if the keys are in more than 128 buckets. With a caller-supplied
+    /// <see cref="ErrorCode.CrossBucket"/> if a range spans several buckets. With a caller-supplied
     /// id, the exception says nothing about earlier calls with that id. <see cref="ErrorCode.RequestExpired"/> means that their outcome can no longer be
     /// determined, or that <see cref="GetOutcomeAsync"/> settled the write as never applied.
     /// </exception>

@@ -4,7 +4,7 @@ namespace OrleansStore;
 /// The exception that is thrown when the environment prevents an operation, for example a storage failure, a folder in use or a lost quorum. Expected outcomes
 /// are returned as statuses instead.
 /// </summary>
-public sealed class StoreException : Exception
+public class StoreException : Exception
 {
     /// <summary>Creates the exception with <see cref="ErrorCode.Unavailable"/> and no message.</summary>
     public StoreException()

@@ -164,6 +164,25 @@ public sealed class StorePosition
         }
     }
 
+    /// <summary>As <see cref="Find(BucketId)"/>, but null if the caller has seen a child of the bucket that the reader does not know.</summary>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="bits">The number of hash bits that select it, as far as the reader knows. The numbers of its later children end with the same bits.</param>
+    internal LogIndex? Find(BucketId bucket, int bits)
+    {
+        lock (_seen)
+        {
+            foreach (var (seen, _) in _seen)
+            {
+                if (seen != bucket && seen.Keyspace == bucket.Keyspace && seen.Number % (1u << bits) == bucket.Number)
+                {
+                    return null;
+                }
+            }
+
+            return Find(bucket);
+        }
+    }
+
     /// <summary>The token: letters, digits, <c>-</c> and <c>_</c>; empty if nothing was seen.</summary>
     public override string ToString()
     {

@@ -17,9 +17,9 @@ internal static class ClientHints
         }
 
         var headers = exchange.Response.Headers;
-        if (exchange.Store.FindRoute(bucket) is var (count, local, leader) && leader != local && leader != DatacenterId.None)
+        if (exchange.Store.FindRoute(bucket) is (var count, var local, var leader) route && leader != local && leader != DatacenterId.None)
         {
-            headers[HintHeaders.Leader] = string.Create(CultureInfo.InvariantCulture, $"{leader.Value} {bucket.Number} {count}");
+            headers[HintHeaders.Leader] = string.Create(CultureInfo.InvariantCulture, $"{leader.Value} {route.PositionOf(bucket)} {count}");
         }
 
         if (exchange.MayMultiplex)

@@ -9,8 +9,9 @@ namespace OrleansStore.Buckets.Parts;
 /// <code>
 /// little-endian
 /// id      made 8, Unix milliseconds | attempt 16
-/// part    id | sender timeout 4, milliseconds | others | identity (RequestIdCodec) | [presumption] | transaction (TransactionCodec), to the end
-/// others  count 1 (1..127) | bucket 8, made 8 each, in ascending order
+/// part    id | sender timeout 4, milliseconds | others | identity (RequestIdCodec) | [content] | [presumption] | transaction (TransactionCodec), to the end
+/// others  count 1 (1..127, or 255 from feature level 4 on) | bucket 8, made 8 each, in ascending order
+/// content 240 | fingerprint 16; only after a split
 ///
 /// only with a second branch, from feature level 4 on:
 /// presumption  252 | branch 1: 1 first, 2 second, 3 second with a false guard here | rejection | own failure
@@ -23,12 +24,13 @@ internal static class PartCodec
     private const int ParticipantBytes = 16;
     private const int PresumptionBytes = 6;
 
-    // No transaction begins with this byte.
+    // No transaction begins with these bytes.
+    private const byte ContentFlag = 240;
     private const byte PresumptionFlag = 252;
 
     public static int Measure(TransactionPart part) =>
         IdBytes + sizeof(uint) + MeasureOthers(part.Others) + RequestIdCodec.Measure(part.Identity) + TransactionCodec.Measure(part.Transaction)
-        + (part.Transaction.HasOtherwise ? PresumptionBytes : 0);
+        + (part.Transaction.HasOtherwise ? PresumptionBytes : 0) + (part.GivenContent is null ? 0 : 1 + Fingerprint.Bytes);
 
     public static int MeasureOthers(ImmutableArray<Participant> others) => 1 + (ParticipantBytes * others.Length);
 
@@ -38,6 +40,12 @@ internal static class PartCodec
         writer.Write((uint)part.Patience.TotalMilliseconds);
         WriteOthers(ref writer, part.Others);
         RequestIdCodec.Write(ref writer, part.Identity);
+        if (part.GivenContent is { } content)
+        {
+            writer.Write(ContentFlag);
+            writer.Write(content.Value);
+        }
+
         if (part.Transaction.HasOtherwise)
         {
             writer.Write(PresumptionFlag);
@@ -81,12 +89,13 @@ internal static class PartCodec
         var timeout = TimeSpan.FromMilliseconds(reader.ReadUInt32("patience"));
         var others = ReadOthers(ref reader);
         var identity = RequestIdCodec.Read(ref reader);
+        Fingerprint? content = bytes.Span[reader.Offset..] is [ContentFlag, ..] ? ReadContent(ref reader) : null;
         Presumption? presumed = bytes.Span[reader.Offset..] is [PresumptionFlag, ..] ? ReadPresumption(ref reader) : null;
         var start = reader.Offset;
         _ = reader.Take(reader.Remaining, "transaction");
         var transaction = TransactionCodec.Decode(bytes[start..], isShare: true);
         reader.Require(transaction.HasOtherwise == presumed.HasValue, "presumption", presumed.HasValue ? 1 : 0);
-        return new TransactionPart(id, others, timeout, identity, transaction) { Presumed = presumed ?? default };
+        return new TransactionPart(id, others, timeout, identity, transaction) { Presumed = presumed ?? default, GivenContent = content };
     }
 
     public static ImmutableArray<Participant> ReadOthers(ref SpanReader reader)
@@ -124,5 +133,11 @@ internal static class PartCodec
             : status is WriteStatus.OutOfRange or WriteStatus.NotANumber && step < StoreLimits.MaxOperations;
         reader.Require(isValid, "presumed failure", (long)status);
         return status == 0 ? null : new BranchFailure(status, step < 0 ? null : step);
+    }
+
+    private static Fingerprint ReadContent(ref SpanReader reader)
+    {
+        _ = reader.ReadByte("content");
+        return new Fingerprint(reader.ReadUInt128("fingerprint"));
     }
 }

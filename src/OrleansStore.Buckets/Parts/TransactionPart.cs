@@ -7,8 +7,10 @@ namespace OrleansStore.Buckets.Parts;
 /// <summary>One bucket's share of an attempt at a cross-bucket transaction. Immutable.</summary>
 public sealed class TransactionPart
 {
-    /// <summary>The most buckets that a transaction can have.</summary>
-    public const int MaxBuckets = 128;
+    /// <summary>The most buckets that a transaction can have: one for each guard and operation, so that no split makes it too wide.</summary>
+    public const int MaxBuckets = StoreLimits.MaxGuards + StoreLimits.MaxOperations;
+
+    internal const int MaxBucketsBeforeLevel4 = 128;
 
     /// <summary>The longest time for which a prepared part can be reserved for its sender to resolve.</summary>
     public static readonly TimeSpan MaxPatience = TimeSpan.FromMinutes(10);
@@ -67,12 +69,15 @@ public sealed class TransactionPart
     /// <summary>
     /// The fingerprint that requests with the same id must share. It covers this bucket's steps and the list of other buckets, which compare their own steps.
     /// </summary>
-    internal Fingerprint Content => _content ??= Fingerprint.Of(EncodeContent());
+    internal Fingerprint Content => _content ??= GivenContent ?? ContentOf(Transaction, [.. Others.Select(static other => other.Bucket)]);
+
+    /// <summary>The fingerprint, if a participant comes from a split. It names the founding buckets instead, which only the router knows.</summary>
+    internal Fingerprint? GivenContent { get; init; }
 
     /// <summary>The outcome that the attempt presumes if there is a second branch. Attempts differ in it, so <see cref="Content"/> omits it.</summary>
     internal Presumption Presumed { get; init; }
 
-    internal bool NeedsLevel4 => Transaction.HasOtherwise || Transaction.UsesRanges;
+    internal bool NeedsLevel4 => Transaction.HasOtherwise || Transaction.UsesRanges || GivenContent is not null || Others.Length >= MaxBucketsBeforeLevel4;
 
     /// <summary>
     /// Whether a transaction can be prepared. It cannot take a lock, write a lease or another system record, or be one batch of a prefix deletion.
@@ -84,16 +89,17 @@ public sealed class TransactionPart
             && (transaction.UsesRanges || !transaction.AllOperations.Any(static step => step.Kind == OperationKind.DeleteRange));
     }
 
-    private byte[] EncodeContent()
+    /// <summary>Without other buckets, this is the fingerprint of a write to one bucket.</summary>
+    internal static Fingerprint ContentOf(Transaction transaction, BucketId[] others)
     {
-        var steps = TransactionCodec.Encode(Transaction);
-        var content = new byte[steps.Length + (Others.Length * sizeof(ulong))];
+        var steps = TransactionCodec.Encode(transaction);
+        var content = new byte[steps.Length + (others.Length * sizeof(ulong))];
         steps.CopyTo(content, 0);
-        for (var i = 0; i < Others.Length; i++)
+        for (var i = 0; i < others.Length; i++)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(content.AsSpan(steps.Length + (i * sizeof(ulong))), Others[i].Bucket.Packed);
+            BinaryPrimitives.WriteUInt64LittleEndian(content.AsSpan(steps.Length + (i * sizeof(ulong))), others[i].Packed);
         }
 
-        return content;
+        return Fingerprint.Of(content);
     }
 }

@@ -1,6 +1,7 @@
 using OrleansStore.Files.Contents;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Files.Requests;
 
@@ -41,7 +42,7 @@ internal static class TransactionReplay
         }
         else if (outcomes.TrueForAll(static outcome => outcome.Result is not null))
         {
-            result = plan.Split?.Merge([.. outcomes.Select(static outcome => outcome.Result!)]) ?? outcomes[0].Result!;
+            result = plan.Split is { } split ? split.Merge([.. outcomes.Select((outcome, i) => Narrow(split, i, outcome.Result!))]) : outcomes[0].Result!;
         }
         else if (outcomes.Exists(static outcome => outcome.Status is OutcomeStatus.NeverApplied or OutcomeStatus.Expired))
         {
@@ -54,4 +55,9 @@ internal static class TransactionReplay
 
         return new StoreReply<WriteResult>(plan.Bucket, id, result);
     }
+
+    // A result from before a split also has the steps of the other half.
+    private static WriteResult Narrow(SplitTransaction split, int share, WriteResult result) => split.ListFormerShares(split.Shares[share])
+        .Where(former => former.Share.IndexesOf(result.Succeeded).Length == result.Operations.Length)
+        .Select(former => split.Shares[share].Narrow(former.Share, result)).FirstOrDefault(result);
 }

@@ -15,6 +15,9 @@ internal interface IRequestExecutor
     /// <summary>Returns what the router knows of a bucket, without any IO; null if the executor has no router.</summary>
     RouteHint? FindRoute(BucketId bucket) => null;
 
+    /// <summary>Waits until <see cref="FindRoute"/> knows every bucket count that another datacenter may have told a client.</summary>
+    ValueTask RefreshRoutesAsync(CancellationToken cancellationToken) => default;
+
     /// <summary>Executes a request.</summary>
     /// <exception cref="ArgumentException">An argument of the request or the context is invalid.</exception>
     /// <exception cref="StoreException">The request was refused, for example with <see cref="ErrorCode.Forbidden"/>.</exception>

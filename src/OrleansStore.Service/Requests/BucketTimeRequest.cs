@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Requests;
@@ -24,11 +25,22 @@ internal sealed class BucketTimeRequest(StoreKey key) : StoreRequest<WallTime>
     /// <exception cref="StoreException">The bucket did not answer in time; transient.</exception>
     public override async ValueTask<WallTime> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
-        var bucket = router.BucketOf(key);
-        var advanced = await router.BucketWriter.DeliverAsync(bucket, Advance, cancellationToken);
-        return advanced.Status == WriteStatus.Applied
-            && await router.Statistics.ReadAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
-            ? survey.Time
-            : throw new StoreException(ErrorCode.Unavailable, $"Bucket {bucket} did not report its time. Try again.", isTransient: true);
+        while (true)
+        {
+            try
+            {
+                var map = router.Map;
+                var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
+                var advanced = await router.BucketWriter.DeliverAsync(map, bucket, Advance, cancellationToken);
+                return advanced.Status == WriteStatus.Applied
+                    && await router.Statistics.ReadAsync(map, bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
+                    ? survey.Time
+                    : throw new StoreException(ErrorCode.Unavailable, $"Bucket {bucket} did not report its time. Try again.", isTransient: true);
+            }
+            catch (BucketSplitException)
+            {
+                // The next plan knows the split.
+            }
+        }
     }
 }

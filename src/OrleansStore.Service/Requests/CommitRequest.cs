@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
@@ -17,12 +18,18 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
     public RequestIdentity Identity => identity;
 
+    /// <inheritdoc cref="WritePlan.NeedsOneBucket"/>
+    public bool NeedsOneBucket { get; init; }
+
+    /// <summary>Whether the request only asks for the result that it had before a split divided its keys.</summary>
+    public bool OnlyRecalls { get; init; }
+
     public override string OperationName => "write";
 
     public override bool OutlivesCaller => _plan.Split is not null;
 
     private bool HasLevel3Form =>
-        transaction.UsesRanges && _plan.Split is null && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Router.Map, _plan.Bucket);
+        transaction.UsesRanges && _plan.Split is null && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Map, _plan.Bucket);
 
     /// <remarks>Validation opens the keyspaces that the steps name. The refusal must be the same whether or not they exist.</remarks>
     public override void RequireEntry(AccessCheck access)
@@ -68,7 +75,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
             await router.RequireLevel3Async("A lease of more than one day, of etcd or of Consul", cancellationToken);
         }
 
-        _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken);
+        _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken) with { NeedsOneBucket = NeedsOneBucket };
         if (HasLevel3Form)
         {
             await router.RequireLevel3Async("A transaction with ranges", cancellationToken);
@@ -80,6 +87,10 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         else if (transaction.HasOtherwise && _plan.Split is not null)
         {
             await router.Environment.RequireLevel4Async("An else branch over several buckets", cancellationToken);
+        }
+        else if (_plan.Split?.Shares.Length > TransactionPart.MaxBucketsBeforeLevel4)
+        {
+            await router.Environment.RequireLevel4Async($"A transaction over more than {TransactionPart.MaxBucketsBeforeLevel4} buckets", cancellationToken);
         }
     }
 
@@ -111,7 +122,9 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     }
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        HasLevel3Form ? WriteRangesAsync(context, cancellationToken) : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
+        OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
+        : HasLevel3Form ? WriteRangesAsync(context, cancellationToken)
+        : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
 

@@ -80,5 +80,5 @@ internal sealed class AdvanceRevisionsRequest(int firstBucket) : StoreRequest<(R
     }
 
     public override ValueTask<(Revision Lowest, int? Next)> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        new RevisionAdvancer(router.BucketWriter, router.Status, router.Time).AdvanceAsync(router.Map, firstBucket, cancellationToken);
+        new RevisionAdvancer(router.BucketWriter, router.Status, router.Time).AdvanceAsync(router.Routes, firstBucket, cancellationToken);
 }

@@ -37,7 +37,7 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         transaction.IsReadOnly
-            ? router.BucketWriter.QueryAsync(_plan.Bucket, _plan.Transaction, context, cancellationToken)
+            ? router.BucketWriter.QueryAsync(_plan.Transaction, context, cancellationToken)
             : router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();

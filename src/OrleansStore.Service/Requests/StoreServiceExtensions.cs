@@ -13,6 +13,10 @@ internal static class StoreServiceExtensions
     /// <inheritdoc cref="IRequestExecutor.FindRoute"/>
     public static RouteHint? FindRoute(this IStoreService store, BucketId bucket) => (store as IRequestExecutor)?.FindRoute(bucket);
 
+    /// <inheritdoc cref="IRequestExecutor.RefreshRoutesAsync"/>
+    public static ValueTask RefreshRoutesAsync(this IStoreService store, CancellationToken cancellationToken) =>
+        (store as IRequestExecutor)?.RefreshRoutesAsync(cancellationToken) ?? default;
+
     /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
     public static ValueTask<TResult> ExecuteAsync<TResult>(
         this IStoreService store, StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>

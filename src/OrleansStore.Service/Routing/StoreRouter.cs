@@ -99,7 +99,13 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     AccessGate? IRequestExecutor.Gate => _pipeline.Gate;
 
-    RouteHint? IRequestExecutor.FindRoute(BucketId bucket) => new(_router.Map.BucketCount.Value, _router.Environment.Local, _router.Routes.FindLeader(bucket));
+    RouteHint? IRequestExecutor.FindRoute(BucketId bucket)
+    {
+        var map = _router.Map;
+        return new(map.BucketCount.Value, _router.Environment.Local, _router.Routes.FindLeader(bucket)) { Map = map };
+    }
+
+    ValueTask IRequestExecutor.RefreshRoutesAsync(CancellationToken cancellationToken) => _router.Directory.CatchUpWithTopologyAsync(cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<StoreReply<ReadResult>> ReadAsync(

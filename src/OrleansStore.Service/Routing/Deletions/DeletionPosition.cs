@@ -2,23 +2,24 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Service.Routing.Deletions;
 
 /// <summary>The progress of a deletion by prefix. The caller keeps it as a token; the store keeps no state.</summary>
 /// <remarks>
 /// <code>
-/// base64url of, little-endian: version 1 = 1 | made at 8, Unix milliseconds | run 16 | check 8 | first bucket of the group 4
+/// base64url of, little-endian: 1 + the doublings that had begun 1 | made at 8, Unix milliseconds | run 16 | check 8 | first bucket of the group 4
 ///             | next batch of each bucket of the group 4, all bits for none
 /// </code>
-/// The check is a hash of run, namespace and prefix: a token must not delete records outside its own prefix.
+/// The check is a hash of run, namespace and prefix: a token must not delete records outside its own prefix. The buckets are visited by
+/// their numbers, and no group has both a bucket and its child. So a child is visited after its parent, whenever it is created.
 /// </remarks>
 internal sealed class DeletionPosition
 {
     /// <summary>How many buckets are emptied at a time.</summary>
     public const int GroupSize = 16;
 
-    private const byte Version = 1;
     private const int CheckOffset = 25;
     private const int HeaderBytes = 37;
     private const int Done = -1;
@@ -41,7 +42,7 @@ internal sealed class DeletionPosition
 
     /// <summary>Begins a run.</summary>
     /// <param name="id">The id of the request.</param>
-    /// <param name="buckets">How many buckets the prefix lies in.</param>
+    /// <param name="buckets">How many buckets the prefix lay in before any split.</param>
     public static DeletionPosition Begin(string id, int buckets) =>
         new(BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(Encoding.ASCII.GetBytes(id))), 0, new int[GroupSize])
         {
@@ -51,20 +52,21 @@ internal sealed class DeletionPosition
     /// <summary>Reads a token.</summary>
     /// <param name="text">The token.</param>
     /// <param name="request">The request that it comes with.</param>
-    /// <param name="buckets">How many buckets the prefix lies in.</param>
+    /// <param name="buckets">How many buckets the prefix lay in before any split.</param>
     /// <param name="madeAt">The time at which the token was issued.</param>
+    /// <param name="doublings">The doublings that had begun by then.</param>
     /// <exception cref="StoreException">The token is invalid or belongs to another prefix.</exception>
-    public static DeletionPosition Decode(string text, PrefixDeletion request, int buckets, out WallTime madeAt)
+    public static DeletionPosition Decode(string text, PrefixDeletion request, int buckets, out WallTime madeAt, out int doublings)
     {
         var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
         if (bytes.Length > HeaderBytes && bytes.Length <= HeaderBytes + (GroupSize * sizeof(int)) && (bytes.Length - HeaderBytes) % sizeof(int) == 0
-            && bytes[0] == Version)
+            && (doublings = bytes[0] - 1) is >= 0 and <= HashRange.MaxBits)
         {
             var run = BinaryPrimitives.ReadUInt128LittleEndian(bytes.AsSpan(9));
             var first = BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(HeaderBytes - sizeof(int)));
             var count = (bytes.Length - HeaderBytes) / sizeof(int);
             madeAt = new WallTime(BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1)));
-            if (bytes.AsSpan(CheckOffset, sizeof(ulong)).SequenceEqual(Check(run, request)) && first >= 0 && first <= buckets - count)
+            if (bytes.AsSpan(CheckOffset, sizeof(ulong)).SequenceEqual(Check(run, request)) && first >= 0 && first <= (buckets << doublings) - count)
             {
                 var batches = new int[GroupSize];
                 for (var i = 0; i < count; i++)
@@ -80,10 +82,10 @@ internal sealed class DeletionPosition
     }
 
     /// <summary>Encodes the continuation token.</summary>
-    public string Encode(PrefixDeletion request, WallTime now)
+    public string Encode(PrefixDeletion request, WallTime now, int doublings)
     {
         var bytes = new byte[HeaderBytes + (Count * sizeof(int))];
-        bytes[0] = Version;
+        bytes[0] = (byte)(1 + doublings);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), now.UnixMilliseconds);
         BinaryPrimitives.WriteUInt128LittleEndian(bytes.AsSpan(9), Run);
         Check(Run, request).CopyTo(bytes.AsSpan(CheckOffset));
@@ -112,7 +114,7 @@ internal sealed class DeletionPosition
 
     /// <summary>The position at the beginning of the next group.</summary>
     public DeletionPosition NextGroup(int buckets) =>
-        new(Run, First + Count, new int[GroupSize]) { Count = Math.Min(GroupSize, buckets - First - Count) };
+        new(Run, First + Count, new int[GroupSize]) { Count = Math.Min(Math.Min(GroupSize, First + Count), buckets - First - Count) };
 
     private static ReadOnlySpan<byte> Check(UInt128 run, PrefixDeletion request)
     {

@@ -8,11 +8,11 @@ namespace OrleansStore.Service.Routing.Deletions;
 /// is deleted or counted twice, even if a response was lost.
 /// </remarks>
 /// <param name="request">The deletion request.</param>
-/// <param name="buckets">The buckets of the prefix.</param>
+/// <param name="countBuckets">Returns the number of buckets of the prefix, which splits raise.</param>
 /// <param name="hasTime">Whether there is time for another command. The first of each bucket of a group needs none.</param>
-/// <param name="writeAsync">Performs a command of one bucket.</param>
+/// <param name="writeAsync">Performs a command of the bucket with the given index.</param>
 internal sealed class DeletionRun(
-    PrefixDeletion request, ImmutableArray<BucketId> buckets, Func<bool> hasTime, Func<BucketId, Transaction, RequestId, ValueTask<WriteResult>> writeAsync)
+    PrefixDeletion request, Func<int> countBuckets, Func<bool> hasTime, Func<int, Transaction, RequestId, ValueTask<WriteResult>> writeAsync)
 {
     private readonly Lock _lock = new();
     private long _deleted;
@@ -31,7 +31,7 @@ internal sealed class DeletionRun(
         {
             var group = position;
             await Task.WhenAll(Enumerable.Range(0, group.Count).Select(member => DeleteAsync(group, member, count)));
-            position = group.IsGroupDone ? group.NextGroup(buckets.Length) : group;
+            position = group.IsGroupDone ? group.NextGroup(countBuckets()) : group;
         }
 
         // Report any progress, even after a failure. If the failure persists, the next request returns it.
@@ -44,7 +44,7 @@ internal sealed class DeletionRun(
     {
         while (group.NextOf(member, out var batch) is { } id)
         {
-            var result = await writeAsync(buckets[group.First + member], CommandOf(request, batch == 0 ? count : null), id);
+            var result = await writeAsync(group.First + member, CommandOf(request, batch == 0 ? count : null), id);
             lock (_lock)
             {
                 if (result.Status != WriteStatus.Applied)

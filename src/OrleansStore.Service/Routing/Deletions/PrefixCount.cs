@@ -1,12 +1,18 @@
 using System.Collections.Immutable;
+using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Routes;
 
 namespace OrleansStore.Service.Routing.Deletions;
 
 /// <summary>Counts the records of a prefix bucket by bucket. The count is not a snapshot of all buckets.</summary>
+/// <param name="routes">Follows splits.</param>
+/// <param name="map">The map that has chosen the buckets.</param>
 /// <param name="buckets">The buckets of the prefix.</param>
 /// <param name="parallelism">How many buckets are asked at a time.</param>
 /// <param name="readAsync">Reads a page of one bucket.</param>
-internal sealed class PrefixCount(ImmutableArray<BucketId> buckets, int parallelism, Func<BucketId, ScanRequest, ValueTask<ScanPage>> readAsync)
+internal sealed class PrefixCount(
+    KeyspaceRoutes routes, PlacementMap map, ImmutableArray<BucketId> buckets, int parallelism,
+    Func<PlacementMap, BucketId, ScanRequest, ValueTask<ScanPage>> readAsync)
 {
     private int _begun;
     private long _count;
@@ -26,21 +32,29 @@ internal sealed class PrefixCount(ImmutableArray<BucketId> buckets, int parallel
 
     private async Task WorkAsync(NamespaceId space, ReadOnlyMemory<byte> prefix)
     {
-        for (var place = Interlocked.Increment(ref _begun); place <= buckets.Length; place = Interlocked.Increment(ref _begun))
+        while (Volatile.Read(ref _fault) is null && Interlocked.Increment(ref _begun) is var place && place <= buckets.Length)
         {
-            for (ReadOnlyMemory<byte>? start = prefix; start is { } from;)
-            {
-                var scan = new ScanRequest(space, prefix, from, limit: ScanRequest.MaxLimit, includeValues: false);
-                var page = await readAsync(buckets[place - 1], UsesTotals ? scan.ToCount() : scan);
-                if (page.Status != ReadStatus.Found || Volatile.Read(ref _fault) is not null)
-                {
-                    Interlocked.CompareExchange(ref _fault, page, null);
-                    return;
-                }
-
-                Interlocked.Add(ref _count, page.Totals?.Count ?? page.Records.Length);
-                start = page.Totals is null ? page.Next : null;
-            }
+            var counts = await routes.CoverAsync(map, buckets[place - 1], (view, bucket) => CountAsync(view, bucket, space, prefix));
+            Interlocked.Add(ref _count, counts.Sum());
         }
+    }
+
+    private async Task<long> CountAsync(PlacementMap view, BucketId bucket, NamespaceId space, ReadOnlyMemory<byte> prefix)
+    {
+        var count = 0L;
+        for (ReadOnlyMemory<byte>? start = prefix; start is { } from && Volatile.Read(ref _fault) is null;)
+        {
+            var scan = new ScanRequest(space, prefix, from, limit: ScanRequest.MaxLimit, includeValues: false);
+            var page = await readAsync(view, bucket, UsesTotals ? scan.ToCount() : scan);
+            if (page.Status != ReadStatus.Found)
+            {
+                Interlocked.CompareExchange(ref _fault, page, null);
+            }
+
+            count += page.Totals?.Count ?? page.Records.Length;
+            start = page.Totals is null ? page.Next : null;
+        }
+
+        return count;
     }
 }

@@ -1,10 +1,10 @@
-using System.Collections.Immutable;
+using System.Numerics;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
-using OrleansStore.Service.Routing.Scans;
 using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Routing.Transactions;
 
@@ -17,20 +17,29 @@ internal sealed class PrefixDeleter(
     /// <summary>Works for at most half of the timeout. The result has a cursor if records are left.</summary>
     public async ValueTask<PrefixDeletionResult> DeleteAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken)
     {
-        var map = routes.Map;
         using var clock = environment.StartClock(context, cancellationToken);
-        var deletion = new PendingDeletion(request, map, ScanRun.BucketsOf(map, new ScanRequest(request.Namespace, request.Prefix)), context, clock);
+        var deletion = new PendingDeletion(request, context, clock);
         return request.IsDryRun ? await CountAsync(deletion) : await RunAsync(deletion, clock.Started + (context.Timeout / 2), cancellationToken);
     }
 
     private async ValueTask<PrefixDeletionResult> RunAsync(PendingDeletion deletion, MonotonicTime end, CancellationToken cancellationToken)
     {
-        var (request, buckets) = (deletion.Request, deletion.Buckets);
+        var (request, buckets) = (deletion.Request, deletion.IsInOneBucket ? 1 : routes.Map.FoundingCount.Value);
         DeletionPosition position;
         var expectedByCommand = default(long?);
         if (request.From is { } token)
         {
-            position = DeletionPosition.Decode(token, request, buckets.Length, out var madeAt);
+            position = DeletionPosition.Decode(token, request, buckets, out var madeAt, out var doublings);
+            if (doublings > DoublingsOf(deletion))
+            {
+                await keyspaces.CatchUpWithTopologyAsync(cancellationToken);
+            }
+
+            if (doublings > DoublingsOf(deletion))
+            {
+                throw new StoreException(ErrorCode.BadRequest, "The cursor belongs to a deletion in another keyspace.");
+            }
+
             if (IsForgotten(madeAt))
             {
                 return new PrefixDeletionResult(WriteStatus.RequestExpired, 0);
@@ -42,8 +51,8 @@ internal sealed class PrefixDeleter(
         }
         else
         {
-            position = DeletionPosition.Begin(request.Id ?? environment.CreateRequestKey().Key!, buckets.Length);
-            if (request.Expected is { } expected && buckets.Length == 1 && expected <= StoreLimits.MaxRangeRecords)
+            position = DeletionPosition.Begin(request.Id ?? environment.CreateRequestKey().Key!, buckets);
+            if (request.Expected is { } expected && buckets == 1 && expected <= StoreLimits.MaxRangeRecords)
             {
                 // One command can delete all records, so it checks the expected count itself.
                 expectedByCommand = expected;
@@ -55,26 +64,72 @@ internal sealed class PrefixDeleter(
         }
 
         var run = new DeletionRun(
-            request, buckets, () => environment.Now < end, (bucket, command, id) => RemoveAsync(deletion, bucket, command, id, cancellationToken));
+            request, () => buckets << DoublingsOf(deletion), () => environment.Now < end,
+            (index, command, id) => FollowAsync(deletion, index, (map, bucket) => RemoveAsync(deletion, map, bucket, command, id, cancellationToken)));
         var (result, next) = await run.RunAsync(position, expectedByCommand);
         return result.Status == WriteStatus.PreconditionFailed ? CountDiffers(await CountAsync(deletion))
             : next is null ? result
-            : result with { Next = next.Encode(request, environment.Wall) };
+            : result with { Next = next.Encode(request, environment.Wall, DoublingsOf(deletion)) };
+    }
+
+    private int DoublingsOf(PendingDeletion deletion) =>
+        !deletion.IsInOneBucket && routes.Map.Topology.SplitPlanOf(routes.Map.Keyspace) is var plan ? plan.Done + (plan.IsOpen ? 1 : 0) : 0;
+
+    /// <summary>Performs a command in one bucket of the prefix, and repeats it after a split. It skips a child that does not exist yet.</summary>
+    private async ValueTask<WriteResult> FollowAsync(PendingDeletion deletion, int index, Func<PlacementMap, BucketId, ValueTask<WriteResult>> performAsync)
+    {
+        var map = routes.Map;
+        var bucket = deletion.IsInOneBucket ? deletion.OnlyBucketIn(map) : new BucketId((uint)index) { Keyspace = map.Keyspace };
+        var parent = bucket with { Number = bucket.Number % (uint)map.BucketCount.Value };
+        try
+        {
+            if (map.RangeOf(parent).Splits == map.RangeOf(bucket).Splits)
+            {
+                return await performAsync(map, bucket);
+            }
+
+            // The parent is done. If it answers under this map, it has also deleted the records of its future child.
+            var probe = new ReadTracker(BucketSurvey.Key, ReadConsistency.Linearizable, environment.Options);
+            var read = await environment.Caller.CallAsync(routes.ToLeader(map, parent), probe, deletion.Context, deletion.Clock);
+            return new WriteResult(read.Status == ReadStatus.Found ? WriteStatus.Applied : WriteStatus.Unavailable, Revision.None);
+        }
+        catch (BucketSplitException)
+        {
+            // A refusal says nothing about the attempts before the split.
+            var result = await FollowAsync(deletion, index, performAsync);
+            return result.Status is WriteStatus.Unavailable or WriteStatus.Throttled ? result with { Status = WriteStatus.OutcomeUnknown } : result;
+        }
+    }
+
+    /// <summary>Performs a command in a bucket that may have inherited its result. The ancestor that has performed it counts the records.</summary>
+    /// <remarks>A child uses the same ids, so that it deletes nothing if its parent had finished. A guard that always holds tells the commands apart.</remarks>
+    private async ValueTask<WriteResult> RemoveOrInheritAsync(PendingDeletion deletion, PlacementMap map, BucketId bucket, Transaction command, RequestId id)
+    {
+        for (var author = bucket.Number; ; author -= 1u << BitOperations.Log2(author))
+        {
+            var isChild = !deletion.IsInOneBucket && author >= map.FoundingCount.Value;
+            var mark = Guard.Compare(command.Operations[0].Key, CompareField.Version, CompareOperator.Less, ulong.MaxValue - author);
+            var result = await WriteAsync(deletion, map, bucket, isChild ? new Transaction(command.Guards.Add(mark), command.Operations) : command, id);
+            if (!isChild || result.Status != WriteStatus.IdempotencyMismatch)
+            {
+                return author != bucket.Number && result.Steps is [var step] ? result with { Steps = [new StepResult { HasMore = step.HasMore }] } : result;
+            }
+        }
     }
 
     /// <summary>Removes records of one bucket. If a lock that protects the deletion is in another bucket, it uses a transaction over both.</summary>
     private async ValueTask<WriteResult> RemoveAsync(
-        PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id, CancellationToken cancellationToken)
+        PendingDeletion deletion, PlacementMap map, BucketId bucket, Transaction command, RequestId id, CancellationToken cancellationToken)
     {
         var (context, clock) = (deletion.Context, deletion.Clock);
         command = await locks.LocateLocksAsync(command, cancellationToken);
-        if (!command.NamesKeyspaces && deletion.Request.Locks.All(held => deletion.Map.BucketOf(held.Name.Namespace, held.Name.Bytes.Span) == bucket))
+        if (!command.NamesKeyspaces && deletion.Request.Locks.All(held => map.BucketOf(held.Name.Namespace, held.Name.Bytes.Span) == bucket))
         {
-            return await WriteAsync(deletion, bucket, command, id);
+            return await RemoveOrInheritAsync(deletion, map, bucket, command, id);
         }
 
         // The bucket of the lock takes part in the commands of all buckets, so their ids must differ.
-        id = RequestId.ForKey($"{id.Key}-{bucket.Number:x}");
+        id = RequestId.ForKey($"{id.Key}-{(deletion.IsInOneBucket ? bucket.Number % map.FoundingCount.Value : bucket.Number):x}");
         var fenced = new FencedDeletion(
             page => environment.Caller.CallAsync(Plan(), new PageTracker(page, environment.Options), context, clock),
             async batch => (await transactions.TransactAsync(
@@ -82,9 +137,11 @@ internal sealed class PrefixDeleter(
             () => environment.Caller.CallAsync(Plan(), new OutcomeTracker(deletion.Scope.Apply(id), environment.Wall, environment.Options), context, clock));
         return await fenced.RunAsync(command);
 
-        RoutePlan Plan() => routes.ToLeader(deletion.Map, bucket);
+        RoutePlan Plan() => routes.ToLeader(map, bucket);
 
-        PlacementMap MapOf(string? keyspace) => keyspace is null ? deletion.Map
+        // A batch must stay in one bucket, whose remembered result says whether more records follow.
+        PlacementMap MapOf(string? keyspace) => keyspace is null
+            ? routes.Map is var present && present.RangeOf(bucket) == map.RangeOf(bucket) ? present : throw new BucketSplitException(bucket)
             : keyspaces.FindRoutes(keyspace)?.Map ?? throw new StoreException(ErrorCode.LockLost, $"The lock was deleted with its keyspace '{keyspace}'.");
     }
 
@@ -105,11 +162,11 @@ internal sealed class PrefixDeleter(
         }
 
         var (id, isExpected) = (RequestId.ForKey($"decide-{run:x32}"), counted.Count == deletion.Request.Expected);
-        var decided = await WriteAsync(deletion, deletion.Buckets[0], DecisionOf(isExpected), id);
+        var decided = await FollowAsync(deletion, index: 0, (map, bucket) => WriteAsync(deletion, map, bucket, DecisionOf(isExpected), id));
         if (decided.Status == WriteStatus.IdempotencyMismatch)
         {
             isExpected = !isExpected;
-            decided = await WriteAsync(deletion, deletion.Buckets[0], DecisionOf(isExpected), id);
+            decided = await FollowAsync(deletion, index: 0, (map, bucket) => WriteAsync(deletion, map, bucket, DecisionOf(isExpected), id));
         }
 
         return decided.Status != WriteStatus.Applied ? new PrefixDeletionResult(decided.Status, 0) { RetryAfter = decided.RetryAfter }
@@ -134,8 +191,11 @@ internal sealed class PrefixDeleter(
 
     private async ValueTask<PrefixDeletionResult> CountAsync(PendingDeletion deletion)
     {
-        var count = new PrefixCount(deletion.Buckets, environment.ScanParallelism, (bucket, page) => environment.Caller.CallAsync(
-            routes.PlanFor(deletion.Map, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock))
+        var map = routes.Map;
+        var count = new PrefixCount(
+            routes, map, deletion.IsInOneBucket ? [deletion.OnlyBucketIn(map)] : [.. map.Buckets], environment.ScanParallelism,
+            (view, bucket, page) => environment.Caller.CallAsync(
+                routes.PlanFor(view, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock))
         {
             UsesTotals = environment.Client.FeatureFloor >= FeatureLevels.Restore,
         };
@@ -147,14 +207,19 @@ internal sealed class PrefixDeleter(
             };
     }
 
-    private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id) => environment.Caller.CallAsync(
-        routes.ToLeader(deletion.Map, bucket), new WriteTracker(command, new RequestIdentity(deletion.Scope.Apply(id)), environment.Options),
-        deletion.Context, deletion.Clock);
+    private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, PlacementMap map, BucketId bucket, Transaction command, RequestId id) =>
+        environment.Caller.CallAsync(
+            routes.ToLeader(map, bucket), new WriteTracker(command, new RequestIdentity(deletion.Scope.Apply(id)), environment.Options),
+            deletion.Context, deletion.Clock);
 
-    private sealed record PendingDeletion(
-        PrefixDeletion Request, PlacementMap Map, ImmutableArray<BucketId> Buckets, RequestContext Context, RequestClock Clock)
+    private sealed record PendingDeletion(PrefixDeletion Request, RequestContext Context, RequestClock Clock)
     {
+        /// <summary>Whether the prefix has a partition key.</summary>
+        public bool IsInOneBucket => KeyHash.IsFixedBy(Request.Namespace, Request.Prefix.Span);
+
         // The caller can forge the run in its cursor, so the scope applies to the id of each command.
         public RequestScope Scope => RequestScope.Of(Context.Principal);
+
+        public BucketId OnlyBucketIn(PlacementMap map) => map.BucketOf(Request.Namespace, Request.Prefix.Span);
     }
 }

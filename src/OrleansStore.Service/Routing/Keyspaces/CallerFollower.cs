@@ -3,18 +3,18 @@ using System.Text;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Policies;
 using OrleansStore.Service.Routing.Reads;
 using OrleansStore.Service.Routing.Routes;
-using OrleansStore.Service.Routing.Writes;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <summary>Moves the primary datacenter of a keyspace here if most of its requests arrive here. Safe for concurrent use.</summary>
-internal sealed class CallerFollower(RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, BucketWriter writer)
+internal sealed class CallerFollower(RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader)
 {
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ExchangeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly CallerCensus _callers = new();
 
@@ -65,13 +65,12 @@ internal sealed class CallerFollower(RouterEnvironment environment, KeyspaceRout
         var key = new StoreKey(NamespaceId.System, (byte[])[.. local, .. Encoding.ASCII.GetBytes($"{_censusId ??= environment.Random.NextUInt64():x}")]);
         var value = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(value, rate);
-        var bucket = routes.Map.BucketOf(key.Namespace, key.Bytes.Span);
-        await writer.DeliverAsync(bucket, Transaction.Of(Operation.Put(key, value, expiry: Expiry.After(3 * CallerCensus.Window))), CancellationToken.None);
-
-        var context = new RequestContext(ReadTimeout, InternalPrincipal.Store);
+        var context = new RequestContext(ExchangeTimeout, InternalPrincipal.Store);
         using var clock = environment.StartClock(context, CancellationToken.None);
+        var put = Transaction.Of(Operation.Put(key, value, expiry: Expiry.After(3 * CallerCensus.Window)));
+        await routes.CallOwnerAsync(key, new WriteTracker(put, default(RequestIdentity), environment.Options), context, clock);
         var rates = new ScanRequest(NamespaceId.System, SilentRecords.CallersPrefix, limit: ScanRequest.MaxLimit);
-        var page = await reader.ReadPageAsync(routes.Map, bucket, rates, context, clock);
+        var page = await reader.ReadPartitionAsync(rates, context, clock);
         return (page.Records.Where(record => record.Key.Bytes.Span.StartsWith(local)).Sum(RateOf), page.Records.Sum(RateOf));
 
         static long RateOf(StoreRecord record) => BinaryPrimitives.ReadInt64LittleEndian(record.Value.Span);

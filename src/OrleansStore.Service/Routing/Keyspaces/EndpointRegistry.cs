@@ -23,7 +23,7 @@ internal sealed class EndpointRegistry(RouterEnvironment environment, KeyspaceRo
         var map = routes.Map;
         using var clock = environment.StartClock(context, cancellationToken);
         var request = new ScanRequest(NamespaceId.System, KeyPrefix, limit: ScanRequest.MaxLimit, consistency: ReadConsistency.Eventual);
-        var page = await reader.ReadPageAsync(map, map.BucketOf(NamespaceId.System, KeyPrefix), request, context, clock);
+        var page = await reader.ReadPartitionAsync(request, context, clock);
         if (page.Status != ReadStatus.Found)
         {
             throw new StoreException(ErrorCode.Unavailable, "No replica of the bucket that stores the addresses responded in time.", isTransient: true);
@@ -49,17 +49,15 @@ internal sealed class EndpointRegistry(RouterEnvironment environment, KeyspaceRo
     {
         var key = new StoreKey(NamespaceId.System, (byte[])[.. KeyPrefix, .. Encoding.UTF8.GetBytes(routes.Silo ?? environment.Datacenter)]);
         var value = Encoding.UTF8.GetBytes(address.GetLeftPart(UriPartial.Authority));
-        var map = routes.Map;
-        var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
         var context = new RequestContext(AnnounceTimeout, InternalPrincipal.Store);
         using var clock = environment.StartClock(context, cancellationToken);
-        var known = await reader.ReadAsync(map, bucket, key, ReadConsistency.Linearizable, context, clock);
+        var known = await routes.CallOwnerAsync(key, new ReadTracker(key, ReadConsistency.Linearizable, environment.Options), context, clock);
         if (known.Status is not (ReadStatus.Found or ReadStatus.NotFound) || (known.Record is { } record && record.Value.Span.SequenceEqual(value)))
         {
             return known.Status == ReadStatus.Found;
         }
 
-        var write = new PendingWrite(Transaction.Of(Operation.Put(key, value)), routes.ToLeader(map, bucket), context, clock);
+        var write = new PendingWrite(Transaction.Of(Operation.Put(key, value)), routes.ToLeader(key), context, clock);
         return (await writer.WriteAsync(write, callersId: default)).Result.Status == WriteStatus.Applied;
     }
 }

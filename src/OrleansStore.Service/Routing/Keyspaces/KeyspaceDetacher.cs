@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Reads;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Writes;
@@ -33,15 +34,16 @@ internal sealed class KeyspaceDetacher(
     /// </summary>
     /// <returns>False if a bucket did not detach in time.</returns>
     public async Task<bool> TryDetachAsync(CancellationToken cancellationToken) =>
-        !(await statistics.QueryAllBucketsAsync(bucket => TryDetachAsync(bucket, cancellationToken), isFailure: static isDetached => !isDetached))
+        !(await statistics.QueryAllBucketsAsync((map, bucket) => TryDetachAsync(map, bucket, cancellationToken), isFailure: static isDetached => !isDetached))
             .Contains(false);
 
-    private async Task<bool> TryDetachAsync(BucketId bucket, CancellationToken cancellationToken)
+    private async Task<bool> TryDetachAsync(PlacementMap map, BucketId bucket, CancellationToken cancellationToken)
     {
         // The bucket's statistics show whether it is sealed, even if this attempt was refused.
-        var seal = await writer.DeliverAsync(bucket, BucketSurvey.Seal(bucket.Keyspace), cancellationToken);
+        var seal = await writer.DeliverAsync(map, bucket, BucketSurvey.Seal(bucket.Keyspace), cancellationToken);
         var since = environment.Now;
-        while (seal.Status != WriteStatus.Unavailable && await statistics.ReadAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey)
+        while (seal.Status != WriteStatus.Unavailable
+            && await statistics.ReadAsync(map, bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey)
         {
             if (survey.IsDetached || seal.Status != WriteStatus.Applied || environment.Now - since > DetachTimeout)
             {

@@ -36,13 +36,14 @@ internal sealed class KeyspaceRouter
         Statistics = new BucketStatistics(environment, routes, Reader);
         Scanner = new KeyspaceScanner(environment, routes, Reader);
         Watches = new WatchOpener(environment, routes);
-        BucketWriter = new BucketWriter(environment, routes);
-        Quotas = new QuotaKeeper(environment, routes, Statistics, new CallerFollower(environment, routes, Reader, BucketWriter));
-
         var participants = new ParticipantCaller(environment, routes, directory);
+        var formerResults = new FormerResults(participants);
+        BucketWriter = new BucketWriter(environment, routes, formerResults);
+        Quotas = new QuotaKeeper(environment, routes, Statistics, new CallerFollower(environment, routes, Reader));
+
         Decisions = new DecisionSender(environment, participants);
-        var transactions = new TransactionCoordinator(environment, participants, Decisions);
-        Writer = new KeyspaceWriter(environment, routes, Quotas, BucketWriter, transactions);
+        var transactions = new TransactionCoordinator(environment, participants, Decisions, formerResults);
+        Writer = new KeyspaceWriter(environment, routes, Quotas, BucketWriter, transactions, formerResults);
         Deleter = new PrefixDeleter(environment, routes, directory, Locks, transactions);
 
         Endpoints = new EndpointRegistry(environment, routes, Reader, BucketWriter);

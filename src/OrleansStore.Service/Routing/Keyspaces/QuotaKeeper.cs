@@ -68,11 +68,12 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
 
     private async Task MeasureAsync(ByteQuota estimate)
     {
-        List<BucketSurvey?> surveys = [];
+        List<(BucketId Bucket, BucketSurvey? Survey)> surveys = [];
         try
         {
             surveys = await statistics.QueryAllBucketsAsync(
-                bucket => statistics.ReadAsync(bucket, ReadConsistency.Eventual, CancellationToken.None), isFailure: static _ => false);
+                async (map, bucket) => (bucket, await statistics.ReadAsync(map, bucket, ReadConsistency.Eventual, CancellationToken.None)),
+                isFailure: static _ => false);
         }
         finally
         {

@@ -14,7 +14,7 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
         var find = await environment.Status.FindReplicasAsync();
         var topology = map.Topology;
         var buckets = ImmutableArray.CreateBuilder<BucketStatus>(map.BucketCount.Value);
-        foreach (var bucket in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace))
+        foreach (var bucket in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace && !map.IsNewChild(bucket)))
         {
             buckets.Add(StatusOf(map, bucket, find));
         }
@@ -42,7 +42,8 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
     }
 
     private static IEnumerable<BucketId> BucketsOf(PlacementMap map, Keyspace keyspace) =>
-        Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains);
+        Enumerable.Range(0, map.Topology.CountOf(keyspace.Id).Value)
+            .Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains);
 
     private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)
     {

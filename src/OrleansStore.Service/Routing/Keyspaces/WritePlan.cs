@@ -1,13 +1,21 @@
+using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <summary>Where the steps of a transaction go.</summary>
 internal readonly struct WritePlan(
-    KeyspaceRouter router, Transaction transaction, BucketId first, SplitTransaction? split, (KeyspaceRouter Router, Transaction Steps)[]? keyspaces)
+    KeyspaceRouter router, PlacementMap map, Transaction transaction, BucketId first, SplitTransaction? split,
+    (KeyspaceRouter Router, Transaction Steps)[]? keyspaces)
 {
     /// <summary>The router that performs the transaction.</summary>
     public KeyspaceRouter Router => router;
+
+    /// <summary>The map that has chosen the bucket, if there is only one.</summary>
+    public PlacementMap Map => map;
+
+    /// <summary>Whether the write ends with <see cref="WriteStatus.NotLeader"/>, and without effect, if a split has divided its keys.</summary>
+    public bool NeedsOneBucket { get; init; }
 
     public Transaction Transaction => transaction;
 

@@ -20,14 +20,20 @@ internal static class WritePlanner
     public static async ValueTask<WritePlan> PlanOrderedAsync(KeyspaceRouter router, OrderedTransaction transaction, CancellationToken cancellationToken)
     {
         await router.RequireLevel3Async("A transaction with ranges or ordered steps", cancellationToken);
-        return new WritePlan(router, new Transaction(transaction), OrderedPlacement.BucketOf(router.Map, transaction), split: null, keyspaces: null);
+        return PlanInKeyspace(router, new Transaction(transaction));
     }
 
-    private static WritePlan PlanInKeyspace(KeyspaceRouter router, Transaction transaction)
+    /// <summary>Plans a transaction of any form whose steps and locks are known to be in one keyspace.</summary>
+    public static WritePlan PlanInKeyspace(KeyspaceRouter router, Transaction transaction)
     {
         var map = router.Map;
-        var split = ShareBucket(map, transaction, out var bucket) ? null : SplitTransaction.Create(map, transaction);
-        return new WritePlan(router, transaction, bucket, split, keyspaces: null);
+        if (transaction.Ordered is { } ordered)
+        {
+            return new WritePlan(router, map, transaction, OrderedPlacement.BucketOf(map, ordered), split: null, keyspaces: null);
+        }
+
+        var split = ShareBucket(map, transaction, out var bucket) ? null : SplitTransaction.Create(router.Routes, transaction);
+        return new WritePlan(router, map, transaction, bucket, split, keyspaces: null);
     }
 
     /// <summary>Plans a transaction whose steps, or whose locks, may be in other keyspaces.</summary>
@@ -60,7 +66,7 @@ internal static class WritePlanner
         }
 
         var split = SplitTransaction.Create(name => RouterOf(name).Map, transaction);
-        return new WritePlan(entry, split.Whole, split.Shares[0].Bucket, split, parts);
+        return new WritePlan(entry, entry.Map, split.Whole, split.Shares[0].Bucket, split, parts);
 
         KeyspaceRouter RouterOf(string? name) => routers.Find(each => each.Name == name).Router;
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
 
@@ -17,26 +18,29 @@ internal sealed class LeaseReader(RouterEnvironment environment, KeyspaceRoutes 
     {
         var times = new TimeSpan?[leases.Length];
         using var clock = environment.StartClock(context, cancellationToken);
-        var parts = Enumerable.Range(0, leases.Length).GroupBy(index => routes.BucketOf(leases[index].Key))
+        var map = routes.Map;
+        var parts = Enumerable.Range(0, leases.Length).GroupBy(index => OwnerOf(map, leases[index]))
             .SelectMany(static group => group.Chunk(LeaseId.MaxInKeepAliveKey), static (group, indexes) => (group.Key, indexes)).ToArray();
         var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Math.Min(Parallelism, parts.Length)).Select(async _ =>
         {
             while (Interlocked.Increment(ref next) is var part && part < parts.Length)
             {
-                await KeepAsync(parts[part].Key, parts[part].indexes);
+                var (bucket, indexes) = parts[part];
+                await routes.CoverAsync(map, bucket, async (view, owner) =>
+                    Array.FindAll(indexes, index => OwnerOf(view, leases[index]) == owner) is { Length: > 0 } own && await TryKeepAsync(view, owner, own));
             }
         }));
         return [.. times];
 
-        async ValueTask KeepAsync(BucketId owner, int[] indexes)
+        async ValueTask<bool> TryKeepAsync(PlacementMap view, BucketId owner, int[] indexes)
         {
             var key = LeaseId.KeepAliveKeyOf([.. indexes.Select(index => leases[index])]);
             var answer = await environment.Caller.CallAsync(
-                routes.ToLeader(owner), new ReadTracker(key, ReadConsistency.Linearizable, environment.Options), context, clock);
+                routes.ToLeader(view, owner), new ReadTracker(key, ReadConsistency.Linearizable, environment.Options), context, clock);
             if (answer.Status is not (ReadStatus.Found or ReadStatus.NotFound))
             {
-                return;
+                return false;
             }
 
             // The answer for one lease is its record.
@@ -47,31 +51,40 @@ internal sealed class LeaseReader(RouterEnvironment environment, KeyspaceRoutes 
             {
                 times[indexes[i]] = kept[i];
             }
+
+            return true;
         }
     }
 
     /// <summary>Adds the lease's records in other buckets to the state from its owning bucket.</summary>
     /// <returns>The combined state, or the result of a bucket that could not be read.</returns>
-    public async ValueTask<ReadResult> DescribeAsync(LeaseId lease, ReadResult owner, RequestContext context, RequestClock clock)
+    /// <exception cref="BucketSplitException">A bucket has split since the map, by which the owning bucket must have been read.</exception>
+    public async ValueTask<ReadResult> DescribeAsync(PlacementMap map, LeaseId lease, ReadResult owner, RequestContext context, RequestClock clock)
     {
         var known = LeaseState.Of(owner.Record!);
         var (count, keys, bytes) = (known.KeyCount, known.Keys.ToBuilder(), known.Keys.Sum(static key => key.Bytes.Length));
-        for (ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty; start is { } from;)
+        HashSet<BucketId> visited = [OwnerOf(map, lease)];
+        var pages = new Queue<(BucketId Bucket, ReadOnlyMemory<byte> Start)>([(OwnerOf(map, lease), default)]);
+        while (pages.TryDequeue(out var next))
         {
-            var request = new ScanRequest(NamespaceId.System, lease.BucketsPrefix.Bytes, from, limit: Parallelism, includeValues: false);
-            var page = await environment.Caller.CallAsync(
-                routes.ToLeader(routes.BucketOf(lease.Key)), new PageTracker(request, environment.Options), context, clock);
+            var request = new ScanRequest(NamespaceId.System, lease.BucketsPrefix.Bytes, next.Start, limit: Parallelism, includeValues: false);
+            var page = await environment.Caller.CallAsync(routes.ToLeader(map, next.Bucket), new PageTracker(request, environment.Options), context, clock);
             if (page.Status != ReadStatus.Found)
             {
                 return new ReadResult(page.Status, null, Revision.None, LogIndex.None) { RetryAfter = page.RetryAfter };
             }
 
-            var answers = page.Records.Select(record => environment.Caller.CallAsync(
-                routes.ToLeader(BucketOf(record.Key)), new ReadTracker(lease.StateKey, ReadConsistency.Linearizable, environment.Options),
-                context, clock).AsTask()).ToArray();
-            foreach (var answer in answers)
+            var buckets = page.Records.Select(static record => BucketOf(record.Key)).Where(visited.Add).ToList();
+            if (!buckets.TrueForAll(map.Contains))
             {
-                var part = await answer;
+                // A child is registered whose topology has not arrived here yet.
+                return new ReadResult(ReadStatus.Unavailable, null, Revision.None, LogIndex.None);
+            }
+
+            var answers = await Task.WhenAll(buckets.Select(bucket => environment.Caller.CallAsync(
+                routes.ToLeader(map, bucket), new ReadTracker(lease.StateKey, ReadConsistency.Linearizable, environment.Options), context, clock).AsTask()));
+            foreach (var part in answers)
+            {
                 if (part.Status is not (ReadStatus.Found or ReadStatus.NotFound))
                 {
                     return part;
@@ -85,7 +98,12 @@ internal sealed class LeaseReader(RouterEnvironment environment, KeyspaceRoutes 
                 }
             }
 
-            start = page.Next;
+            // A bucket that has split has itself registered the children that took records of the lease.
+            buckets.FindAll(bucket => map.RangeOf(bucket).Splits > 0).ForEach(bucket => pages.Enqueue((bucket, default)));
+            if (page.Next is { } start)
+            {
+                pages.Enqueue((next.Bucket, start));
+            }
         }
 
         keys.Sort();
@@ -94,4 +112,6 @@ internal sealed class LeaseReader(RouterEnvironment environment, KeyspaceRoutes 
         static BucketId BucketOf(StoreKey reference) =>
             LeaseId.IsBucket(reference, out _, out var bucket) ? bucket : throw new CorruptionException("A bucket reference of a lease is malformed.");
     }
+
+    private static BucketId OwnerOf(PlacementMap map, LeaseId lease) => map.BucketOf(NamespaceId.System, lease.Key.Bytes.Span);
 }

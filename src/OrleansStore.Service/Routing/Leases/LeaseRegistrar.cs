@@ -60,9 +60,8 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
     {
         foreach (var lease in LeasesOf(write.Transaction, write.Transaction.AllOperations))
         {
-            var found = await environment.Caller.CallAsync(
-                routes.ToLeader(routes.BucketOf(lease.Key)), new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options),
-                write.Context, write.Clock);
+            var found = await routes.CallOwnerAsync(
+                lease.Key, new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options), write.Context, write.Clock);
             if (found.Status == ReadStatus.NotFound)
             {
                 return true;
@@ -113,17 +112,16 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
     /// <returns>Applied if the lease exists, PreconditionFailed if it does not, or why the owning bucket did not answer.</returns>
     private async ValueTask<WriteResult> RegisterBucketAsync(LeaseId lease, PendingWrite write)
     {
-        var plan = routes.ToLeader(routes.BucketOf(lease.Key));
-        if (plan.Bucket != write.Plan.Bucket)
+        if (routes.BucketOf(lease.Key) != write.Plan.Bucket)
         {
             var registration = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
             var tracker = new WriteTracker(registration, default(RequestIdentity), environment.Options);
-            return await environment.Caller.CallAsync(plan, tracker, write.Context, write.Clock);
+            return await routes.CallOwnerAsync(lease.Key, tracker, write.Context, write.Clock);
         }
 
         // The owning bucket needs no reference. The message that deletes one could arrive after the id is used again, and end the next lease.
-        var found = await environment.Caller.CallAsync(
-            plan, new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options), write.Context, write.Clock);
+        var found = await routes.CallOwnerAsync(
+            lease.Key, new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options), write.Context, write.Clock);
         var status = found.Status switch
         {
             ReadStatus.Found => WriteStatus.Applied,

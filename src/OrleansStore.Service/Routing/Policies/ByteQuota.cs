@@ -3,7 +3,7 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Service.Routing.Policies;
 
 /// <summary>A router's estimate of the size of a keyspace, and the schedule for measuring it. Safe for concurrent use.</summary>
-/// <param name="buckets">How many buckets the keyspace has.</param>
+/// <param name="buckets">How many buckets the keyspace has at first.</param>
 /// <param name="countsFiles">Whether it measures the sizes of files, and not those of records.</param>
 internal sealed class ByteQuota(int buckets, bool countsFiles = false)
 {
@@ -12,9 +12,7 @@ internal sealed class ByteQuota(int buckets, bool countsFiles = false)
     // The approximate size of a record without its key and value.
     private const int RecordOverheadBytes = 64;
 
-    // A measurement asks every bucket, so large keyspaces are measured less often.
-    private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(Math.Max(1000, 2 * buckets));
-    private readonly long[] _sizes = new long[buckets];
+    private readonly Dictionary<BucketId, long> _sizes = [];
     private readonly Lock _gate = new();
     private TaskCompletionSource? _measurement;
     private MonotonicTime? _begunAt;
@@ -25,6 +23,9 @@ internal sealed class ByteQuota(int buckets, bool countsFiles = false)
 
     /// <summary>The size as it was measured last.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
+
+    // A measurement asks every bucket, so large keyspaces are measured less often.
+    private TimeSpan Interval => TimeSpan.FromMilliseconds(Math.Max(1000, 2 * Math.Max(buckets, _sizes.Count)));
 
     /// <summary>Returns an upper bound for the growth that a transaction causes.</summary>
     public long GrowthOf(Transaction transaction) => transaction.AllOperations.Sum(operation =>
@@ -42,29 +43,29 @@ internal sealed class ByteQuota(int buckets, bool countsFiles = false)
         {
             var age = _begunAt is { } at ? now - at : TimeSpan.MaxValue;
             var isNear = _bytes + _written >= quota;
-            var measures = _measurement is null && age >= (isNear ? _interval / 10 : _interval);
+            var measures = _measurement is null && age >= (isNear ? Interval / 10 : Interval);
             if (measures)
             {
                 (_measurement, _begunAt, _written) = (new TaskCompletionSource(), now, 0);
             }
 
             _written += bytes;
-            return (measures, isNear || age > _interval * StaleIntervals ? _measurement?.Task : null);
+            return (measures, isNear || age > Interval * StaleIntervals ? _measurement?.Task : null);
         }
     }
 
     /// <summary>Ends a measurement. A bucket that did not answer counts as it did before.</summary>
-    public void Complete(IReadOnlyList<BucketSurvey?> surveys)
+    public void Complete(IEnumerable<(BucketId Bucket, BucketSurvey? Survey)> surveys)
     {
         TaskCompletionSource? ended;
         lock (_gate)
         {
-            for (var i = 0; i < surveys.Count; i++)
+            foreach (var (bucket, survey) in surveys)
             {
-                _sizes[i] = (countsFiles ? surveys[i]?.FileBytes : surveys[i]?.Bytes) ?? _sizes[i];
+                _sizes[bucket] = (countsFiles ? survey?.FileBytes : survey?.Bytes) ?? _sizes.GetValueOrDefault(bucket);
             }
 
-            (_bytes, ended, _measurement) = (_sizes.Sum(), _measurement, null);
+            (_bytes, ended, _measurement) = (_sizes.Values.Sum(), _measurement, null);
         }
 
         ended?.SetResult();

@@ -23,16 +23,43 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     public async ValueTask<StoreReply<ReadResult>> ReadAsync(
         StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
     {
-        var map = routes.Map;
-        var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
         using var clock = environment.StartClock(context, cancellationToken);
-        var result = await ReadAsync(map, bucket, key, consistency, context, clock);
-        if (result.Status == ReadStatus.Found && key.Namespace == NamespaceId.System && LeaseId.IsState(key, out var lease))
+        while (true)
         {
-            result = await leases.DescribeAsync(lease, result, context, clock);
-        }
+            try
+            {
+                var map = routes.Map;
+                var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
+                var result = await ReadAsync(map, bucket, key, consistency, context, clock);
+                if (result.Status == ReadStatus.Found && key.Namespace == NamespaceId.System && LeaseId.IsState(key, out var lease))
+                {
+                    result = await leases.DescribeAsync(map, lease, result, context, clock);
+                }
 
-        return new(bucket, RequestId.None, result);
+                return new(bucket, RequestId.None, result);
+            }
+            catch (BucketSplitException)
+            {
+                // The next plan knows the split.
+            }
+        }
+    }
+
+    /// <summary>Reads a page of a prefix that has a partition key, as one step of a request.</summary>
+    public async ValueTask<ScanPage> ReadPartitionAsync(ScanRequest request, RequestContext context, RequestClock clock)
+    {
+        while (true)
+        {
+            try
+            {
+                var map = routes.Map;
+                return await ReadPageAsync(map, map.BucketOf(request.Namespace, request.Prefix.Span), request, context, clock);
+            }
+            catch (BucketSplitException)
+            {
+                // The next plan knows the split.
+            }
+        }
     }
 
     /// <summary>Reads a key in a given bucket, as one step of a request.</summary>
@@ -68,7 +95,8 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     {
         var context = new RequestContext(timeout, InternalPrincipal.Store);
         using var clock = environment.StartClock(context, cancellationToken);
-        return (await ReadAsync(routes.Map, bucket, PositionKey, ReadConsistency.Linearizable, context, clock)).Status == ReadStatus.NotFound;
+        return routes.Map is var map && map.Contains(bucket)
+            && (await ReadPositionsAsync(map, bucket, ReadConsistency.Linearizable, context, clock))[0].Status == ReadStatus.NotFound;
     }
 
     /// <summary>Reads at a nearby replica, and falls back to the leader if that replica is not known to be recent enough.</summary>
@@ -102,7 +130,7 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
             return LogIndex.None;
         }
 
-        var seen = context.Seen is { } position ? position.Find(bucket) : LogIndex.None;
+        var seen = context.Seen is { } position ? position.Find(bucket, map.RangeOf(bucket).Bits) : LogIndex.None;
         if (seen is null || consistency == ReadConsistency.Eventual)
         {
             return seen;
@@ -131,6 +159,9 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     {
         var context = new RequestContext(RenewalTimeout, InternalPrincipal.Store);
         using var clock = environment.StartClock(context, CancellationToken.None);
-        await ReadAsync(map, bucket, PositionKey, ReadConsistency.Bounded, context, clock);
+        await ReadPositionsAsync(map, bucket, ReadConsistency.Bounded, context, clock);
     }
+
+    private Task<ReadResult[]> ReadPositionsAsync(PlacementMap map, BucketId bucket, ReadConsistency consistency, RequestContext context, RequestClock clock) =>
+        routes.CoverAsync(map, bucket, (view, heir) => ReadAsync(view, heir, PositionKey, consistency, context, clock).AsTask());
 }

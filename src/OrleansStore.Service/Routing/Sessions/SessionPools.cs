@@ -5,9 +5,9 @@ namespace OrleansStore.Service.Routing.Sessions;
 
 /// <summary>The sessions of this router with all buckets, each made at first use. Safe for concurrent use.</summary>
 /// <remarks>Users never share a session. Otherwise one could reach the writes of another by changing the sequence number of its own id.</remarks>
-internal sealed class SessionPools(int bucketCount, RouterOptions options, IRandomSource random, RouterMetrics metrics)
+internal sealed class SessionPools(RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
-    private readonly SessionPool?[] _anonymous = new SessionPool?[bucketCount];
+    private readonly ConcurrentDictionary<uint, SessionPool> _anonymous = new();
     private readonly ConcurrentDictionary<PoolKey, SessionPool> _ofUsers = new();
 
     // All users share one allowance for each bucket, or many users would fill its table of sessions.
@@ -19,17 +19,9 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
     public static RateLimiter CreateAllowance(RouterOptions options) => new(1, options.SessionInterval, options.MaxSessionsPerBucket);
 
     /// <summary>Returns the pool for the callers that are not authenticated.</summary>
-    public SessionPool Of(BucketId bucket)
-    {
-        ref var pool = ref _anonymous[bucket.Number];
-        if (Volatile.Read(ref pool) is { } existing)
-        {
-            return existing;
-        }
-
-        var created = new SessionPool(default, CreateAllowance(options), options, random, metrics);
-        return Interlocked.CompareExchange(ref pool, created, null) ?? created;
-    }
+    public SessionPool Of(BucketId bucket) => _anonymous.TryGetValue(bucket.Number, out var existing)
+        ? existing
+        : _anonymous.GetOrAdd(bucket.Number, new SessionPool(default, CreateAllowance(options), options, random, metrics));
 
     public SessionPool Of(BucketId bucket, RequestScope scope, MonotonicTime now)
     {

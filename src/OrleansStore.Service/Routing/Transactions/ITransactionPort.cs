@@ -22,7 +22,7 @@ internal interface ITransactionPort
     bool IsInReach(BucketId bucket);
 
     /// <summary>Sends a command to a bucket and returns its vote.</summary>
-    ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits);
+    ValueTask<Vote> AskAsync(TransactionShare share, BucketCommand command, bool waits);
 
     /// <summary>Starts to send the decision on an attempt to all participants, without waiting.</summary>
     void SendDecision(SplitTransaction split, PartId[] ids, PartVerdict verdict);
@@ -32,6 +32,6 @@ internal interface ITransactionPort
     ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share);
 
     /// <summary>Waits before the next attempt.</summary>
-    /// <returns>False if no time is left for it.</returns>
+    /// <returns>False if no time is left for it, or the plan is outdated.</returns>
     ValueTask<bool> PauseAsync(int attempt);
 }

@@ -7,7 +7,17 @@ namespace OrleansStore.Service.Routing.Transactions;
 internal static class OrderedPlacement
 {
     /// <exception cref="StoreException">The keys, ranges and leases of the transaction are not all in one bucket.</exception>
-    public static BucketId BucketOf(PlacementMap map, OrderedTransaction transaction)
+    public static BucketId BucketOf(PlacementMap map, OrderedTransaction transaction) => FindBucket(map, transaction) ?? throw new StoreException(
+        ErrorCode.CrossBucket,
+        "The keys, ranges and leases of this transaction must be in one bucket. Use a keyspace with one bucket, or begin all keys and "
+        + "ranges with the same partition key in braces, such as {cart-7}/.");
+
+    /// <summary>Returns the bucket of a transaction of any form that had only one before a split; null if it has several now.</summary>
+    public static BucketId? FindBucket(PlacementMap map, Transaction transaction) => transaction.Ordered is { } ordered ? FindBucket(map, ordered)
+        : transaction.Guards.Select(static guard => guard.Key).Concat(transaction.AllOperations.Select(static step => step.Key))
+            .Select(key => map.BucketOf(key.Namespace, key.Bytes.Span)).Distinct().ToArray() is [var only] ? only : null;
+
+    private static BucketId? FindBucket(PlacementMap map, OrderedTransaction transaction)
     {
         if (map.BucketCount.Value == 1)
         {
@@ -16,12 +26,7 @@ internal static class OrderedPlacement
 
         var leases = transaction.AllSteps.Select(static step => step.Lease).OfType<LeaseId>().Select(static lease => KeyRange.Of(lease.Key));
         var buckets = transaction.ListRanges().Select(static use => use.Range).Concat(leases).Select(range => BucketOf(map, range)).Distinct();
-        return buckets.Take(2).ToArray() is [{ } only]
-            ? only
-            : throw new StoreException(
-                ErrorCode.CrossBucket,
-                "The keys, ranges and leases of this transaction must be in one bucket. Use a keyspace with one bucket, or begin all keys and "
-                + "ranges with the same partition key in braces, such as {cart-7}/.");
+        return buckets.Take(2).ToArray() is [{ } only] ? only : null;
     }
 
     /// <returns>Null if the keys of the range are spread over all buckets.</returns>

@@ -24,10 +24,19 @@ internal sealed class ParticipantCaller(RouterEnvironment environment, KeyspaceR
     /// <inheritdoc cref="ITransactionPort.IsInReach"/>
     public bool IsInReach(BucketId bucket) => RoutesOf(bucket)?.Map is { } map && map.Contains(bucket) && environment.ReachesMajority(map, bucket);
 
+    public VoteTracker Track(BucketCommand command, bool waits) => new(command, waits, environment.Options);
+
     /// <inheritdoc cref="ITransactionPort.AskAsync"/>
-    public ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits, RequestContext context, RequestClock clock) =>
-        RoutesOf(bucket) is { } own
-            ? environment.Caller.CallAsync(own.ToLeader(bucket), new VoteTracker(command, waits, environment.Options), context, clock)
+    /// <exception cref="BucketSplitException">The share is outdated.</exception>
+    public ValueTask<Vote> AskAsync(TransactionShare share, VoteTracker tracker, RequestContext context, RequestClock clock) =>
+        RoutesOf(share.Bucket) is { } own
+            ? environment.Caller.CallAsync(own.ToLeader(share.Map, share.Bucket), tracker, context, clock)
+            : new(new Vote(VoteStatus.None, NoKeyspace));
+
+    /// <summary>Sends a command that names no keys. The bucket may be a child that this router does not know yet.</summary>
+    public ValueTask<Vote> AskAsync(BucketId bucket, ResolveCommand command, bool waits, RequestContext context, RequestClock clock) =>
+        RoutesOf(bucket) is { } own && own.Map.Contains(bucket)
+            ? environment.Caller.CallAsync(own.ToLeader(bucket), Track(command, waits), context, clock)
             : new(new Vote(VoteStatus.None, NoKeyspace));
 
     /// <summary>Queries a bucket's vote on an attempt, or sends it the decision.</summary>
@@ -36,14 +45,15 @@ internal sealed class ParticipantCaller(RouterEnvironment environment, KeyspaceR
     /// </remarks>
     public ValueTask<Vote> ResolveAsync(BucketId bucket, ResolveCommand command, bool waits, RequestContext context, RequestClock clock) =>
         bucket.Keyspace != routes.Map.Keyspace && keyspaces.Map is var map && bucket.Keyspace.Value <= map.Topology.LastKeyspace.Value
-        && !map.Contains(bucket)
+        && !map.Contains(bucket with { Number = 0 })
             ? new(new Vote(VoteStatus.No, new WriteResult(WriteStatus.RequestExpired, Revision.None)))
             : AskAsync(bucket, command, waits, context, clock);
 
     /// <summary>Reads the share of a read-only transaction, or checks whether its records have changed since a revision.</summary>
     public ValueTask<WriteResult> QueryAsync(TransactionShare share, Revision? since, RequestContext context, RequestClock clock) =>
         RoutesOf(share.Bucket) is { } own
-            ? environment.Caller.CallAsync(own.ToLeader(share.Bucket), new QueryTracker(share.Transaction, since, environment.Options), context, clock)
+            ? environment.Caller.CallAsync(
+                own.ToLeader(share.Map, share.Bucket), new QueryTracker(share.Transaction, since, environment.Options), context, clock)
             : new(NoKeyspace);
 
     /// <inheritdoc cref="ITransactionPort.OpenLeasesAsync"/>

@@ -1,22 +1,25 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Steps;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Routes;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
 /// <summary>A cross-bucket transaction, split by bucket.</summary>
 /// <param name="Whole">The transaction.</param>
 /// <param name="Shares">The share of each bucket, in ascending bucket order.</param>
-internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<TransactionShare> Shares)
+/// <param name="MapOf">Returns the current map of a keyspace that the steps name.</param>
+internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<TransactionShare> Shares, Func<string?, PlacementMap> MapOf)
 {
     /// <summary>The index of the share that has all changes, as in a write under a lock of another bucket; null if none or several have changes.</summary>
     public int? OnlyWriter { get; } =
         Enumerable.Range(0, Shares.Length).Where(share => !Shares[share].Transaction.IsReadOnly).ToArray() is [var only] ? only : null;
 
     /// <summary>Splits a transaction.</summary>
-    /// <exception cref="StoreException">The transaction uses a single-bucket feature, or has too many buckets.</exception>
-    public static SplitTransaction Create(PlacementMap map, Transaction transaction) => Create(_ => map, transaction);
+    /// <exception cref="StoreException">The transaction uses a single-bucket feature.</exception>
+    public static SplitTransaction Create(KeyspaceRoutes routes, Transaction transaction) => Create(_ => routes.Map, transaction);
 
     /// <summary>Splits a transaction whose steps may name their keyspaces.</summary>
     /// <exception cref="StoreException">As for one keyspace.</exception>
@@ -28,7 +31,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
                 ErrorCode.CrossBucket, "A transaction over several buckets cannot acquire or release a lock, or grant or revoke a lease. Do that separately.");
         }
 
-        var usesRanges = transaction.UsesRanges || transaction.AllOperations.Any(static step => step.Kind == OperationKind.DeleteRange);
+        var maps = new Dictionary<KeyspaceId, PlacementMap>();
         var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations, List<int> Otherwise)>();
         for (var i = 0; i < transaction.Guards.Length; i++)
         {
@@ -45,28 +48,45 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             Of(transaction.Otherwise[i].Key, transaction.Otherwise[i].Keyspace).Otherwise.Add(i);
         }
 
-        return buckets.Count <= TransactionPart.MaxBuckets
-            ? new SplitTransaction(transaction, [.. buckets.Select(bucket => new TransactionShare(
-                bucket.Key,
-                Transaction.CreateShare(
-                    [.. bucket.Value.Guards.Select(place => transaction.Guards[place])],
-                    [.. bucket.Value.Operations.Select(place => transaction.Operations[place])],
-                    transaction.HasOtherwise ? [.. bucket.Value.Otherwise.Select(place => transaction.Otherwise[place])] : default,
-                    usesRanges),
-                [.. bucket.Value.Guards],
-                [.. bucket.Value.Operations],
-                [.. bucket.Value.Otherwise]))])
-            : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in {buckets.Count} buckets, but the limit is {TransactionPart.MaxBuckets}.");
+        var shares = buckets.Select(each =>
+            ShareOf(transaction, maps[each.Key.Keyspace], each.Key, [.. each.Value.Guards], [.. each.Value.Operations], [.. each.Value.Otherwise]));
+        return new SplitTransaction(transaction, [.. shares], mapOf);
 
         (List<int> Guards, List<int> Operations, List<int> Otherwise) Of(StoreKey key, string? keyspace)
         {
-            var bucket = mapOf(keyspace).BucketOf(key.Namespace, key.Bytes.Span);
+            // All keys of a keyspace are placed by one map, even if a split becomes known meanwhile.
+            var map = mapOf(keyspace);
+            var bucket = (maps.TryAdd(map.Keyspace, map) ? map : maps[map.Keyspace]).BucketOf(key.Namespace, key.Bytes.Span);
             if (!buckets.TryGetValue(bucket, out var places))
             {
                 buckets.Add(bucket, places = ([], [], []));
             }
 
             return places;
+        }
+    }
+
+    /// <summary>Divides the transaction by the current maps.</summary>
+    public SplitTransaction PlanAgain() => Create(MapOf, Whole);
+
+    /// <summary>Returns the fingerprint of a share if a participant comes from a split. Otherwise the bucket computes the same one itself.</summary>
+    public Fingerprint? FindContent(TransactionShare share) =>
+        Shares.All(static each => each.Founder == each.Bucket) ? null : ContentOf(share, Shares.Where(each => each.Bucket != share.Bucket));
+
+    /// <summary>Lists a share, and the wider ones that its bucket would have had before each split, with their fingerprints.</summary>
+    public IEnumerable<(TransactionShare Share, Fingerprint Content)> ListFormerShares(TransactionShare share)
+    {
+        for (int splits = share.Map.RangeOf(share.Bucket).Splits, width = 0; splits >= 0; splits--)
+        {
+            var isInside = Shares.ToLookup(each => each.AncestorAt(splits) == share.AncestorAt(splits));
+            if (isInside[true].ToList() is var parts && parts.Count > width)
+            {
+                width = parts.Count;
+                var former = ShareOf(
+                    Whole, share.Map, share.Bucket, [.. parts.SelectMany(static part => part.Guards).Order()],
+                    [.. parts.SelectMany(static part => part.Operations).Order()], [.. parts.SelectMany(static part => part.Otherwise).Order()]);
+                yield return (former, width == Shares.Length ? TransactionPart.ContentOf(Whole, []) : ContentOf(former, isInside[false]));
+            }
         }
     }
 
@@ -103,12 +123,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     }
 
     /// <summary>Converts the failure of a share into the failure of the whole transaction.</summary>
-    public WriteResult Explain(int share, WriteResult result, bool succeeded = true) => result with
-    {
-        FailedGuard = result.FailedGuard is { } guard ? Shares[share].Guards[guard] : null,
-        FailedStep = result.FailedStep is { } step ? Shares[share].IndexesOf(succeeded)[step] : null,
-        Revision = Revision.None,
-    };
+    public WriteResult Explain(int share, WriteResult result, bool succeeded = true) => Shares[share].Explain(result, succeeded);
 
     /// <summary>Orders the failures of the whole transaction as a single bucket would find them: locks, guards, leases, and then steps.</summary>
     public static (int Stage, int Index) RankOf(WriteResult failure) => failure switch
@@ -119,6 +134,21 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         { Status: WriteStatus.RangeTooLarge } => (4, 0),
         _ => (0, 0),
     };
+
+    // The splits of other participants must not change a fingerprint, so it names their founding buckets.
+    private static Fingerprint ContentOf(TransactionShare share, IEnumerable<TransactionShare> others) =>
+        TransactionPart.ContentOf(share.Transaction, [.. others.Select(static other => other.Founder).Distinct().Order()]);
+
+    private static TransactionShare ShareOf(
+        Transaction whole, PlacementMap map, BucketId bucket, ImmutableArray<int> guards, ImmutableArray<int> operations, ImmutableArray<int> otherwise)
+    {
+        var steps = Transaction.CreateShare(
+            [.. guards.Select(place => whole.Guards[place])],
+            [.. operations.Select(place => whole.Operations[place])],
+            whole.HasOtherwise ? [.. otherwise.Select(place => whole.Otherwise[place])] : default,
+            whole.UsesRanges || whole.AllOperations.Any(static step => step.Kind == OperationKind.DeleteRange));
+        return new TransactionShare(map, bucket, steps, guards, operations, otherwise);
+    }
 
     // Apply the read limits, which each share already meets, to the whole result.
     private ImmutableArray<StepResult> Bound(StepResult[] steps)

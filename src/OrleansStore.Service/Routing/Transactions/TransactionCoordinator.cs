@@ -8,7 +8,8 @@ namespace OrleansStore.Service.Routing.Transactions;
 
 /// <summary>Starts the transactions over several buckets that enter through one keyspace. Safe for concurrent use.</summary>
 /// <remarks>If this process abandons a transaction, the leaders of its buckets commit or abort it themselves.</remarks>
-internal sealed class TransactionCoordinator(RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions)
+internal sealed class TransactionCoordinator(
+    RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, FormerResults formerResults)
 {
     /// <summary>Performs a transaction. The token prevents further attempts, but does not end the current one.</summary>
     /// <returns>The id by which the caller can query the outcome, and the result.</returns>
@@ -22,12 +23,11 @@ internal sealed class TransactionCoordinator(RouterEnvironment environment, Part
             return (callersId.Id, read);
         }
 
-        var port = new Port(environment, participants, decisions, context, clock);
         while (true)
         {
             // Use an idempotency key, because a session belongs to a single bucket.
             var identity = callersId.Id == RequestId.None ? new RequestIdentity(environment.CreateRequestKey()) : callersId;
-            var result = await new TransactionRun(split, RequestScope.Of(context.Principal).Apply(identity), port).RunAsync(cancellationToken);
+            var result = await RunAsync(split, RequestScope.Of(context.Principal).Apply(identity), context, clock, cancellationToken);
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
             {
                 return (identity.Id, result);
@@ -37,12 +37,49 @@ internal sealed class TransactionCoordinator(RouterEnvironment environment, Part
         }
     }
 
-    private ValueTask<WriteResult?> ReadAsync(SplitTransaction split, RequestContext context, RequestClock clock) =>
-        new InstantRead(split, (share, since) => participants.QueryAsync(share, since, context, clock)).RunAsync();
+    /// <summary>Runs the attempts under one id, and plans again whenever a participant has split.</summary>
+    private async ValueTask<WriteResult> RunAsync(
+        SplitTransaction split, RequestIdentity identity, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
+    {
+        for (WriteResult? unknown = null; ; split = split.PlanAgain())
+        {
+            var port = new Port(environment, participants, decisions, context, clock);
+            var result = await new TransactionRun(split, identity, port).RunAsync(cancellationToken);
+            if (result.Status == WriteStatus.IdempotencyMismatch && split.Shares.Any(static share => share.Map.RangeOf(share.Bucket).Splits > 0))
+            {
+                return await formerResults.FindAsync(split, identity.Id, context, clock) ?? unknown ?? result;
+            }
+
+            if (!port.HasSplit || result.Status is not (WriteStatus.Unavailable or WriteStatus.Throttled or WriteStatus.OutcomeUnknown))
+            {
+                // Only a result that the buckets remember also holds for an attempt of an earlier plan.
+                var bindsAll = result.Status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.LockLost
+                    or WriteStatus.OutOfRange or WriteStatus.NotANumber;
+                return bindsAll ? result : unknown ?? result;
+            }
+
+            unknown = result.Status == WriteStatus.OutcomeUnknown ? result : unknown;
+        }
+    }
+
+    private async ValueTask<WriteResult?> ReadAsync(SplitTransaction split, RequestContext context, RequestClock clock)
+    {
+        try
+        {
+            return await new InstantRead(split, (share, since) => participants.QueryAsync(share, since, context, clock)).RunAsync();
+        }
+        catch (BucketSplitException)
+        {
+            return await ReadAsync(split.PlanAgain(), context, clock);
+        }
+    }
 
     private sealed class Port(
         RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, RequestContext context, RequestClock clock) : ITransactionPort
     {
+        /// <summary>Whether a participant has refused its share as outdated.</summary>
+        public bool HasSplit { get; private set; }
+
         public WriteResult Throttled => environment.ThrottledWrite();
 
         public UInt128 CreateAttempt() => new(environment.Random.NextUInt64(), environment.Random.NextUInt64());
@@ -53,7 +90,19 @@ internal sealed class TransactionCoordinator(RouterEnvironment environment, Part
 
         public bool IsInReach(BucketId bucket) => participants.IsInReach(bucket);
 
-        public ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits) => participants.AskAsync(bucket, command, waits, context, clock);
+        public async ValueTask<Vote> AskAsync(TransactionShare share, BucketCommand command, bool waits)
+        {
+            var tracker = participants.Track(command, waits);
+            try
+            {
+                return await participants.AskAsync(share, tracker, context, clock);
+            }
+            catch (BucketSplitException)
+            {
+                HasSplit = true;
+                return tracker.GiveUp();
+            }
+        }
 
         // Not awaited: the task has its own timeout, and a participant that misses the decision asks for it.
         public void SendDecision(SplitTransaction split, PartId[] ids, PartVerdict verdict) =>
@@ -66,7 +115,7 @@ internal sealed class TransactionCoordinator(RouterEnvironment environment, Part
             // A random backoff lets conflicting transactions finish before this one retries.
             var longest = environment.Options.FirstRetryDelay * Math.Min(1 << Math.Min(attempt, 5), 20);
             var pause = longest * ((1 + environment.Random.Next(1024)) / 1024.0);
-            if (pause >= clock.LastAttempt - environment.Now)
+            if (HasSplit || pause >= clock.LastAttempt - environment.Now)
             {
                 return false;
             }

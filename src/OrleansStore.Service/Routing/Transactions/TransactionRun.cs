@@ -96,7 +96,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         // A bucket that seems out of reach is asked first, or the others would keep their keys locked while this one does not answer.
         if (FindOutOfReach() is { } doubtful)
         {
-            votes[doubtful] = port.AskAsync(split.Shares[doubtful].Bucket, Prepare(ids, doubtful), waits: false).AsTask();
+            votes[doubtful] = port.AskAsync(split.Shares[doubtful], Prepare(ids, doubtful), waits: false).AsTask();
             if (await votes[doubtful] is { Status: VoteStatus.None } missing)
             {
                 return [.. Enumerable.Range(0, _count).Select(i => i == doubtful ? missing : Unsent)];
@@ -107,7 +107,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         {
             for (var i = 0; i < votes.Length; i++)
             {
-                votes[i] ??= port.AskAsync(split.Shares[i].Bucket, Prepare(ids, i), waits: false).AsTask();
+                votes[i] ??= port.AskAsync(split.Shares[i], Prepare(ids, i), waits: false).AsTask();
             }
         }
 
@@ -133,7 +133,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         Array.Fill(votes, Unsent);
         for (var i = 0; i < votes.Length; i++)
         {
-            votes[i] = await port.AskAsync(split.Shares[i].Bucket, Prepare(ids, i), waits: true);
+            votes[i] = await port.AskAsync(split.Shares[i], Prepare(ids, i), waits: true);
             if (votes[i].Status is VoteStatus.No or VoteStatus.None)
             {
                 break;
@@ -152,7 +152,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 && !Array.Exists(votes, static vote => vote.Status == VoteStatus.No || IsDead(vote)))
             {
                 votes[i] = await port.AskAsync(
-                    split.Shares[i].Bucket, new ResolveCommand(WallTime.Zero, ids[i], PartVerdict.Settle), waits: false) is { Status: not VoteStatus.None } vote
+                    split.Shares[i], new ResolveCommand(WallTime.Zero, ids[i], PartVerdict.Settle), waits: false) is { Status: not VoteStatus.None } vote
                     ? vote
                     : votes[i];
             }
@@ -168,12 +168,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             return Revision.None;
         }
 
-        var bucket = split.Shares[writer].Bucket;
-        var vote = await port.AskAsync(bucket, new ResolveCommand(WallTime.Zero, ids[writer], PartVerdict.Commit), waits: false);
+        var share = split.Shares[writer];
+        var vote = await port.AskAsync(share, new ResolveCommand(WallTime.Zero, ids[writer], PartVerdict.Commit), waits: false);
         if (vote is { Status: VoteStatus.Committed, Result.Status: not WriteStatus.Applied })
         {
             // Another request committed the part first. The bucket returns its remembered answer to a request that includes the part.
-            vote = await port.AskAsync(bucket, Prepare(ids, writer), waits: false);
+            vote = await port.AskAsync(share, Prepare(ids, writer), waits: false);
         }
 
         return vote is { Status: VoteStatus.Committed, Result.Status: WriteStatus.Applied } ? vote.Result.Revision : Revision.None;
@@ -195,6 +195,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             new TransactionPart(ids[share], others.MoveToImmutable(), ResolveAfter, identity, split.Shares[share].Transaction)
             {
                 Presumed = _branch.For(share),
+                GivenContent = split.FindContent(split.Shares[share]),
             });
     }
 

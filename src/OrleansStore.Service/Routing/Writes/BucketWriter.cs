@@ -6,20 +6,22 @@ using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Sessions;
+using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing.Writes;
 
 /// <summary>Writes to one bucket of a keyspace, and queries outcomes. Safe for concurrent use.</summary>
 /// <remarks>It upholds the invariants "exactly once" and "unknown is not failed".</remarks>
-internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes routes)
+internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes routes, FormerResults formerResults)
 {
     private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly SessionPools _sessions = new(routes.Map.BucketCount.Value, environment.Options, environment.Random, environment.Metrics);
+    private readonly SessionPools _sessions = new(environment.Options, environment.Random, environment.Metrics);
     private readonly LeaseRegistrar _leases = new(environment, routes);
 
     /// <summary>Performs a write under the caller's id, or in a session of this router if the caller has none.</summary>
     /// <returns>The id by which the caller can query the outcome, and the result.</returns>
+    /// <exception cref="BucketSplitException">A split has divided the keys of the write, which has had no effect.</exception>
     public ValueTask<(RequestId Id, WriteResult Result)> WriteAsync(in PendingWrite write, RequestIdentity callersId) =>
         callersId.Id == RequestId.None ? WriteInSessionAsync(write) : WriteWithIdAsync(write, callersId);
 
@@ -44,24 +46,34 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
             routes.ToLeader(map, target), new WriteTracker(delivery, default(RequestIdentity), environment.Options), context, clock);
     }
 
-    /// <summary>Performs a read-only transaction in one bucket as a linearizable read, without the log.</summary>
-    public async ValueTask<StoreReply<WriteResult>> QueryAsync(
-        BucketId bucket, Transaction transaction, RequestContext context, CancellationToken cancellationToken)
+    /// <summary>Performs a read-only ordered transaction in one bucket as a linearizable read, without the log.</summary>
+    public async ValueTask<StoreReply<WriteResult>> QueryAsync(Transaction transaction, RequestContext context, CancellationToken cancellationToken)
     {
         using var clock = environment.StartClock(context, cancellationToken);
         var tracker = new QueryTracker(transaction, since: null, environment.Options);
-        return new(bucket, RequestId.None, await environment.Caller.CallAsync(routes.ToLeader(bucket), tracker, context, clock));
+        while (true)
+        {
+            try
+            {
+                var map = routes.Map;
+                var bucket = OrderedPlacement.BucketOf(map, transaction.Ordered!);
+                return new(bucket, RequestId.None, await environment.Caller.CallAsync(routes.ToLeader(map, bucket), tracker, context, clock));
+            }
+            catch (BucketSplitException)
+            {
+                // The next plan knows the split.
+            }
+        }
     }
 
     /// <summary>Queries the outcome of an earlier write to the bucket of a key.</summary>
     public async ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
         StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken)
     {
-        var bucket = routes.BucketOf(key);
         using var clock = environment.StartClock(context, cancellationToken);
-        var plan = routes.ToLeader(bucket);
         var tracker = new OutcomeTracker(RequestScope.Of(context.Principal).Apply(requestId), firstSent, environment.Options);
-        return new(bucket, requestId, await environment.Caller.CallAsync(plan, tracker, context, clock));
+        var outcome = await routes.CallOwnerAsync(key, tracker, context, clock);
+        return new(routes.BucketOf(key), requestId, outcome);
     }
 
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
@@ -69,8 +81,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
     {
         var identity = RequestScope.Of(write.Context.Principal).Apply(callersId);
         var tracker = new WriteTracker(write.Transaction, identity, environment.Options);
-        var result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
-        return (callersId.Id, await FollowUpAsync(write, tracker, identity.Id, result));
+        return (callersId.Id, await SendAsync(write, tracker, identity.Id));
     }
 
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
@@ -97,8 +108,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
             var isIdSpent = false;
             try
             {
-                result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
-                result = await FollowUpAsync(write, tracker, ticket.Id, result);
+                result = await SendAsync(write, tracker, ticket.Id);
                 isIdSpent = tracker.IsIdSpent;
             }
             finally
@@ -123,16 +133,41 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         return await WriteWithIdAsync(write, new RequestIdentity(environment.CreateRequestKey()));
     }
 
-    /// <summary>Turns a result that is not final into one that is. For most writes it completes synchronously, with the same result.</summary>
-    private async ValueTask<WriteResult> FollowUpAsync(PendingWrite write, WriteTracker tracker, RequestId id, WriteResult result)
+    /// <summary>Sends a write until its result is final. It follows its keys through splits under the same id, whose result both halves inherit.</summary>
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
+    private async ValueTask<WriteResult> SendAsync(PendingWrite write, WriteTracker tracker, RequestId id)
     {
-        if (LeaseRegistrar.NeedsFollowUp(result))
+        try
         {
-            result = await _leases.FollowUpAsync(write, tracker, result);
-        }
+            var result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
+            if (LeaseRegistrar.NeedsFollowUp(result))
+            {
+                result = await _leases.FollowUpAsync(write, tracker, result);
+            }
 
-        return tracker.IsAnswerUncertain ? await ConfirmRejectionAsync(write, id, result) : result;
+            return tracker.IsAnswerUncertain ? await ConfirmRejectionAsync(write, id, result) : result;
+        }
+        catch (BucketSplitException)
+        {
+            if (routes.Map is var map && OrderedPlacement.FindBucket(map, write.Transaction) is { } heir)
+            {
+                return await SendAsync(write with { Plan = routes.ToLeader(map, heir) }, tracker, id);
+            }
+
+            if (tracker.MayBeInFlight && await FindLostResultAsync(write, id) is { } lost)
+            {
+                return lost;
+            }
+
+            throw;
+        }
     }
+
+    /// <summary>Returns null if no attempt was decided before the split. None can be afterwards, because all carry the older number of splits.</summary>
+    private async Task<WriteResult?> FindLostResultAsync(PendingWrite write, RequestId id) =>
+        write.Transaction.Ordered is null && write.Transaction.AllOperations.All(static step => step.IsRead || step.Key.Namespace != NamespaceId.System)
+            ? await formerResults.FindAsync(SplitTransaction.Create(routes, write.Transaction), id, write.Context, write.Clock)
+            : new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
 
     /// <summary>Queries the final outcome of a write that a leader rejected without the log while another attempt may be in flight.</summary>
     /// <param name="write">The write.</param>

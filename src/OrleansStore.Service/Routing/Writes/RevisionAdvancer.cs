@@ -1,5 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Routes;
 
 namespace OrleansStore.Service.Routing.Writes;
 
@@ -12,9 +12,11 @@ internal sealed class RevisionAdvancer(BucketWriter writer, IStoreStatusSource s
     private const int PageBuckets = 128;
 
     /// <summary>As <see cref="IStoreService.AdvanceRevisionsAsync"/>.</summary>
-    public async ValueTask<(Revision Lowest, int? Next)> AdvanceAsync(PlacementMap map, int first, CancellationToken cancellationToken)
+    public async ValueTask<(Revision Lowest, int? Next)> AdvanceAsync(KeyspaceRoutes routes, int first, CancellationToken cancellationToken)
     {
-        var count = map.BucketCount.Value;
+        // The cursor counts founding buckets, each with its descendants, so that no split changes its meaning.
+        var map = routes.Map;
+        var count = map.FoundingCount.Value;
         if (first < 0 || first >= count)
         {
             throw new StoreException(ErrorCode.BadRequest, $"There is no bucket {first}: the keyspace has {count} buckets.");
@@ -22,22 +24,27 @@ internal sealed class RevisionAdvancer(BucketWriter writer, IStoreStatusSource s
 
         await LevelGate.RequireAsync(status, time, "Advancing revisions", cancellationToken);
         var end = Math.Min(count, first + PageBuckets);
-        var results = await Task.WhenAll(Enumerable.Range(first, end - first).Select(number =>
-            writer.DeliverAsync(new BucketId((uint)number) { Keyspace = map.Keyspace }, RevisionAdvance.Write, cancellationToken).AsTask()));
+        List<(BucketId Bucket, WriteResult Result)> results = [];
+        foreach (var group in map.Buckets.Where(bucket => bucket.Number % count >= first && bucket.Number % count < end).Chunk(PageBuckets))
+        {
+            var answers = await Task.WhenAll(group.Select(bucket => routes.CoverAsync(
+                map, bucket, async (view, heir) => (heir, await writer.DeliverAsync(view, heir, RevisionAdvance.Write, cancellationToken)))));
+            results.AddRange(answers.SelectMany(static each => each));
+        }
 
         // A leader that has not learned the new level yet applies the write without advancing.
-        var failed = Array.FindIndex(results, static result => result.Status != WriteStatus.Applied || !RevisionAdvance.IsAdvanced(result.Revision));
+        var failed = results.FindIndex(static each => each.Result.Status != WriteStatus.Applied || !RevisionAdvance.IsAdvanced(each.Result.Revision));
         if (failed >= 0)
         {
-            var code = results[failed].Status switch
+            var code = results[failed].Result.Status switch
             {
                 WriteStatus.DiskFull => ErrorCode.DiskFull,
                 WriteStatus.MemoryFull => ErrorCode.MemoryFull,
                 _ => ErrorCode.Unavailable,
             };
-            throw new StoreException(code, $"Bucket {first + failed} has not advanced its revision. Repeat the request.", isTransient: true);
+            throw new StoreException(code, $"Bucket {results[failed].Bucket.Number} has not advanced its revision. Repeat the request.", isTransient: true);
         }
 
-        return (results.Min(static result => result.Revision), end < count ? end : null);
+        return (results.Min(static each => each.Result.Revision), end < count ? end : null);
     }
 }
