@@ -9,6 +9,9 @@ internal static class ServerSettings
 {
     public const string FileName = "settings.json";
 
+    // The limit of the server.
+    private const int MaxSeeds = 8;
+
     private static readonly PortKind[] Fronts = [PortKind.S3, PortKind.Etcd, PortKind.Consul];
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -41,7 +44,7 @@ internal static class ServerSettings
         };
         if (server.UsesSeed())
         {
-            var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name);
+            var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name).Take(MaxSeeds);
             settings.Remove("Remotes");
             settings["Silo"] = server.Name.Replace('.', '-');
             settings["PublicGateway"] = server.PublicEndpoint(PortKind.Gateway);
