@@ -35,9 +35,9 @@ internal sealed class CallerFollower(RouterEnvironment environment, KeyspaceRout
     {
         var (here, everywhere) = await ExchangeRatesAsync(rate);
         var canLead = keyspace.Layout.IsRing
-            ? routes.Map.Topology.Find(environment.Local) is { IsDraining: false }
-            : keyspace.Layout.Synchronous.Contains(environment.Local);
-        if (!_callers.ShouldLead(here, everywhere) || !canLead || keyspace.Primary == environment.Local)
+            ? routes.Map.Topology.Find(environment.Home) is { IsDraining: false }
+            : keyspace.Layout.Synchronous.Contains(environment.Home);
+        if (!_callers.ShouldLead(here, everywhere) || !canLead || keyspace.Primary == environment.Home)
         {
             return;
         }
@@ -61,7 +61,7 @@ internal sealed class CallerFollower(RouterEnvironment environment, KeyspaceRout
     /// <summary>Publishes this router's rate, and sums the rates of all routers. Returns zeros if the bucket does not respond.</summary>
     private async Task<(long Here, long Everywhere)> ExchangeRatesAsync(long rate)
     {
-        byte[] local = [.. SilentRecords.CallersPrefix.Span, .. Encoding.ASCII.GetBytes($"{environment.Local}/")];
+        byte[] local = [.. SilentRecords.CallersPrefix.Span, .. Encoding.ASCII.GetBytes($"{environment.Home}/")];
         var key = new StoreKey(NamespaceId.System, (byte[])[.. local, .. Encoding.ASCII.GetBytes($"{_censusId ??= environment.Random.NextUInt64():x}")]);
         var value = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(value, rate);
