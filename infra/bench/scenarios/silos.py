@@ -80,7 +80,7 @@ class Store(servers.Servers):
 
     def ostore(self, arguments: str, through: tuple[str, ...] = ("dc2", "dc3")) -> Any:
         endpoints = ",".join(map(self.url, through))
-        return json.loads(servers.run(self.programs / "cli/ostore", *arguments.split(), "--endpoints", endpoints, "--output", "json"))
+        return json.loads(servers.run(self.programs / "cli/ostore", *arguments.split(), "--endpoints", endpoints, "--timeout", "10s", "--output", "json"))
 
     def silos(self, datacenter: str = "") -> list[dict[str, Any]]:
         return [silo for silo in self.call("/v1/topology/silos")["silos"] if silo["datacenter"].startswith(datacenter)]

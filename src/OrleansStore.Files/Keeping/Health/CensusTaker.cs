@@ -9,7 +9,8 @@ namespace OrleansStore.Files.Keeping.Health;
 /// <summary>Counts the blocks of the whole store by the places of their copies. Safe for concurrent use.</summary>
 internal sealed class CensusTaker(KeyspaceRouter router, IDiskControl disks, KeepingOptions options)
 {
-    private const int ParallelScans = 16;
+    // Half of the scans that a router admits. With all of them, one scan of a user would fail the count, and the count would fail the scans of users.
+    private const int ParallelScans = 8;
 
     /// <summary>Adds up the counts of the keepers that answer. It wakes no bucket.</summary>
     public async Task<List<BlockGroup>> AskKeepersAsync(CancellationToken cancellationToken) =>

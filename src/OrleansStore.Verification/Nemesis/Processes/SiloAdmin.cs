@@ -7,12 +7,14 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity security, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private HttpStore? _store;
 
     // Created on first use, because the certificates are made when the first process starts.
-    private HttpStore Store => _store ??= new(security.ForOperator(new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false }), time);
+    private HttpStore Store => _store ??=
+        new(security.ForOperator(new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = AnswerTimeout }), time);
 
     /// <summary>Waits until the given silos are ready, and are the only ones of the store, and until no replica has to move.</summary>
     public async Task AwaitSettledAsync(IReadOnlyList<Uri> silos, CancellationToken cancellationToken)
