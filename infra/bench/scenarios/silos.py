@@ -16,7 +16,7 @@ from typing import Any
 import loads, servers
 from scenarios.builds import LOAD, REQUESTS
 
-RECORD_BYTES, FILE_BYTES = 20_000, 500_000
+RECORD_BYTES, FILE_BYTES = 50_000, 500_000
 PROBE_KEYS = 400  # Enough to reach nearly all of the 64 buckets.
 DATACENTERS = ["dc1", "dc2", "dc3"]
 
@@ -151,7 +151,7 @@ def grow(options: argparse.Namespace) -> None:
             began = changed = time.monotonic()
             store.add(*names[1:])
             last = None
-            while time.monotonic() - changed < options.rest:
+            while last is None or time.monotonic() - changed < options.rest:
                 silos, copies = store.silos("dc1"), [store.copies(name) for name in names]
                 seen.update(*copies)
                 if (state := ([(silo["replicas"], silo["movesLeft"], silo["receivedBytes"]) for silo in silos], copies)) != last:
