@@ -180,7 +180,7 @@ public sealed class AnyBucketsTests
         store.Execute(store.Anonymous, new CommitRequest(transaction, default)).Result;
 
     // If a transaction has several reasons to fail, the buckets may report any of them.
-    private static string Show(WriteResult result) =>
+    internal static string Show(WriteResult result) =>
         result.Status is WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LeaseEnded
             ? "rejected"
             : $"{result.Status} {result.Succeeded} {string.Join(',', result.Operations)} {string.Join(';', result.Steps.Select(Show))}";
