@@ -41,7 +41,7 @@ public sealed partial class HttpStore
     /// <returns>The keyspace, which is now reachable through every datacenter.</returns>
     /// <exception cref="ArgumentException"><paramref name="name"/> is not a valid keyspace name.</exception>
     /// <exception cref="StoreException">
-    /// <see cref="ErrorCode.KeyspaceDiffers"/> if the keyspace exists with another number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>; or
+    /// <see cref="ErrorCode.KeyspaceDiffers"/> if the keyspace never had that number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>; or
     /// <see cref="ErrorCode.BadRequest"/>. If the call timed out, the keyspace may have been created.
     /// </exception>
     public ValueTask<StoreKeyspace> CreateKeyspaceAsync(string name, KeyspaceOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -81,6 +81,14 @@ public sealed partial class HttpStore
     /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/> below feature level 3; or a bucket did not answer before the deadline.</exception>
     public ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
         _transport.ExecuteAsync(new Request.AdvanceRevisions(options), cancellationToken);
+
+    /// <summary>Returns the progress and the settings of a keyspace's splits.</summary>
+    internal ValueTask<Contract.SplitAnswer> GetSplitAsync(string name, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.GetSplit(CheckName(name)), cancellationToken);
+
+    /// <summary>Starts to split a keyspace into a number of buckets.</summary>
+    internal ValueTask<Contract.SplitAnswer> SplitKeyspaceAsync(string name, int buckets, bool isDryRun, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.SplitKeyspace(CheckName(name), buckets, isDryRun), cancellationToken);
 
     /// <summary>Raises the revision of this keyspace's only bucket to at least the given one, and marks all earlier revisions as compacted.</summary>
     internal ValueTask<Revision> LiftRevisionAsync(Revision to, CancellationToken cancellationToken) =>

@@ -3,7 +3,7 @@ namespace OrleansStore.Client;
 /// <summary>The settings of a keyspace. A setting that is not set keeps its current value, or gets its default in a new keyspace.</summary>
 public sealed record KeyspaceOptions : CallOptions
 {
-    /// <summary>The number of buckets: a power of two, 64 by default. It cannot be changed later.</summary>
+    /// <summary>The number of buckets of a new keyspace: a power of two, 64 by default. An existing one must have or have had this number.</summary>
     public int? Buckets { get; init; }
 
     /// <summary>

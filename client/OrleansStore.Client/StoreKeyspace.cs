@@ -4,7 +4,7 @@ namespace OrleansStore.Client;
 /// <param name="Name">Its name.</param>
 /// <param name="Id">Its number, which is never reused, even if the name is.</param>
 /// <param name="Buckets">
-/// The number of buckets, which never changes. With one bucket, all changes have one order, and ranges in transactions need no partition key.
+/// The number of buckets, which splits can raise. With one bucket, all changes have one order, and ranges in transactions need no partition key.
 /// </param>
 /// <param name="Primary">The datacenter that leads its buckets; null if they are spread over all.</param>
 /// <param name="IsDeleting">Whether the keyspace is being deleted and no longer serves requests.</param>
@@ -24,4 +24,7 @@ public sealed record StoreKeyspace(string Name, long Id, int Buckets, string? Pr
 
     /// <summary>The size of the keyspace. Only <see cref="HttpStore.MeasureKeyspaceAsync"/> sets it.</summary>
     public KeyspaceUsage? Usage { get; init; }
+
+    /// <summary>The number of buckets after the running split; null if none is running.</summary>
+    internal int? SplittingTo { get; init; }
 }

@@ -72,6 +72,15 @@ public sealed record KeyspacePolicy
     /// <summary>The total size of files at which writes that add to it are refused. Writes of the last second may exceed it.</summary>
     public long? QuotaFileBytes { get; init; }
 
+    /// <summary>
+    /// The keyspace doubles its buckets when most of them exceed this size, which is at least 64 KiB. Zero turns that off. A new keyspace starts with 1 GiB,
+    /// and a response has null both for that size and for off.
+    /// </summary>
+    public long? SplitBytes { get; init; }
+
+    /// <summary>The number of buckets up to which the keyspace doubles by itself, a power of two; 2,048 by default.</summary>
+    public int? MaxBuckets { get; init; }
+
     private string? AcknowledgeText => Acknowledge switch { null => null, Acknowledgement.Quorum => "quorum", _ => "all-sync" };
 
     /// <summary>Writes the members that are not null into an open JSON object, as the HTTP interface names them.</summary>
@@ -95,6 +104,8 @@ public sealed record KeyspacePolicy
         }
 
         WriteNumber(writer, "quotaFileBytes", QuotaFileBytes);
+        WriteNumber(writer, "splitBytes", SplitBytes);
+        WriteNumber(writer, "maxBuckets", MaxBuckets);
     }
 
     /// <inheritdoc/>
@@ -102,7 +113,8 @@ public sealed record KeyspacePolicy
         other is not null && AreEqual(Synchronous, other.Synchronous) && AreEqual(Asynchronous, other.Asynchronous)
         && (Witness, Acknowledge, DefaultTimeToLive, History, HistoryBytes, QuotaBytes, QuotaRequests)
         == (other.Witness, other.Acknowledge, other.DefaultTimeToLive, other.History, other.HistoryBytes, other.QuotaBytes, other.QuotaRequests)
-        && (FileCopies, InlineBytes, Compression, QuotaFileBytes) == (other.FileCopies, other.InlineBytes, other.Compression, other.QuotaFileBytes);
+        && (FileCopies, InlineBytes, Compression, QuotaFileBytes) == (other.FileCopies, other.InlineBytes, other.Compression, other.QuotaFileBytes)
+        && (SplitBytes, MaxBuckets) == (other.SplitBytes, other.MaxBuckets);
 
     /// <summary>Returns the settings in a short form for a table; empty if none is set.</summary>
     public override string ToString()
@@ -114,6 +126,7 @@ public sealed record KeyspacePolicy
             ("acknowledge", AcknowledgeText), ("default-ttl", Format(DefaultTimeToLive)), ("history", Format(History)), ("history-bytes", HistoryBytes),
             ("quota-bytes", QuotaBytes), ("quota-requests", QuotaRequests), ("file-copies", FileCopies), ("inline-bytes", InlineBytes),
             ("compression", Compression switch { null => null, true => "on", false => "off" }), ("quota-file-bytes", QuotaFileBytes),
+            ("split-bytes", SplitBytes), ("max-buckets", MaxBuckets),
         ];
         return string.Join(' ', members.Where(static member => member.Value is not null).Select(static member => $"{member.Name}={member.Value}"));
     }

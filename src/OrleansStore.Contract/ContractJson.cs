@@ -92,7 +92,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(BucketAnswer)), JsonSerializable(typeof(EncryptionAnswer))]
 [JsonSerializable(typeof(ServicesAnswer)), JsonSerializable(typeof(ServiceAnswer))]
 [JsonSerializable(typeof(InstanceBody)), JsonSerializable(typeof(HeartbeatBody)), JsonSerializable(typeof(MaintenanceBody))]
-[JsonSerializable(typeof(SiloTopologyAnswer)), JsonSerializable(typeof(SiloStopAnswer))]
+[JsonSerializable(typeof(SiloTopologyAnswer)), JsonSerializable(typeof(SiloStopAnswer)), JsonSerializable(typeof(SplitAnswer))]
 [JsonSerializable(typeof(DisksAnswer)), JsonSerializable(typeof(FileCheckAnswer))]
 [JsonSerializable(typeof(BackupsAnswer)), JsonSerializable(typeof(BackupAnswer)), JsonSerializable(typeof(BackupRecordsAnswer))]
 [JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody))]

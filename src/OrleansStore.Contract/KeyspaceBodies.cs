@@ -54,6 +54,12 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     /// <summary>The total size of files at which writes that add to it are refused.</summary>
     public long? QuotaFileBytes { get; set => field = Limit(value); }
 
+    /// <summary>The size of a bucket at which the keyspace doubles by itself. Null turns that off. A new keyspace starts with 1 GiB.</summary>
+    public long? SplitBytes { get; set => field = Limit(value); }
+
+    /// <summary>The number of buckets up to which it does so.</summary>
+    public int? MaxBuckets { get; set => field = Limit(value); }
+
     public KeyspacePolicy ToPolicy() => new()
     {
         Synchronous = Synchronous,
@@ -69,6 +75,8 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
         InlineBytes = InlineBytes,
         Compression = Compression,
         QuotaFileBytes = QuotaFileBytes,
+        SplitBytes = SplitBytes,
+        MaxBuckets = MaxBuckets,
     };
 
     private static IReadOnlyList<string> Names(IReadOnlyList<string>? names) =>
@@ -105,11 +113,15 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
 /// <param name="QuotaFileBytes">The total size of files at which writes that add to it are refused.</param>
 /// <param name="Files">With <c>usage=true</c>: how many files it has, if any.</param>
 /// <param name="FileBytes">With <c>usage=true</c>: the total size of its files, if it has any.</param>
+/// <param name="SplitBytes">The size of a bucket at which it doubles by itself, unless that is 1 GiB or off. Its <c>split</c> route tells those apart.</param>
+/// <param name="MaxBuckets">The number of buckets up to which it does so.</param>
+/// <param name="SplittingTo">During a split: how many buckets it will have.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
-    int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null)
+    int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null,
+    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";
@@ -130,8 +142,21 @@ internal sealed record KeyspaceAnswer(
         InlineBytes = InlineBytes,
         Compression = Compression,
         QuotaFileBytes = QuotaFileBytes,
+        SplitBytes = SplitBytes,
+        MaxBuckets = MaxBuckets,
     };
 }
+
+/// <summary>The progress and the settings of a keyspace's splits.</summary>
+/// <param name="Keyspace">The name of the keyspace.</param>
+/// <param name="Buckets">How many buckets it has after the completed doublings.</param>
+/// <param name="WantedBuckets">How many it has after the ordered ones. If that is more, a split is running.</param>
+/// <param name="SplitBuckets">How many of its buckets have split in the running doubling.</param>
+/// <param name="MaxBuckets">The number of buckets up to which it doubles by itself.</param>
+/// <param name="SplitBytes">The size of a bucket at which it does so. It is omitted if automatic splitting is off.</param>
+/// <param name="WaitsFor">The reason why the running doubling waits, if one is known.</param>
+internal sealed record SplitAnswer(
+    string Keyspace, int Buckets, int WantedBuckets, int SplitBuckets, int MaxBuckets, long? SplitBytes = null, string? WaitsFor = null);
 
 /// <summary>All keyspaces.</summary>
 /// <param name="Keyspaces">The keyspaces, including the default one.</param>

@@ -120,8 +120,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <summary>The buckets of this process.</summary>
     public BucketSilo Buckets => _silo;
 
-    /// <summary>How many buckets the store has.</summary>
-    public int BucketCount => _uplink.Topology.BucketCount.Value;
+    /// <summary>How many buckets the default keyspace has.</summary>
+    public int BucketCount => _uplink.Topology.CountOf(KeyspaceId.Default).Value;
 
     /// <summary>The name of this datacenter.</summary>
     public string Name => _options.Datacenter;

@@ -158,6 +158,12 @@ internal static class StoreRoutes
         api.Delete("/v1/keyspaces/{name?}", "deleteKeyspace", KeyspaceHandler.DeleteAsync, "Permanently deletes a keyspace and everything in it.")
             .With(KeyspaceName, Flag("force", "Skips its buckets, which may be lost. A transaction with another keyspace may then be applied in part."))
             .Returns(204, "Deleted.").Fails(KeyspaceNotFound, OutcomeUnknown);
+        each.Get("/v1/split", "getSplit", SplitHandler.ReadAsync, "Shows the progress of a keyspace's split, and when it splits by itself.")
+            .Returns<SplitAnswer>();
+        each.Post("/v1/split", "splitKeyspace", SplitHandler.OrderAsync, "Starts to split the buckets of a keyspace.")
+            .WithDescription("The split continues in the background. Safe to repeat. Needs feature level 4.")
+            .With(Number("buckets", "Required: the new number of buckets, a power of two.", 1), Flag("dry-run", "Checks the split, but changes nothing."))
+            .Returns<SplitAnswer>().Fails(DiskFull, NotUpgraded, OutcomeUnknown);
         each.Post("/v1/revisions/advance", "advanceRevisions", RevisionsHandler.AdvanceAsync, "Advances the revisions of a keyspace after a restore.")
             .WithDescription("Raises the revisions of up to 128 buckets to the Unix time in microseconds. Safe to repeat. Needs feature level 3.")
             .With(Number("to", "For a keyspace with one bucket: raises its revision to this one, and marks all earlier ones as compacted.", 0))

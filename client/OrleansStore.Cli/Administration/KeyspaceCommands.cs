@@ -19,7 +19,7 @@ internal sealed class KeyspaceCommands : CommandGroup
 
     private readonly Argument<string?> _listed = new("name") { Description = "Show only this keyspace.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<int?> _buckets = NewOption.Number<int>(
-        "--buckets", "N", "The number of buckets, a power of two. It cannot be changed later. With 1, all writes have a single order. Default: 64.");
+        "--buckets", "N", "The initial number of buckets, a power of two. With 1, all writes have a single order, and it never splits. Default: 64.");
 
     private readonly Option<string?> _primary = NewOption.Text(
         "--primary",
@@ -32,12 +32,13 @@ internal sealed class KeyspaceCommands : CommandGroup
         "--force", "Delete it even if some of its buckets are lost. A running transaction that also writes to another keyspace may be applied only in part.");
 
     private readonly PolicyOptions _policy = new();
+    private readonly KeyspaceSplit _split = new();
 
     public KeyspaceCommands(CommandRunner runner)
         : base(
             runner,
             "keyspace",
-            "Lists, creates, changes and deletes keyspaces.\n"
+            "Lists, creates, changes, splits and deletes keyspaces.\n"
                 + "A keyspace is a named set of keys with its own buckets. To use one in another command, pass --keyspace NAME.")
     {
         Add("list", "Lists the keyspaces with their settings.", [_listed, _usage], ListAsync, "ostore keyspace list", "ostore keyspace list orders --usage");
@@ -54,7 +55,15 @@ internal sealed class KeyspaceCommands : CommandGroup
             [_name, _primary, .. _policy.All],
             (session, arguments, token) => SaveAsync(session, arguments, mustExist: true, token),
             "ostore keyspace set orders --primary dc2",
+            "ostore keyspace set orders --split-bytes 1GiB --max-buckets 2048",
             "ostore keyspace set orders --synchronous dc1,dc2 --witness dc3");
+        Add(
+            "split",
+            "Raises the number of buckets of a keyspace while it serves requests.\nBuckets cannot be merged again. Without --buckets, it only shows the state.",
+            [_name, .. _split.Options],
+            (session, arguments, token) => _split.RunAsync(session, arguments.GetRequiredValue(_name), arguments, token),
+            "ostore keyspace split orders --buckets 256 --wait 5m",
+            "ostore keyspace split orders");
         Add("delete", "Permanently deletes a keyspace and all its records.", [_name, _force], DeleteAsync, "ostore keyspace delete orders");
     }
 
@@ -83,7 +92,13 @@ internal sealed class KeyspaceCommands : CommandGroup
         var options = new KeyspaceOptions { Buckets = arguments.GetValue(_buckets), Primary = primary, Policy = policy, MustExist = mustExist };
         try
         {
-            return Write(session, [await session.Connection.CreateKeyspaceAsync(name, options, cancellationToken)]);
+            var exit = Write(session, [await session.Connection.CreateKeyspaceAsync(name, options, cancellationToken)]);
+            if (!session.IsJson && policy is { SplitBytes: not null } or { MaxBuckets: not null })
+            {
+                session.WriteLines([KeyspaceSplit.DescribeSettings(await session.Connection.GetSplitAsync(name, cancellationToken))]);
+            }
+
+            return exit;
         }
         catch (StoreException e) when (e.Code == ErrorCode.PreconditionFailed)
         {
@@ -131,8 +146,8 @@ internal sealed class KeyspaceCommands : CommandGroup
             string[] usage = [$"{keyspace.Usage?.Records}", $"{keyspace.Usage?.Bytes}", $"{keyspace.Usage?.Files}", $"{keyspace.Usage?.FileBytes}"];
             table.Add(
             [
-                keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers), StateOf(keyspace),
-                .. usage[..usageColumns], $"{keyspace.Policy}"
+                keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers),
+                $"{StateOf(keyspace)}{(keyspace.SplittingTo is { } wanted ? $", splitting into {wanted}" : "")}", .. usage[..usageColumns], $"{keyspace.Policy}"
             ]);
         }
 
@@ -151,6 +166,11 @@ internal sealed class KeyspaceCommands : CommandGroup
         if (keyspace.FollowsCallers)
         {
             json.WriteBoolean("followsCallers"u8, true);
+        }
+
+        if (keyspace.SplittingTo is { } wanted)
+        {
+            json.WriteNumber("splittingTo"u8, wanted);
         }
 
         keyspace.Policy.WriteTo(json);

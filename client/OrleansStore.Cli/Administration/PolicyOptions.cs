@@ -38,10 +38,16 @@ internal sealed class PolicyOptions
     private readonly Option<string?> _compression = NewOption.Text("--compression", "on|off", "Whether new blocks of files are compressed. Default: on.");
     private readonly Option<string?> _quotaFileBytes = NewOption.Text("--quota-file-bytes", "SIZE", "The limit for the total size of files, or none.");
 
+    private readonly Option<string?> _splitBytes = NewOption.Text(
+        "--split-bytes", "SIZE", "The size of a bucket at which the keyspace doubles its buckets, or none for never. A new keyspace starts with 1GiB.");
+
+    private readonly Option<string?> _maxBuckets = NewOption.Text(
+        "--max-buckets", "N", "The number of buckets up to which the keyspace doubles by itself, a power of two. Default: 2048.");
+
     public IEnumerable<Option> All =>
     [
         _synchronous, _asynchronous, _witness, _acknowledge, _defaultTtl, _history, _historyBytes, _quotaBytes, _quotaRequests, _fileCopies, _inlineBytes,
-        _compression, _quotaFileBytes,
+        _compression, _quotaFileBytes, _splitBytes, _maxBuckets,
     ];
 
     /// <exception cref="UsageException">A value cannot be read.</exception>
@@ -80,6 +86,8 @@ internal sealed class PolicyOptions
             _ => throw Wrong(arguments, _compression, "on or off"),
         },
         QuotaFileBytes = ReadSize(arguments, _quotaFileBytes),
+        SplitBytes = ReadSize(arguments, _splitBytes),
+        MaxBuckets = ReadCount(arguments, _maxBuckets),
     };
 
     private static int? ReadCount(ParseResult arguments, Option<string?> option) => arguments.GetValue(option) switch

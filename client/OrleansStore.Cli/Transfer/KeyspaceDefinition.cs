@@ -13,7 +13,7 @@ internal sealed record KeyspaceDefinition(string Name)
     private const string Ring = "ring";
     private const string FollowCallers = "follow-callers";
 
-    /// <summary>The keyspace <c>default</c>. It has no policy, and its buckets are a setting of the store.</summary>
+    /// <summary>The keyspace <c>default</c>. Its buckets and their splits are settings of the store.</summary>
     public static KeyspaceDefinition Default { get; } = new(StoreKeyspace.DefaultName);
 
     /// <summary>The number of buckets, or null for the default.</summary>
@@ -50,7 +50,7 @@ internal sealed record KeyspaceDefinition(string Name)
             json[member] = member switch
             {
                 "synchronous" or "asynchronous" => new JsonArray([.. value.Split(',').Select(static each => (JsonNode)each)]),
-                "historyBytes" or "quotaBytes" or "quotaRequests" or "fileCopies" or "inlineBytes" or "quotaFileBytes" =>
+                "historyBytes" or "quotaBytes" or "quotaRequests" or "fileCopies" or "inlineBytes" or "quotaFileBytes" or "splitBytes" or "maxBuckets" =>
                     (JsonNode)long.Parse(value, CultureInfo.InvariantCulture),
                 "compression" => (JsonNode)(value != "off"),
                 _ => (JsonNode)value,
@@ -126,6 +126,8 @@ internal sealed record KeyspaceDefinition(string Name)
         "inlineBytes" => policy with { InlineBytes = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
         "compression" => policy with { Compression = member.Value.GetBoolean() ? null : false },
         "quotaFileBytes" => policy with { QuotaFileBytes = JsonNumbers.Read(member.Value) },
+        "splitBytes" => policy with { SplitBytes = JsonNumbers.Read(member.Value) },
+        "maxBuckets" => policy with { MaxBuckets = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
         _ => throw new FormatException($"the keyspace setting {member} is not known"),
     };
 

@@ -33,6 +33,7 @@ internal sealed class VerifyCommand : CliCommand
             "ostore verify --secure",
             "ostore verify --faults relocate --duration 2m",
             "ostore verify --silos 2 --duration 2m",
+            "ostore verify --faults split --buckets 16 --duration 90s",
             "ostore verify --delay 80ms --jitter 10ms --faults none --rate 500",
             "ostore verify --endpoints http://10.0.0.1:5101,http://10.0.1.1:5101 --rate 200 --output json",
             "ostore verify --silo ./OrleansStore.Silo.dll --seed 7") => _options = new VerifyOptions(this);
@@ -93,6 +94,7 @@ internal sealed class VerifyCommand : CliCommand
             Buckets = plan.Buckets,
             Links = plan.Links,
             WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
+            WantsSplits = plan.Run.Faults.Contains(FaultKind.Split),
 
             // The trash keeps a file for at least a minute, and a shorter run should not wait for that.
             WantsQuickCollection = plan.Run.Duration >= KeyspacePolicy.MinHistory,

@@ -42,6 +42,9 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         Request.ListSilos silos => silos.Return<T>(_storeWide.RunAsync(SiloCalls.List(), (TimeSpan?)null, cancellationToken)),
         Request.ChangeSilo silo => silo.Return<T>(ChangeMemberAsync(() => SiloCalls.Change(silo.Name, silo.Action, silo.IsDryRun), null, cancellationToken)),
         Request.AdviseSiloStop stop => stop.Return<T>(_storeWide.RunAsync(SiloCalls.AdviseStop(stop.Name), (TimeSpan?)null, cancellationToken)),
+        Request.GetSplit split => split.Return<T>(_storeWide.RunAsync(SplitCalls.Get(split.Name), (TimeSpan?)null, cancellationToken)),
+        Request.SplitKeyspace split =>
+            split.Return<T>(_storeWide.RunAsync(SplitCalls.Order(split.Name, split.Buckets, split.IsDryRun), (TimeSpan?)null, cancellationToken)),
         Request.CheckStop check => check.Return<T>(CheckStopAsync(check, cancellationToken)),
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };

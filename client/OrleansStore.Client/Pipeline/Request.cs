@@ -102,6 +102,10 @@ internal static class Request
 
     public sealed record AdviseSiloStop(string Name) : UnaryRequest<Contract.SiloStopAnswer>;
 
+    public sealed record GetSplit(string Name) : UnaryRequest<Contract.SplitAnswer>;
+
+    public sealed record SplitKeyspace(string Name, int Buckets, bool IsDryRun) : UnaryRequest<Contract.SplitAnswer>;
+
     public sealed record ListDisks : UnaryRequest<Contract.DisksAnswer>;
 
     public sealed record ChangeDisk(string Id, string Action) : UnaryRequest<Contract.DiskEntry>;

@@ -91,6 +91,11 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
                 ? $"{map.Topology.NameOf(obstacle)} {(local.IsReachable(obstacle) ? "is short of disk space or memory" : "cannot be reached")}."
             : voters.Count > 0 && local.Contents.BackupTime is not null ? "A backup is running."
             : null;
-        return new SplitStatus(map.BucketCount.Value, WantedCountOf(map.Topology, map.Keyspace), local.Topology.Children.CountIn(map), reason);
+        var plan = map.Topology.SplitPlanOf(map.Keyspace);
+        return new SplitStatus(map.BucketCount.Value, WantedCountOf(map.Topology, map.Keyspace), local.Topology.Children.CountIn(map), reason)
+        {
+            SplitBytes = plan.SplitBytes,
+            MaxBuckets = plan.BucketLimit,
+        };
     }
 }

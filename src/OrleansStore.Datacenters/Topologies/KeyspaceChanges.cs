@@ -22,14 +22,14 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         var isNew = false;
-        Keyspace? proposed = null;
+        Topology? proposed = null;
         spec = spec.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
             ? spec with { Primary = uplink.Local.Name }
             : spec;
         var next = await _agreement.ChangeAsync(topology =>
         {
             // This runs again on the topology that was chosen. If that has the proposed change, the condition of the spec must not refuse it.
-            if (proposed is not null && IsSameChange(proposed, topology.FindKeyspace(spec.Name)))
+            if (proposed is not null && IsSameChange(proposed, topology, spec.Name))
             {
                 return topology;
             }
@@ -44,7 +44,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             }
 
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
-            proposed = granted.FindKeyspace(spec.Name);
+            proposed = granted;
             return granted;
         }, token);
         await AwaitAdoptionAsync(next, token);
@@ -86,9 +86,10 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         await _agreement.AwaitReachableAsync(chosen.Epoch, cancellationToken);
     }
 
-    private static bool IsSameChange(Keyspace proposed, Keyspace? chosen) => chosen is { State: KeyspaceState.Active }
-        && (chosen.Id, chosen.Changed, chosen.BucketCount, chosen.Primary, chosen.Layout, chosen.Rules)
-        == (proposed.Id, proposed.Changed, proposed.BucketCount, proposed.Primary, proposed.Layout, proposed.Rules);
+    private static bool IsSameChange(Topology proposed, Topology chosen, string name) =>
+        proposed.FindKeyspace(name) is { } wanted && chosen.FindKeyspace(name) is { State: KeyspaceState.Active } actual
+        && (actual.Id, actual.Changed, actual.BucketCount, actual.Primary, actual.Layout, actual.Rules, chosen.SplitPlanOf(actual.Id))
+        == (wanted.Id, wanted.Changed, wanted.BucketCount, wanted.Primary, wanted.Layout, wanted.Rules, proposed.SplitPlanOf(wanted.Id));
 
     /// <summary>The smallest number of voters that a group can have, including groups that still follow an earlier topology.</summary>
     private static int FewestReplicas(Topology topology, Keyspace keyspace) =>

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
@@ -25,24 +26,23 @@ internal static class KeyspacePlan
             throw Refuse($"The bucket count of a keyspace must be a power of two up to {Topology.MaxKeyspaceBuckets}, but {requested} was requested.");
         }
 
-        var present = found?.BucketCount ?? topology.BucketCount;
-        if (isThere && spec.Buckets is { } count && count != present.Value)
+        if (isThere && spec.Buckets is { } count)
         {
-            throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {spec.Name} has {present} buckets, and the bucket count cannot be changed.");
+            RequireKnownCount(topology, found, count);
         }
 
         if (spec.Name == Keyspace.DefaultName)
         {
-            return spec.Primary is null && spec.Policy == new KeyspacePolicy()
-                ? topology
+            return spec.Primary is null && spec.Policy with { SplitBytes = null, MaxBuckets = null } == new KeyspacePolicy()
+                ? GrantSplits(topology, topology, spec, level)
                 : throw Refuse(
-                    $"The keyspace {Keyspace.DefaultName} cannot have a policy, and its primary datacenter was fixed when the store was created. " +
-                    $"Create another keyspace instead.");
+                    $"The keyspace {Keyspace.DefaultName} cannot have a policy other than for splits, and its primary datacenter was fixed when the store " +
+                    "was created. Create another keyspace instead.");
         }
 
         try
         {
-            return Grant(topology, found, spec, replicaOf, level);
+            return GrantSplits(topology, Grant(topology, found, spec, replicaOf, level), spec, level);
         }
         catch (ArgumentException reason)
         {
@@ -83,6 +83,17 @@ internal static class KeyspacePlan
         }
     }
 
+    /// <summary>A program may create its keyspace at every start, and must not fail because the keyspace has split since.</summary>
+    private static void RequireKnownCount(Topology topology, Keyspace? found, int count)
+    {
+        var status = KeyspaceStatus.Of(topology, found);
+        if (count < (found?.BucketCount ?? topology.BucketCount).Value || count > (status.SplittingTo ?? status.Buckets))
+        {
+            var advice = status.Buckets > 1 && count > status.Buckets ? "Use `ostore keyspace split` to raise the count." : $"It cannot get {count}.";
+            throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {status.Name} has {status.Buckets} buckets. {advice}");
+        }
+    }
+
     private static DatacenterId? FindPrimary(Topology topology, string? name) => name switch
     {
         null or KeyspaceWish.FollowCallers => null,
@@ -119,6 +130,37 @@ internal static class KeyspacePlan
         return found is null ? topology.AddKeyspace(spec.Name, new BucketCount(spec.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
             : (found.Primary, found.Layout, found.Rules) == (primary, layout, rules) ? topology
             : topology.ChangeKeyspace(found.Name, primary, layout, rules);
+    }
+
+    /// <summary>Adds the settings for automatic splits to the topology that has the rest of the spec, so that the whole change takes one epoch.</summary>
+    private static Topology GrantSplits(Topology before, Topology granted, KeyspaceWish spec, ushort level)
+    {
+        var keyspace = granted.FindKeyspace(spec.Name);
+        var id = keyspace?.Id ?? KeyspaceId.Default;
+        var (present, canSplit) = (granted.SplitPlanOf(id), granted.CountOf(id).Value > 1);
+        var startsOn = granted.LastKeyspace != before.LastKeyspace && canSplit && level >= FeatureLevels.Trimming;
+        var plan = PolicyPlan.Apply(startsOn ? present with { SplitBytes = SplitPlan.DefaultSplitBytes } : present, spec.Policy);
+        if (plan == present)
+        {
+            return granted;
+        }
+
+        if (!canSplit)
+        {
+            throw Refuse($"The keyspace {spec.Name} has one bucket, which promises one order for all its keys. It cannot be split.");
+        }
+
+        if (level < FeatureLevels.Trimming)
+        {
+            throw new StoreException(
+                ErrorCode.NotUpgraded,
+                $"Settings for splits need feature level {FeatureLevels.Trimming}, but the data are at level {level}. Finalize the upgrade first.");
+        }
+
+        var next = granted.Epoch != before.Epoch ? granted
+            : keyspace is null ? granted.Renew()
+            : granted.ChangeKeyspace(spec.Name, keyspace.Primary, layout: null, rules: null);
+        return next.AmendWithPlan(id, plan);
     }
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Datacenters.Topologies;
 
@@ -62,6 +63,22 @@ internal static class PolicyPlan
             SkipsCompression = !change.Compression ?? present.SkipsCompression,
             QuotaFileBytes = change.QuotaFileBytes ?? present.QuotaFileBytes,
         };
+    }
+
+    /// <exception cref="StoreException">A value is out of its range.</exception>
+    public static SplitPlan Apply(SplitPlan present, KeyspacePolicy change)
+    {
+        if (change.SplitBytes is not 0 and < SplitPlan.MinSplitBytes)
+        {
+            throw Refuse($"The size at which buckets split must be at least {SplitPlan.MinSplitBytes} bytes, but {change.SplitBytes} was requested.");
+        }
+
+        if (change.MaxBuckets is { } limit and not 0 && (!int.IsPow2(limit) || limit > Topology.MaxKeyspaceBuckets))
+        {
+            throw Refuse($"The limit of buckets must be a power of two up to {Topology.MaxKeyspaceBuckets}, but {limit} was requested.");
+        }
+
+        return present with { SplitBytes = change.SplitBytes ?? present.SplitBytes, MaxBuckets = change.MaxBuckets ?? present.MaxBuckets };
     }
 
     private static ImmutableArray<DatacenterId> Find(Topology topology, IReadOnlyList<string> names)

@@ -86,7 +86,8 @@ internal static class KeyspaceHandler
             keyspace.IsDeleting ? KeyspaceAnswer.Deleting : keyspace.RestoringFrom is null ? "active" : KeyspaceAnswer.Restoring,
             keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
-            policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes);
+            policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
+            policy.MaxBuckets, keyspace.SplittingTo);
     }
 
     private static string NameOf(Exchange exchange) => Uri.UnescapeDataString(exchange.Target.Path[Route.KeyspacePrefix.Length..]);

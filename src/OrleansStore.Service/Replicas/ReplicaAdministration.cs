@@ -26,7 +26,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
     public ReplicaAdministration(BucketSilo silo, BucketId bucket)
     {
         (_silo, _bucket, _placement) = (silo, bucket, silo.Placement);
-        if (!_placement.Contains(bucket))
+        if (!_placement.Contains(bucket) || (_placement.IsNewChild(bucket) && !silo.Topology.Children.Exists(bucket)))
         {
             throw _placement.In(bucket.Keyspace) is { BucketCount.Value: var count }
                 ? new StoreException(ErrorCode.NotFound, $"Bucket {bucket.Number} does not exist. The keyspace has the buckets 0 to {count - 1}.")

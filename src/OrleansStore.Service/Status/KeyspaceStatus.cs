@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Service.Status;
 
 /// <summary>A keyspace as its users see it.</summary>
 /// <param name="Id">Its number, which never changes and is never used again.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="Buckets">Its fixed number of buckets. With one bucket, the changes of all its keys are totally ordered.</param>
+/// <param name="Buckets">Its number of buckets after the completed splits. With one bucket, the changes of all its keys are totally ordered.</param>
 /// <param name="Primary">The name of the datacenter that leads its buckets; null if the ring spreads the leaders.</param>
 /// <param name="IsDeleting">Whether it is being deleted and no longer serves requests.</param>
 /// <param name="Changed">The topology epoch in which it was created or last changed.</param>
@@ -24,35 +25,34 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
     /// <summary>The settings that differ from the defaults.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
 
+    /// <summary>The number of buckets that it has after the running split; null if none is running.</summary>
+    internal int? SplittingTo { get; init; }
+
     /// <summary>Describes a keyspace of a topology.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="keyspace">One of its keyspaces; null for the default one.</param>
     public static KeyspaceStatus Of(Topology topology, Keyspace? keyspace)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        return keyspace is null
-            ? new(
-                KeyspaceId.Default,
-                Keyspace.DefaultName,
-                topology.BucketCount.Value,
-                topology.Find(topology.Goal.PrimaryDatacenter)?.Name,
-                IsDeleting: false,
-                Epoch.None.Next)
+        var id = keyspace?.Id ?? KeyspaceId.Default;
+        var (plan, buckets) = (topology.SplitPlanOf(id), topology.CountOf(id).Value);
+        KeyspaceStatus status = keyspace is null
+            ? new(id, Keyspace.DefaultName, buckets, topology.Find(topology.Goal.PrimaryDatacenter)?.Name, IsDeleting: false, Epoch.None.Next)
+            : new(id, keyspace.Name, buckets, topology.Find(keyspace.Primary)?.Name, keyspace.State == KeyspaceState.Deleting, keyspace.Changed)
             {
-                RestoringFrom = topology.FindRestore(KeyspaceId.Default)?.Backup,
-            }
-            : new(
-                keyspace.Id,
-                keyspace.Name,
-                keyspace.BucketCount.Value,
-                topology.Find(keyspace.Primary)?.Name,
-                keyspace.State == KeyspaceState.Deleting,
-                keyspace.Changed)
-            {
-                RestoringFrom = topology.FindRestore(keyspace.Id)?.Backup,
                 FollowsCallers = keyspace.Rules.FollowsCallers,
                 Policy = Describe(topology, keyspace.Layout, keyspace.Rules),
             };
+        return status with
+        {
+            RestoringFrom = topology.FindRestore(id)?.Backup,
+            SplittingTo = plan.IsOpen ? buckets << (plan.Wanted - plan.Done) : null,
+            Policy = status.Policy with
+            {
+                SplitBytes = plan.SplitBytes == SplitPlan.DefaultSplitBytes ? null : UnlessZero(plan.SplitBytes),
+                MaxBuckets = UnlessZero(plan.MaxBuckets),
+            },
+        };
     }
 
     private static KeyspacePolicy Describe(Topology topology, KeyspaceLayout layout, KeyspaceRules rules) => new()

@@ -16,7 +16,7 @@ public sealed record KeyspaceWish(string Name)
     /// <summary>The <see cref="Primary"/> value that starts like <see cref="Ring"/>, and lets the leaders follow a sustained load.</summary>
     internal const string Automatic = "auto";
 
-    /// <summary>The number of buckets, a power of two. It cannot be changed later. With one bucket, the changes of all keys are totally ordered.</summary>
+    /// <summary>The number of buckets before any split, a power of two. With one bucket, the changes of all keys are totally ordered.</summary>
     public int? Buckets { get; init; }
 
     /// <summary>The name of the datacenter that is to lead its buckets, or <see cref="Ring"/>, <see cref="Here"/> or <see cref="FollowCallers"/>.</summary>

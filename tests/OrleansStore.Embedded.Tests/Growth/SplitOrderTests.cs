@@ -31,7 +31,8 @@ public sealed class SplitOrderTests
         store.WriteAll("new");
         store.Order(4);
         store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
-        Assert.Equal(new(2, 4, 0, "dc3 cannot be reached."), store.Cluster[1].Splits.Describe(SplittingStore.Name));
+        var (buckets, wanted, split, reason) = store.Cluster[1].Splits.Describe(SplittingStore.Name);
+        Assert.Equal((2, 4, 0, "dc3 cannot be reached."), (buckets, wanted, split, reason));
         store.Cluster.Start(3);
         store.Cluster.AwaitReady();
         store.AwaitCount(4);

@@ -71,6 +71,8 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
         ["listKeyspaces"] = new(Monitors),
         ["getKeyspace"] = new(Monitors, "/v1/keyspaces/default"),
         ["putKeyspace"] = new(Who.Admin, "/v1/keyspaces/matrix", """{"buckets":1}"""),
+        ["getSplit"] = new(Monitors),
+        ["splitKeyspace"] = new(Who.Admin, "/v1/split?buckets=1024&dry-run=true"),
         ["deleteKeyspace"] = new(Who.Admin, "/v1/keyspaces/none"),
         ["advanceRevisions"] = new(Who.Admin),
         ["listFrontRecords"] = new(Who.Admin),

@@ -30,7 +30,7 @@ internal static class Mechanisms
         new("disk", FillDiskAsync, "DatacenterOptions.Storage"),
         new("inodes", UseUpInodesAsync),
         new("memory", FillMemoryAsync, "DatacenterOptions.Buckets"),
-        new("split", SplitAsync),
+        new("split", SplitAsync, "KeyspacePolicy.SplitBytes", "KeyspacePolicy.MaxBuckets"),
     ];
 
     /// <summary>A datacenter that gets a key keeps nothing readable: neither older data, nor data that a datacenter without a key sends.</summary>
@@ -247,7 +247,7 @@ internal static class Mechanisms
         await column.EachAsync(async cell =>
         {
             var path = $"keyspaces/{cell.Kind.Keyspace}";
-            var refusal = await RefusedException.OfAsync(store.Administrator().RestAsync("POST", $"{path}/split", new { buckets = 8 }));
+            var refusal = await RefusedException.OfAsync(store.Administrator().RestAsync("POST", $"{path}/split?buckets=8"));
             Assert.True(cell.Applies ? refusal is null : refusal is { Status: 400 }, refusal?.Message);
         });
         await store.Administrator().RestAsync("POST", "encryption/rotate");

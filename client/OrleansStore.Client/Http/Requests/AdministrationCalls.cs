@@ -100,6 +100,7 @@ internal static class AdministrationCalls
         {
             FollowsCallers = answer.FollowsCallers,
             IsRestoring = answer.State == KeyspaceAnswer.Restoring,
+            SplittingTo = answer.SplittingTo,
             Policy = answer.ToPolicy(),
             Usage = answer is { Bytes: { } bytes, Records: { } records }
                 ? new KeyspaceUsage(bytes, records) { Files = answer.Files ?? 0, FileBytes = answer.FileBytes ?? 0 }

@@ -12,6 +12,8 @@ internal sealed class NewChildren
     /// <summary>The number of a keyspace's children that exist on some silo.</summary>
     public int CountIn(PlacementMap map) => _holders.Count(each => each.Key.Keyspace == map.Keyspace && map.IsNewChild(each.Key) && each.Value.Length > 0);
 
+    public bool Exists(BucketId child) => _holders.GetValueOrDefault(child) is [_, ..];
+
     public void Update(PlacementMap map, Func<SiloId, PositionReport?> reportOf) => _holders = map.AllBuckets.Where(map.IsNewChild).ToDictionary(
         static child => child,
         child => map.Topology.Silos.Select(static silo => silo.Id).Where(silo => reportOf(silo)?[child].Last > LogIndex.None).ToArray());

@@ -36,7 +36,10 @@ internal sealed class QuorumMonitor(HostTable hosts, SiloTopology topology, Clus
         var placement = topology.Placement;
         var (without, lost) = (0, 0);
         var pinned = (Total: 0, WithoutMajority: 0);
-        foreach (var bucket in placement.AllBuckets)
+
+        // The child of an open doubling may not exist yet. Its parent has the same voters, and counts for both.
+        var buckets = placement.AllBuckets.RemoveAll(placement.IsNewChild);
+        foreach (var bucket in buckets)
         {
             var (hasMajority, isLost) = ReachOf(bucket, view);
             without += hasMajority ? 0 : 1;
@@ -44,10 +47,10 @@ internal sealed class QuorumMonitor(HostTable hosts, SiloTopology topology, Clus
             pinned = placement.LayoutOf(bucket).IsRing ? pinned : (pinned.Total + 1, pinned.WithoutMajority + (hasMajority ? 0 : 1));
         }
 
-        _reach = new BucketReach(placement.AllBuckets.Length, without, lost) { Pinned = pinned };
+        _reach = new BucketReach(buckets.Length, without, lost) { Pinned = pinned };
         if (lost > 0 && !_isLossLogged)
         {
-            logger.LogBucketsLost(lost, placement.AllBuckets.Length);
+            logger.LogBucketsLost(lost, buckets.Length);
         }
 
         _isLossLogged = lost > 0;

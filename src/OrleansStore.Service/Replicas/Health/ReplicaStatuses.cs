@@ -47,7 +47,7 @@ internal sealed class ReplicaStatuses(HostTable hosts, SettledReplicas settled, 
         };
         foreach (var bucket in topology.Placement.AllBuckets)
         {
-            if (Find(bucket) is { } replica)
+            if (Find(bucket) is { } replica && (replica.Commit > LogIndex.None || !topology.Placement.IsNewChild(bucket)))
             {
                 counts[replica.State]++;
             }

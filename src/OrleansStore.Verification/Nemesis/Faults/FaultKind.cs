@@ -62,4 +62,7 @@ public enum FaultKind
 
     /// <summary>The oldest silo of a datacenter is drained, removed and stopped.</summary>
     RemoveSilo = 18,
+
+    /// <summary>The keyspaces double their buckets. Meanwhile, one datacenter is killed with <c>kill -9</c> and restarted.</summary>
+    Split = 19,
 }

@@ -9,6 +9,9 @@ public static class FaultSchedule
     /// <summary>The longest time from one fault to the next, except for kinds that always take longer.</summary>
     public static readonly TimeSpan LongestSlot = TimeSpan.FromSeconds(12);
 
+    /// <summary>The most splits in one run. Buckets cannot be merged, so later turns of this kind stay empty.</summary>
+    internal const int MaxSplits = 4;
+
     // The target number of injections of each kind, if the run is long enough.
     private const int TargetInjections = 4;
 
@@ -21,7 +24,7 @@ public static class FaultSchedule
     [
         FaultKind.Kill, FaultKind.Blackhole, FaultKind.DiskFull, FaultKind.Replace, FaultKind.AllKilled, FaultKind.MemoryFull, FaultKind.OneWay,
         FaultKind.Flip, FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
-        FaultKind.KillSilo, FaultKind.AddSilo, FaultKind.WipeSilo, FaultKind.RemoveSilo,
+        FaultKind.KillSilo, FaultKind.AddSilo, FaultKind.WipeSilo, FaultKind.RemoveSilo, FaultKind.Split,
     ];
 
     /// <summary>Returns the minimum duration in which each of the given kinds can be injected once.</summary>
@@ -61,7 +64,7 @@ public static class FaultSchedule
     /// <param name="random">The source of randomness.</param>
     /// <returns>
     /// The faults in time order. The first round follows the order of <see cref="Choose"/>, and later rounds are shuffled, so the counts of any two kinds
-    /// differ by at most one. Each kind rotates through the datacenters, except that a full disk always affects the last one.
+    /// other than splits differ by at most one. Each kind rotates through the datacenters, except that a full disk always affects the last one.
     /// </returns>
     public static IReadOnlyList<FaultEvent> Create(
         IReadOnlyCollection<FaultKind> kinds, TimeSpan from, TimeSpan duration, int datacenters, IRandomSource random)
@@ -90,7 +93,11 @@ public static class FaultSchedule
                 }
 
                 victims[kind] = kind == FaultKind.DiskFull ? datacenters - 1 : (victims[kind] + 1) % datacenters;
-                schedule.Add(Draw(kind, from + start, length, victims[kind], datacenters, random));
+                if (kind != FaultKind.Split || schedule.Count(static fault => fault.Kind == FaultKind.Split) < MaxSplits)
+                {
+                    schedule.Add(Draw(kind, from + start, length, victims[kind], datacenters, random));
+                }
+
                 start += length;
             }
         }
@@ -126,7 +133,7 @@ public static class FaultSchedule
         FaultKind.Relocate => TimeSpan.FromSeconds(45),
 
         // At most one start, and a part of the buckets copied once.
-        FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo => TimeSpan.FromSeconds(14),
+        FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo or FaultKind.Split => TimeSpan.FromSeconds(14),
         _ => slot,
     };
 
@@ -135,7 +142,7 @@ public static class FaultSchedule
     private static FaultEvent Draw(FaultKind kind, TimeSpan start, TimeSpan length, int victim, int datacenters, IRandomSource random)
     {
         // These kinds have no set duration: they last until the work is done.
-        var share = kind is FaultKind.Replace or FaultKind.Relocate or FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo
+        var share = kind is FaultKind.Replace or FaultKind.Relocate or FaultKind.WipeSilo or FaultKind.AddSilo or FaultKind.RemoveSilo or FaultKind.Split
             ? 0
             : (kind is FaultKind.AllKilled or FaultKind.MemoryFull ? 0.05 : 0.45) + (0.2 * random.Next(1000) / 1000);
         var peer = kind == FaultKind.Pair ? (victim + 1 + random.Next(datacenters - 1)) % datacenters : victim;

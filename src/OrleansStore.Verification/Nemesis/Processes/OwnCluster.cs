@@ -14,6 +14,9 @@ public sealed class OwnCluster : IStartedCluster
     /// <summary>The time after which a server that <see cref="CollectsQuickly"/> removes a copy that no record names.</summary>
     internal static readonly TimeSpan CopyDeadline = TimeSpan.FromSeconds(30);
 
+    // One watch covers at most 2,048 buckets.
+    private const int MaxBucketsBeforeSplits = 2048 >> FaultSchedule.MaxSplits;
+
     private const string CopyDeadlineFlag = "--copy-deadline";
 
     // Only a scrub finds damage in the header of a copy, because reads do not use it.
@@ -114,6 +117,10 @@ public sealed class OwnCluster : IStartedCluster
             case FaultKind.Kill:
                 await KillAsync(fault.Victim).ConfigureAwait(false);
                 break;
+            case FaultKind.Split:
+                await AdministerAsync(admin => admin.BeginSplitsAsync(cancellationToken)).ConfigureAwait(false);
+                await KillAsync(fault.Victim).ConfigureAwait(false);
+                break;
             case FaultKind.AllKilled:
                 await Task.WhenAll(Enumerable.Range(0, Size).Select(KillAsync)).ConfigureAwait(false);
                 break;
@@ -178,6 +185,10 @@ public sealed class OwnCluster : IStartedCluster
         await EndSlowClientsAsync().ConfigureAwait(false);
         await RestartEndedAsync().ConfigureAwait(false);
         await EmptyMemoryAsync().ConfigureAwait(false);
+        if (fault.Kind == FaultKind.Split)
+        {
+            await AdministerAsync(static admin => admin.AwaitSplitsAsync(CancellationToken.None)).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc/>
@@ -286,7 +297,30 @@ public sealed class OwnCluster : IStartedCluster
             omitted[FaultKind.Replace] = "this system has no signal that stops a process gracefully";
         }
 
+        if (_options.Buckets is 1 or > MaxBucketsBeforeSplits)
+        {
+            omitted[FaultKind.Split] = $"it needs --buckets from 2 to {MaxBucketsBeforeSplits}";
+        }
+        else if (_options.WantsSplits && !await SiloProcess.HasFlagAsync(_options.Program, "--silo-absence", _time).ConfigureAwait(false))
+        {
+            // That flag came with the same release as splits.
+            omitted[FaultKind.Split] = "it needs a server of release 0.4 or later";
+        }
+
         Omitted = omitted;
+    }
+
+    private async Task AdministerAsync(Func<SiloAdmin, Task> step)
+    {
+        using var admin = new SiloAdmin(Endpoints, _options.Security, _time);
+        try
+        {
+            await step(admin).ConfigureAwait(false);
+        }
+        catch (TimeoutException failure)
+        {
+            _complaints.Add(failure.Message);
+        }
     }
 
     private void FindComplaint(int datacenter)

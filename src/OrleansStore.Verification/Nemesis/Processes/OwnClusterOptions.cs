@@ -25,6 +25,9 @@ public sealed record OwnClusterOptions
     /// <summary>Whether to shorten the time for which servers keep abandoned copies of blocks, if the program has flags for that.</summary>
     internal bool WantsQuickCollection { get; init; }
 
+    /// <summary>Whether the run may split buckets, so that the server's release has to be checked.</summary>
+    internal bool WantsSplits { get; init; }
+
     /// <summary>The latency and bandwidth of the links between the datacenters.</summary>
     public LinkConditions Links { get; init; } = new();
 

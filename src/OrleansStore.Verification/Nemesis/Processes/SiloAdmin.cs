@@ -3,7 +3,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Observes and changes the silos of a store, as an operator does. Each step throws <see cref="TimeoutException"/> if it takes too long.</summary>
+/// <summary>Changes the silos and buckets of a store, as an operator does. Each step throws <see cref="TimeoutException"/> if it takes too long.</summary>
 internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity security, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
@@ -61,6 +61,37 @@ internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity se
             return null;
         }
     }
+
+    /// <summary>Orders a doubling of every keyspace that can split, and waits until the default one has begun.</summary>
+    public async Task BeginSplitsAsync(CancellationToken cancellationToken)
+    {
+        StoreKeyspace[]? keyspaces = null;
+        await RepeatAsync("the split could not be ordered", OrderAsync, cancellationToken).ConfigureAwait(false);
+        await RepeatAsync("the split did not begin", FindObstacleAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<string?> OrderAsync()
+        {
+            keyspaces ??= [.. await Store.ListKeyspacesAsync(cancellationToken: cancellationToken).ConfigureAwait(false)];
+            foreach (var keyspace in keyspaces.Where(static each => each.Buckets > 1))
+            {
+                await Store.SplitKeyspaceAsync(keyspace.Name, 2 * keyspace.Buckets, isDryRun: false, cancellationToken).ConfigureAwait(false);
+            }
+
+            return null;
+        }
+
+        async Task<string?> FindObstacleAsync()
+        {
+            var split = await Store.GetSplitAsync(StoreKeyspace.DefaultName, cancellationToken).ConfigureAwait(false);
+            return split.SplitBuckets > 0 || split.Buckets == split.WantedBuckets ? null : split.WaitsFor ?? "no bucket has split";
+        }
+    }
+
+    public Task AwaitSplitsAsync(CancellationToken cancellationToken) => RepeatAsync(
+        "the split did not finish",
+        async () => (await Store.ListKeyspacesAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
+            .Where(static each => each.SplittingTo is not null).Select(static each => $"{each.Name} still has {each.Buckets} buckets").FirstOrDefault(),
+        cancellationToken);
 
     public void Dispose() => _store?.Dispose();
 

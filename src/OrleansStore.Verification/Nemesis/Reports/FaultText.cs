@@ -28,6 +28,7 @@ internal static class FaultText
         FaultKind.WipeSilo => $"a silo of dc{fault.Victim + 1} replaced by an empty one",
         FaultKind.AddSilo => $"a silo added to dc{fault.Victim + 1}",
         FaultKind.RemoveSilo => $"a silo removed from dc{fault.Victim + 1}",
+        FaultKind.Split => $"kill -9 of dc{fault.Victim + 1} during a split",
         _ => fault.Kind.ToString(),
     };
 

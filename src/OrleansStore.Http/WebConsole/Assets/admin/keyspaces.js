@@ -1,4 +1,4 @@
-import { call, get, segment, send } from '../api/http.js';
+import { call, get, send } from '../api/http.js';
 import { ask, confirm, inform } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { bytes, number } from '../ui/format.js';
@@ -6,17 +6,16 @@ import { field, input, select } from '../ui/forms.js';
 import { toast } from '../ui/notices.js';
 import { badge, button, facts, heading, hrefOf, muted, region, rowButton, table } from '../ui/widgets.js';
 import { describePolicy, policyForm } from './policy-form.js';
+import { BUCKET_COUNTS, pathOf, split, splitProgress } from './splits.js';
 
-const BUCKET_COUNTS = Array.from({ length: 15 }, (_, power) => String(2 ** power));
-
-const pathOf = name => `v1/keyspaces/${segment(name)}`;
+const POLL_MS = 2000;
 
 function create() {
   const [name, buckets, policy] = [input({ required: true }), select(BUCKET_COUNTS, '64'), policyForm({ primary: 'ring' })];
   return ask({
     title: 'New keyspace',
     size: 'large',
-    content: [h('div.columns', {}, field('Name', name), field('Buckets', buckets, 'This cannot be changed later.')), policy.elements],
+    content: [h('div.columns', {}, field('Name', name), field('Buckets', buckets, 'They split as they grow, unless there is only one.')), policy.elements],
     action: 'Create',
     submit: () => call('PUT', pathOf(name.value), { headers: { 'If-None-Match': '*' }, json: { buckets: Number(buckets.value), ...policy.changes() } }),
   });
@@ -49,21 +48,31 @@ export function keyspacesPage({ signal }) {
       await keyspaces.refresh();
     }
   };
-  const buttonsOf = ({ name }) => [
+  const buttonsOf = ({ name, buckets }) => [
     rowButton('Usage', name, () => showUsage(name)),
+    buckets > 1 && rowButton('Split', name, changing(() => split(name), `Changed ${name}.`)),
     name !== 'default' && [
       rowButton('Edit', name, changing(() => edit(name), `Changed ${name}.`)),
       rowButton('Delete', name, changing(() => remove(name), `Deleted ${name}.`), 'danger'),
     ],
   ];
   const columns = [
-    ['Name', ({ name, state }) => [h('a', { href: hrefOf('keys', { keyspace: name }) }, name), state !== 'active' && badge('warning', state)]],
+    ['Name', ({ name, state, progress }) => [h('a', { href: hrefOf('keys', { keyspace: name }) }, name), state !== 'active' && badge('warning', state), progress]],
     ['Buckets', each => number(each.buckets), 'wide.number'],
     ['Primary', each => `${each.primary}${each.followsCallers ? ', follows callers' : ''}`, 'wide'],
     ['Policy', each => muted(describePolicy(each).join(' · ') || 'default'), 'wide.main'],
     ['', buttonsOf, 'buttons'],
   ];
-  const keyspaces = region(async () => table(columns, (await get('v1/keyspaces', {}, signal)).keyspaces), signal);
+  let isSplitting = false;
+  const keyspaces = region(async () => {
+    const all = (await get('v1/keyspaces', {}, signal)).keyspaces;
+    const splitting = all.filter(each => each.splittingTo && each.state === 'active');
+    isSplitting = splitting.length > 0;
+    await Promise.all(splitting.map(async each => { each.progress = await splitProgress(each.name, signal); }));
+    return table(columns, all);
+  }, signal);
+  const timer = setInterval(() => !isSplitting || document.hidden || document.querySelector('dialog') || keyspaces.refresh(), POLL_MS);
+  signal.addEventListener('abort', () => clearInterval(timer));
   return [
     heading('Keyspaces', null, button('New keyspace…', changing(create, 'Created the keyspace.'), { kind: 'primary' })),
     h('section.card', {}, keyspaces.element),

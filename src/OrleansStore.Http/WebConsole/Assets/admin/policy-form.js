@@ -20,7 +20,7 @@ const NUMBER = {
   },
 };
 
-const SIZE = {
+export const SIZE = {
   show(value) {
     const power = SIZE_UNITS.findLastIndex((_, i) => value % 1024 ** i === 0);
     return `${value / 1024 ** power} ${SIZE_UNITS[power]}`;

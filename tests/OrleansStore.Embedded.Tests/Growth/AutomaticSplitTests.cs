@@ -1,0 +1,65 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Status;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+[Trait("Category", "Simulation")]
+public sealed class AutomaticSplitTests
+{
+    private const string Orders = "orders";
+
+    private static readonly string Value = new('x', 16 << 10);
+    private static readonly KeyspacePolicy Small = new() { SplitBytes = 64 << 10, MaxBuckets = 8 };
+
+    [Theory]
+    [InlineData(Orders)]
+    [InlineData("default")]
+    public void LargeBuckets_Split_UpToTheLimit(string name)
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2 });
+        Put(store, 1, new KeyspaceWish(name) { Buckets = 2 });
+        Assert.Equal(name == Orders ? 1 << 30 : 0, store[1].Splits.Describe(name).SplitBytes);
+        Assert.Equal(Small, Put(store, 1, new KeyspaceWish(name) { Policy = Small }).Policy);
+        var keys = Enumerable.Range(0, 96).Select(static key => $"key{key}").ToList();
+
+        keys.ForEach(key => Write(store, 1, name, key, Value));
+        store.RunUntil(() => store[1].Splits.Describe(name).Buckets == 8);
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+
+        Assert.Equal(8, store[1].Splits.Describe(name).WantedBuckets);
+        Assert.All([2, 4, 8], count => Assert.Equal(8, Put(store, 1, new KeyspaceWish(name) { Buckets = count }).Buckets));
+        Assert.All([1, 16], count => Assert.Equal(ErrorCode.KeyspaceDiffers, Refuse(() => Put(store, 1, new KeyspaceWish(name) { Buckets = count }))));
+
+        Put(store, 1, new KeyspaceWish(name) { Policy = new() { MaxBuckets = 16 } });
+        store.RunUntil(() => store[1].Splits.Describe(name).Buckets == 16);
+        Assert.All(keys, key => Assert.Equal(Value, Read(store, 1, name, key)));
+    }
+
+    [Fact]
+    public void OneLargePartition_CausesNoSplit()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });
+        Put(store, 1, new KeyspaceWish(Orders) { Buckets = 2, Policy = Small });
+        for (var key = 0; key < 24; key++)
+        {
+            Write(store, 1, Orders, $"{{one}}{key}", Value);
+        }
+
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+
+        Assert.Equal(2, store[1].Splits.Describe(Orders).WantedBuckets);
+    }
+
+    [Fact]
+    public void Splits_AreOffAndRefused_BeforeTheUpgrade()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Program = new(3, FeatureLevels.Coordination, "0.2.0") });
+        Put(store, 1, new KeyspaceWish(Orders) { Buckets = 2 });
+
+        Assert.Equal(0, store[1].Splits.Describe(Orders).SplitBytes);
+        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Put(store, 1, new KeyspaceWish(Orders) { Policy = Small })));
+        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => store.Run(1, () => store[1].Splits.SplitAsync(Orders, 4, isDryRun: false, default))));
+    }
+}
