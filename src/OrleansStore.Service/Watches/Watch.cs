@@ -42,7 +42,7 @@ internal sealed class Watch
     /// <summary>For a watch from a revision, the revision before it. The bucket may not have reached it.</summary>
     public Revision StartsAfter { get; set; }
 
-    /// <summary>In a watch of one bucket, the latest revision of the bucket up to which everything was delivered at the last <see cref="Advance"/>.</summary>
+    /// <summary>In a watch of one bucket, the latest revision of the bucket up to which everything was delivered at the last <c>Advance</c>.</summary>
     public Revision Position =>
         Cursors[0].Delivered > StartsAfter ? Cursors[0].Delivered : new Revision(Math.Min(StartsAfter.Value, Cursors[0].Feed.Through.Value));
 

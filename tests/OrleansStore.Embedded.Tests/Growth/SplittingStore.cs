@@ -58,10 +58,12 @@ internal sealed class SplittingStore : IDisposable
         var (release, folder) = (new TaskCompletionSource(), $"snapshots/{bucket.Keyspace}-{bucket.Number}/");
         foreach (var number in numbers)
         {
-            Cluster.DiskOf(number).Latency = operation => operation.Path.Contains(folder, StringComparison.Ordinal) ? new ValueTask(release.Task) : default;
+            Cluster.DiskOf(number).Latency = operation => IsSnapshot(operation.Path) ? new ValueTask(release.Task) : default;
         }
 
         return release;
+
+        bool IsSnapshot(string path) => path.Contains(folder, StringComparison.Ordinal) && path.Contains(".snap", StringComparison.Ordinal);
     }
 
     public void Dispose() => Cluster.Dispose();
