@@ -53,11 +53,15 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         }
     }
 
-    public static BackupKeyspace Describe(KeyspaceStatus keyspace, int buckets) =>
+    public static BackupKeyspace Describe(Topology topology, KeyspaceStatus keyspace, int buckets) =>
         new(keyspace.Id.Value, keyspace.Name, buckets)
         {
             Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,
-            Policy = keyspace.Policy,
+
+            // The status does not tell the usual size from none. A new keyspace splits by itself, and the default one does not.
+            Policy = topology.SplitPlanOf(keyspace.Id).SplitBytes is var bytes && buckets > 1 && (bytes > 0) == (keyspace.Id == KeyspaceId.Default)
+                ? keyspace.Policy with { SplitBytes = bytes }
+                : keyspace.Policy,
         };
 
     private async Task CopyAsync(Cut cut, BackupWriter writer, CancellationToken cancellationToken)
@@ -78,7 +82,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         keyspaces.RemoveAll(restoring.Contains);
         List<KeyspaceStatus> unavailable = keyspaces.FindAll(keyspace => cut.Unavailable.Contains(keyspace.Id));
         keyspaces.RemoveAll(unavailable.Contains);
-        var described = keyspaces.Select(keyspace => Describe(keyspace, topology.CountOf(keyspace.Id).Value));
+        var described = keyspaces.Select(keyspace => Describe(topology, keyspace, topology.CountOf(keyspace.Id).Value));
         writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, described);
         unavailable.ForEach(keyspace => writer.AddOmission($"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
         foreach (var keyspace in keyspaces)

@@ -60,7 +60,8 @@ internal sealed class RescueRun
         operation.FollowRecords(() => writer.Records);
         try
         {
-            var described = _keyspaces.Select(keyspace => BackupRunner.Describe(keyspace, buckets.Count(bucket => bucket.Id.Keyspace == keyspace.Id)));
+            var described = _keyspaces.Select(
+                keyspace => BackupRunner.Describe(_map.Topology, keyspace, buckets.Count(bucket => bucket.Id.Keyspace == keyspace.Id)));
             writer.Begin(_router.Time.GetUtcNow(), _map.Topology.Epoch.Value, described);
             foreach (var keyspace in buckets.GroupBy(static bucket => bucket.Keyspace))
             {

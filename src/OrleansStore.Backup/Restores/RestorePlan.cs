@@ -86,6 +86,8 @@ internal static class RestorePlan
         }
 
         var keyspace = SpecOf(name, source, spec.UsesDefaultPlacement);
+        var splitting = filled is { } existing && topology.CountOf(existing).Value == 1 ? null : source.Policy;
+        keyspace = keyspace with { Policy = keyspace.Policy with { SplitBytes = splitting?.SplitBytes, MaxBuckets = splitting?.MaxBuckets } };
         return !replaces || spec.Replaces ? new KeyspaceRestore(source, keyspace, isResumed, replaces)
             : mark is null ? new KeyspaceRestore(source, keyspace with { MustExist = true }, IsResumed: false, Replaces: false)
             : throw Refuse(
@@ -93,7 +95,7 @@ internal static class RestorePlan
                 "or add --replace.");
     }
 
-    // The default keyspace has no policy, and its placement belongs to its store.
+    // The default keyspace has no policy besides that for splits, and its placement belongs to its store.
     private static KeyspaceWish SpecOf(string name, BackupKeyspace source, bool usesDefaultPlacement) =>
         name == Keyspace.DefaultName ? new KeyspaceWish(name)
         : source.Name == Keyspace.DefaultName ? new KeyspaceWish(name) { Buckets = Math.Min(source.BucketCount, Topology.MaxKeyspaceBuckets / 4) }

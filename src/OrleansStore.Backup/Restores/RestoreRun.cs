@@ -145,7 +145,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
 
             // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
             var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, FileCopies = null };
-            if (plan.Spec != plan.LoadingSpec || ((plan.FillsExisting || plan.IsResumed) && policy != new KeyspacePolicy()))
+            if (plan.Spec != plan.LoadingSpec || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
             {
                 await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = policy }, token);
             }
@@ -224,7 +224,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             notes.Add($"Keyspace {name} existed and was empty, so it keeps its buckets and its placement.");
         }
 
-        if (plan.IsDefault && plan.Source.Policy != new KeyspacePolicy())
+        if (plan.IsDefault && plan.Source.Policy with { SplitBytes = null, MaxBuckets = null } != new KeyspacePolicy())
         {
             notes.Add($"The policy of {plan.Source.Name} is left out, because the keyspace {Keyspace.DefaultName} cannot have one.");
         }

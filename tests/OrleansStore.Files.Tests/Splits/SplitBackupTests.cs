@@ -57,6 +57,22 @@ public sealed class SplitBackupTests : IDisposable
     }
 
     [Fact]
+    public void Restore_KeepsTheSettingsForSplits()
+    {
+        var store = _scene.Start(datacenters: 1);
+        store.PutKeyspace(new KeyspaceWish("default") { Policy = new KeyspacePolicy { SplitBytes = 1 << 30, MaxBuckets = 64 } });
+        store.PutKeyspace(new KeyspaceWish("off") { Buckets = 2, Policy = new KeyspacePolicy { SplitBytes = 0 } });
+        store.PutKeyspace(new KeyspaceWish("usual") { Buckets = 2 });
+        var spec = new RestoreSpec(store.TakeBackup());
+        var restored = _scene.Start(datacenters: 1);
+
+        restored.Restore(spec);
+
+        var plans = restored[1].Buckets.Placement.Topology.KeyspaceSet.Splits.OrderBy(static each => each.Key.Value);
+        Assert.Equal([(0U, 1L << 30, 64), (2U, 1L << 30, 0)], plans.Select(static each => (each.Key.Value, each.Value.SplitBytes, each.Value.MaxBuckets)));
+    }
+
+    [Fact]
     public void Restore_AndDoubling_ExcludeEachOther()
     {
         var spec = new RestoreSpec(StartFilled(buckets: 2).TakeBackup());
