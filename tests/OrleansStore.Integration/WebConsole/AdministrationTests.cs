@@ -214,4 +214,23 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await Expect(tab.Main).ToContainTextAsync("Declare lost");
         Assert.Equal(360, await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
     }
+
+    [BrowserFact]
+    public async Task Keyspace_IsSplit_AndShowsItsProgress()
+    {
+        await console.ChangeAsync("PUT", "/v1/keyspaces/growing", """{"buckets":2}""");
+        await using var tab = await console.OpenAsync("keyspaces");
+        await tab.ClickAsync("Split growing");
+        await Expect(tab.Field("Split automatically at")).ToHaveValueAsync("1 GiB");
+        await tab.Field("Split automatically at").FillAsync("2 GiB");
+        await tab.Field("Buckets").SelectOptionAsync("4");
+
+        // The real split may end before the list is loaded.
+        const string list = """{"keyspaces":[{"name":"growing","buckets":2,"primary":"ring","state":"active","splittingTo":4}]}""";
+        await tab.Page.RouteAsync("**/v1/keyspaces", route => route.FulfillAsync(new() { ContentType = "application/json", Body = list }));
+        await tab.AnswerAsync("Apply");
+
+        await Expect(tab.Main).ToContainTextAsync("Splitting: 4 of 4 buckets.");
+        Assert.Contains("\"splitBytes\":2147483648", (await console.SendAsync("GET", "/v1/keyspaces/growing")).Body, StringComparison.Ordinal);
+    }
 }
