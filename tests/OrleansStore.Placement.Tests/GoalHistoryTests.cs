@@ -50,7 +50,8 @@ public sealed class GoalHistoryTests
     {
         var valid = Topologies.Create(16, 3, 1, 1, 1, 1).Add("orders", new BucketCount(1));
         var keyspaces = valid.KeyspaceSet with { All = [valid.Keyspaces[0] with { FounderTable = [first, second, third] }] };
-        var bytes = new Topology(valid.Epoch, valid.BucketCount, valid.LastDatacenter, valid.Datacenters, valid.Goal, [], keyspaces, AccessMode.Off).Encode();
+        var bytes = new Topology(
+            valid.Epoch, valid.BucketCount, valid.LastDatacenter, valid.Datacenters, valid.Goal, [], keyspaces, AccessMode.Off, SiloTable.Empty).Encode();
 
         Assert.Contains("founder table", Assert.Throws<CorruptionException>(() => Topology.Decode(bytes)).Message, StringComparison.Ordinal);
     }
