@@ -65,8 +65,8 @@ public sealed class SplitReplicaTests
         store.WriteAll(new string('x', 500));
         store.WriteAll("new");
 
-        var held = store.HoldSnapshots(store.Child, 3);
         store.Cluster.Start(3);
+        var held = store.HoldSnapshots(store.Child, 3);
         store.Cluster.World.RunFor(While);
         Assert.Equal(0, store.StatusOf(3, store.Parent)!.Value.Splits);
         held.SetResult();
@@ -87,7 +87,6 @@ public sealed class SplitReplicaTests
         store.WriteAll("new");
         store.Cluster.Kill(1);
 
-        store.Cluster.DiskOf(3).Latency = null;
         store.Cluster.Start(3);
         store.AssertAll("new");
     }
@@ -112,7 +111,6 @@ public sealed class SplitReplicaTests
     private static void Crash(SplittingStore store, int number)
     {
         store.Cluster.Kill(number);
-        store.Cluster.DiskOf(number).Latency = null;
         store.Cluster.Start(number);
         store.Cluster.AwaitReady();
     }

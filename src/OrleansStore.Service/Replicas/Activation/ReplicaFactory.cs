@@ -21,14 +21,10 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
         // Invariant "lease safety". A promise by another process expires one lease duration after its last message, which it sent before this process gained
         // the claim.
         var promisedByOthers = loaded.Opened.Claim.HeldSince + options.Raft.LeaseDuration;
-
-        // A child begins with a snapshot, and has not voted in its term.
-        var term = stored.Snapshot?.Metadata.Term ?? Term.None;
-        var hardState = stored.HardState.Term < term ? stored.HardState with { Term = term, Vote = ReplicaId.None } : stored.HardState;
         var start = new RaftStartState
         {
             // A snapshot covers only committed entries, so the commit index is at least its index.
-            HardState = hardState.Commit >= applied ? hardState : hardState with { Commit = applied },
+            HardState = stored.HardState.Commit >= applied ? stored.HardState : stored.HardState with { Commit = applied },
             Compacted = stored.IsPartial ? stored.Entries[0].Id : stored.CompactedTo,
             Entries = stored.Entries.Skip(stored.IsPartial ? 1 : 0).ToArray(),
             Applied = applied,
