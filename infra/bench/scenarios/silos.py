@@ -41,12 +41,13 @@ def in_parallel(count: int, action: Callable[[int], object]) -> None:
 class Store(servers.Servers):
     """Three datacenters to which silos can be added. It uses 30 ports, and the folder NAME/SILO for each silo."""
 
-    def __init__(self, name: str, programs: pathlib.Path, port: int, flags: list[str]) -> None:
+    def __init__(self, name: str, programs: pathlib.Path, port: int, buckets: int, flags: list[str]) -> None:
         super().__init__(name, [], [])
         self.programs, self.port, self.flags = programs, port, flags
         self.names: list[str] = []
         for own in DATACENTERS:
-            self.launch(own, "--remotes", ",".join(f"{other}=127.0.0.1:{port + 20 + i}" for i, other in enumerate(DATACENTERS) if other != own))
+            remotes = ",".join(f"{other}=127.0.0.1:{port + 20 + i}" for i, other in enumerate(DATACENTERS) if other != own)
+            self.launch(own, "--remotes", remotes, "--buckets", str(buckets))
 
     def launch(self, silo: str, *flags: str) -> None:
         port = self.port + len(self.names)
@@ -128,7 +129,7 @@ class Store(servers.Servers):
 
 @contextlib.contextmanager
 def started(options: argparse.Namespace, *flags: str, pairs: bool = True, name: str = "store", offset: int = 0) -> Iterator[Store]:
-    with contextlib.closing(Store(name, options.programs, options.first_port + offset, [*flags, *options.setting])) as store:
+    with contextlib.closing(Store(name, options.programs, options.first_port + offset, options.buckets, [*flags, *options.setting])) as store:
         try:
             store.settle()
             store.add(*(f"{datacenter}-2" for datacenter in DATACENTERS if pairs))
@@ -265,6 +266,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--steps", nargs="+", choices=steps, default=list(steps))
     parser.add_argument("--megabytes", type=int, default=200, help="grow, rebuild: the size of the records, and that of the files")
+    parser.add_argument("--buckets", type=int, default=64)
     parser.add_argument("--rest", type=int, default=60, help="grow: for how many seconds nothing may move")
     parser.add_argument("--victims", type=int, default=6, help="kill, restart: how many of the six silos take their turn")
     parser.add_argument("--outage", type=int, default=6, help="kill: for how many seconds a silo stays down")
