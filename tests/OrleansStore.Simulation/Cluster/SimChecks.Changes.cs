@@ -41,11 +41,13 @@ internal sealed partial class SimChecks
                     change => new ChangeContent(
                         change.Revision, SimMarks.Hash(change.Record.Bytes.Span) ^ ((ulong)change.Kind << 56) ^ (ulong)change.Time.UnixMilliseconds)),
             ]));
+        // A child has the history of the system records that its parent keeps, and may create its own under the same keys.
+        var inherited = bucket.Number < _cluster.FoundingBuckets ? (NamespaceId?)null : NamespaceId.System;
         Past.Observe(
             bucket,
             from,
             view.Revision,
-            _page.Select(
+            _page.Where(change => change.Record.Namespace != inherited).Select(
                 static change =>
                     new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
         WatchLocks(bucket, view.Revision);
