@@ -12,7 +12,7 @@ internal sealed partial class SimChecks
     /// <summary>Whether the checks are reading a replica. Their reads of tables must not fail.</summary>
     public bool IsReadingState { get; private set; }
 
-    private void WatchChanges(ReplicaId replica, BucketId bucket, BucketView view)
+    private void WatchChanges(ReplicaId replica, BucketId bucket, BucketView view, int splits)
     {
         // What was seen of another replica is read again only where this one begins, so that their contents meet.
         var seen = _seenChanges.GetValueOrDefault(bucket, (From: Revision.None.Next, Last: Revision.None));
@@ -50,7 +50,7 @@ internal sealed partial class SimChecks
             _page.Where(change => change.Record.Namespace != inherited).Select(
                 static change =>
                     new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
-        WatchLocks(bucket, view.Revision);
+        WatchLocks(bucket, view.Revision, splits);
         WatchEffects(bucket);
 
         if (view.Revision > seen.Last)
@@ -65,10 +65,11 @@ internal sealed partial class SimChecks
     private static ulong? BeforeOf(in ChangeEvent change) =>
         change.Previous.IsValid ? ContentOf(change.Previous) : change.Kind == ChangeKind.Put && change.Record.Version == 1 ? 0 : null;
 
-    private void WatchLocks(BucketId bucket, Revision last)
+    private void WatchLocks(BucketId bucket, Revision last, int splits)
     {
-        var seen = _seenLocks.GetValueOrDefault(bucket);
-        foreach (var change in _page.Where(change => change.Revision > seen))
+        // Both halves of a split have the earlier changes, so progress is kept for the final bucket of each key.
+        var heirs = _cluster.Buckets.Where(heir => heir.Number % (_cluster.FoundingBuckets << splits) == bucket.Number).ToList();
+        foreach (var change in _page.Where(IsNew))
         {
             if (change.Kind != ChangeKind.Put && LeaseOf(change) is { } lease)
             {
@@ -90,7 +91,10 @@ internal sealed partial class SimChecks
             }
         }
 
-        _seenLocks[bucket] = last > seen ? last : seen;
+        heirs.ForEach(heir => _seenLocks[heir] = new Revision(Math.Max(last.Value, _seenLocks.GetValueOrDefault(heir).Value)));
+
+        bool IsNew(ChangeEvent change) =>
+            _cluster.BucketOf(KeyOf(change)) is var heir && heirs.Contains(heir) && change.Revision > _seenLocks.GetValueOrDefault(heir);
     }
 
     // What such a record holds is the store's own.

@@ -313,7 +313,7 @@ internal sealed partial class SimChecks
                 _states.Observe(new StateSeen(bucket, datacenter.Replica, status.Applied, StateHash.Compute(view)));
             }
 
-            WatchChanges(datacenter.Replica, bucket, view);
+            WatchChanges(datacenter.Replica, bucket, view, status.Splits);
             WatchTime(bucket, view);
             IsReadingState = false;
         }

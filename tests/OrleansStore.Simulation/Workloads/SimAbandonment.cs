@@ -106,7 +106,7 @@ internal sealed class SimAbandonment(SimCluster cluster) : SimUser(cluster)
 
     private void ChangePrimary(int round)
     {
-        var spec = new KeyspaceWish(Cluster.WorkKeyspace) { Primary = Cluster.Datacenters[round % Cluster.Datacenters.Count].Machine.Name };
+        var spec = new KeyspaceWish(Cluster.WorkKeyspace) { Primary = Cluster.Datacenters[round % Cluster.Faults.Datacenters].Machine.Name };
         Call(store => store.PutKeyspaceAsync(spec, CancellationToken.None), Step);
     }
 
