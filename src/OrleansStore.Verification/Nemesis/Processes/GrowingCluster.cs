@@ -24,6 +24,9 @@ internal sealed class GrowingCluster : IStartedCluster
     private readonly List<Member> _members = [];
     private readonly List<string> _complaints = [];
 
+    // Whether a step was cancelled or took too long. It may have left a silo draining, so that the store never settles.
+    private bool _isUnfinished;
+
     /// <summary>Creates the cluster, but starts no process.</summary>
     /// <param name="options">The cluster settings. The link conditions are ignored.</param>
     /// <param name="silos">The number of silos of each datacenter; at least 2.</param>
@@ -83,7 +86,7 @@ internal sealed class GrowingCluster : IStartedCluster
     });
 
     /// <summary>Restarts the silos, and waits for all of them, because the run itself sees only one of each datacenter.</summary>
-    public Task HealAsync(FaultEvent fault) => FindComplaints().Count > 0 ? StartEndedAsync() : ComplainOfTimeoutAsync(SettleAsync(CancellationToken.None));
+    public Task HealAsync(FaultEvent fault) => _isUnfinished ? StartEndedAsync() : ComplainOfTimeoutAsync(SettleAsync(CancellationToken.None));
 
     public IReadOnlyList<string> FindComplaints()
     {
@@ -196,6 +199,10 @@ internal sealed class GrowingCluster : IStartedCluster
         catch (TimeoutException reason)
         {
             _complaints.Add(reason.Message);
+        }
+        finally
+        {
+            _isUnfinished |= !step.IsCompletedSuccessfully;
         }
     }
 
