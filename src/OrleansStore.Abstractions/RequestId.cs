@@ -82,7 +82,8 @@ public readonly record struct RequestId
     /// <summary>The text form; empty for <see cref="None"/>.</summary>
     public override string ToString() => Form switch
     {
-        RequestIdForm.Session => string.Create(CultureInfo.InvariantCulture, $"s:{(ulong)(Session.Value >> 64):x16}{unchecked((ulong)Session.Value):x16}:{Sequence}"),
+        RequestIdForm.Session => string.Create(
+            CultureInfo.InvariantCulture, $"s:{(ulong)(Session.Value >> 64):x16}{unchecked((ulong)Session.Value):x16}:{Sequence}"),
         RequestIdForm.Opaque => $"k:{Key}",
         _ => string.Empty,
     };

@@ -61,7 +61,8 @@ internal sealed class ReplicaParts
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
         var writes = new WriteHandler(core, Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
-        Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, SplitGate, Responder);
+        Requests = new RequestDispatcher(
+            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, SplitGate, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
         OwnRepair = new RepairRequester(core, Applied, Clock, Conditions, Snapshots, effects);
         PeerRepairs = new RepairResponder(core, Applied, Clock, Snapshots, Members, Sleep, effects);

@@ -35,7 +35,8 @@ internal sealed class KeyspacePlacement
 
     public Keyspace Keyspace { get; }
 
-    public ReadOnlySpan<DatacenterId> DatacentersOf(uint bucket) => _datacenters.AsSpan().Slice((int)bucket % Keyspace.BucketCount.Value * _replicas, _replicas);
+    public ReadOnlySpan<DatacenterId> DatacentersOf(uint bucket) =>
+        _datacenters.AsSpan().Slice((int)bucket % Keyspace.BucketCount.Value * _replicas, _replicas);
 
     public ReadOnlySpan<DatacenterId> FoundersOf(uint bucket) => _founders.AsSpan().Slice((int)bucket * _founderCount, _founderCount);
 
