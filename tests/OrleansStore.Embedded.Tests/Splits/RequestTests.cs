@@ -51,6 +51,7 @@ public sealed class RequestTests
     });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Retry_IsComparedWithTheFormerShare()
     {
         using var store = new StaleRouter();
