@@ -188,9 +188,8 @@ public static class CommandCodec
     private static TransactionCommand ReadTransaction(ref SpanReader reader, ReadOnlyMemory<byte> bytes, WallTime stamp)
     {
         var identity = RequestIdCodec.Read(ref reader);
-        var start = reader.Offset;
-        var encoded = reader.Take(reader.Remaining, "transaction");
-        return new TransactionCommand(stamp, identity, TransactionCodec.Decode(bytes[start..]), encoded);
+        var encoded = TransactionCodec.TakeMemory(ref reader, bytes, reader.Remaining, "transaction");
+        return new TransactionCommand(stamp, identity, TransactionCodec.Decode(encoded), encoded);
     }
 
     private static SettleOutcomeCommand ReadSettle(ref SpanReader reader, WallTime stamp)

@@ -3,7 +3,8 @@ namespace OrleansStore.Buckets.Commands;
 /// <summary>Applies a <see cref="OrleansStore.Transaction"/>, once for all commands with its request id.</summary>
 public sealed class TransactionCommand : BucketCommand
 {
-    private Fingerprint? _content;
+    // The encoding of the transaction; empty unless the command was decoded.
+    private readonly ReadOnlyMemory<byte> _encoded;
 
     /// <summary>Creates the command.</summary>
     /// <param name="stamp">The leader's wall-clock time.</param>
@@ -17,14 +18,8 @@ public sealed class TransactionCommand : BucketCommand
         Transaction = transaction;
     }
 
-    internal TransactionCommand(WallTime stamp, RequestIdentity identity, Transaction transaction, ReadOnlySpan<byte> encodedTransaction)
-        : this(stamp, identity, transaction)
-    {
-        if (identity.Id.Form != RequestIdForm.None)
-        {
-            _content = Fingerprint.Of(encodedTransaction);
-        }
-    }
+    internal TransactionCommand(WallTime stamp, RequestIdentity identity, Transaction transaction, ReadOnlyMemory<byte> encodedTransaction)
+        : this(stamp, identity, transaction) => _encoded = encodedTransaction;
 
     /// <summary>The identity that all attempts of the request share.</summary>
     public RequestIdentity Identity { get; }
@@ -33,7 +28,7 @@ public sealed class TransactionCommand : BucketCommand
     public Transaction Transaction { get; }
 
     /// <summary>The fingerprint that requests with the same id must share. It covers the guards and operations, but not the stamp or the identity.</summary>
-    internal Fingerprint Content => _content ??= Fingerprint.Of(TransactionCodec.Encode(Transaction));
+    internal Fingerprint Content => Fingerprint.Of(_encoded.IsEmpty ? TransactionCodec.Encode(Transaction) : _encoded.Span);
 
     private static CommandKind KindOf(Transaction transaction)
     {

@@ -126,7 +126,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         : HasLevel3Form ? WriteRangesAsync(context, cancellationToken)
         : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
-    public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
+    public override string StatusOf(StoreReply<WriteResult> result) => Enum.GetName(result.Result.Status)!;
 
     protected override bool TryTakeQuota(KeyspaceRouter router) => _plan.Keyspaces is { } keyspaces
         ? Array.TrueForAll(keyspaces, static part => part.Router.Quotas.TryTake(part.Steps))

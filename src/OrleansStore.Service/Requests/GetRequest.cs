@@ -24,7 +24,7 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
     public override ValueTask<StoreReply<ReadResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.Reader.ReadAsync(key, consistency, context, cancellationToken);
 
-    public override string StatusOf(StoreReply<ReadResult> result) => result.Result.Status.ToString();
+    public override string StatusOf(StoreReply<ReadResult> result) => Enum.GetName(result.Result.Status)!;
 
     protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(key.Namespace, consistency == ReadConsistency.Linearizable);
 

@@ -61,7 +61,8 @@ internal sealed class RunList
             _items[Slot(0)] = this[0] with { First = last.Next };
         }
 
-        if (_items.Length > MinCapacity && Count < _items.Length / 4)
+        // A busy log keeps about a fifth of its entries at each snapshot, and then grows back.
+        if (_items.Length > MinCapacity && Count < _items.Length / 8)
         {
             Resize(Math.Max(MinCapacity, (int)BitOperations.RoundUpToPowerOf2((uint)Count * 2)));
         }

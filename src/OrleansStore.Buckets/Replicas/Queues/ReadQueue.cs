@@ -125,6 +125,11 @@ internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder res
 
     public void Expire()
     {
+        if (Count == 0)
+        {
+            return;
+        }
+
         foreach (var (round, reads) in _byRound)
         {
             _countInRounds -= reads.RemoveAll(RefuseIfExpired);

@@ -15,6 +15,9 @@ internal sealed class TransactionRunner(
     BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases, Preconditions preconditions, PlanApplier applier)
     : IEvaluatedBucket
 {
+    private static readonly ImmutableArray<OperationOutcome> OneCreated = [OperationOutcome.Created];
+    private static readonly ImmutableArray<OperationOutcome> OneReplaced = [OperationOutcome.Replaced];
+
     public Revision CompactionMark => records.Own.CompactionMark;
 
     public WriteResult Run(Transaction transaction)
@@ -37,6 +40,11 @@ internal sealed class TransactionRunner(
     /// <summary>Performs all steps of a branch, or none if one of them fails. The caller has checked the guards and leases.</summary>
     public WriteResult Perform(Transaction transaction, bool succeeded)
     {
+        if (!transaction.UsesRanges && transaction.BranchOf(succeeded) is [{ Kind: OperationKind.Put } put])
+        {
+            return Applied(applier.Write(put) == OperationOutcome.Created ? OneCreated : OneReplaced, [], succeeded);
+        }
+
         // Puts and deletes cannot fail, so they need no plan.
         var branch = transaction.BranchOf(succeeded);
         return !transaction.UsesRanges && branch.All(static step => step.Kind is OperationKind.Put or OperationKind.Delete)

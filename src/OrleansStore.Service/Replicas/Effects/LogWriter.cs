@@ -110,7 +110,7 @@ internal sealed class LogWriter(
     public StoreException? RetryBlocked()
     {
         // Entries that a snapshot or a compaction has made obsolete are queued ahead of the write that frees their space.
-        var freesSpace = _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
+        var freesSpace = HasBlockedWrites && _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
         StoreException? failure = null;
         while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace, out failure))
         {

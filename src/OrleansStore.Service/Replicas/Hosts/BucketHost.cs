@@ -375,7 +375,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             return;
         }
 
-        _services.Metrics.RecordWait(_clock.Now - request.QueuedAt);
+        var time = _clock.Read();
+        _services.Metrics.RecordWait(time.Now - request.QueuedAt);
 
         // Local reads do not wake the group, but they keep the replica in memory.
         _sleep.Postpone();
@@ -388,7 +389,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
         _settings.ApplyPolicy(replica);
         var token = _replies.Add(request);
-        replica.Submit(_clock.Read(), token, request.Content);
+        replica.Submit(time, token, request.Content);
     }
 
     private void ProcessTick(BucketReplica replica)
@@ -534,7 +535,11 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
 
         _services.Contents.Report(Bucket, effects.ContentChanges);
-        _services.TableThreads.Read(effects.TableReads, Mailbox);
+        if (effects.TableReads.Count > 0)
+        {
+            _services.TableThreads.Read(effects.TableReads, Mailbox);
+        }
+
         if (effects.Snapshot is { } order)
         {
             _services.SnapshotSaver.Save(Snapshots, _log.Writer, order);

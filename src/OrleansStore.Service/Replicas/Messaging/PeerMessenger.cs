@@ -13,8 +13,7 @@ namespace OrleansStore.Service.Replicas.Messaging;
 /// <remarks>Every send method returns false if the payload was dropped, because the link is not up or its queue is full.</remarks>
 internal sealed class PeerMessenger(IPeerLinks links)
 {
-    private const int MaxPooledBuffers = 64;
-
+    // A buffer is rented for one synchronous call, so there is at most one for each thread.
     // ConcurrentBag keeps its items in thread-local storage, which would keep the store alive until each thread ends.
     private readonly ConcurrentQueue<PayloadBuffer> _buffers = [];
     private readonly ConcurrentQueue<HeartbeatBatch> _batches = [];
@@ -206,9 +205,6 @@ internal sealed class PeerMessenger(IPeerLinks links)
     private void Return(PayloadBuffer buffer)
     {
         buffer.Reset();
-        if (_buffers.Count < MaxPooledBuffers)
-        {
-            _buffers.Enqueue(buffer);
-        }
+        _buffers.Enqueue(buffer);
     }
 }

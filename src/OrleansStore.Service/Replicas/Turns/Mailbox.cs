@@ -86,10 +86,15 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
     /// <summary>Returns the next input without removing it.</summary>
     public bool TryPeek([MaybeNullWhen(false)] out HostInput input)
     {
+        if (IsEmpty)
+        {
+            input = null;
+            return false;
+        }
+
         lock (_gate)
         {
-            input = _inputs is { Count: > 0 } inputs ? inputs.Peek() : null;
-            return input is not null;
+            return _inputs!.TryPeek(out input);
         }
     }
 
