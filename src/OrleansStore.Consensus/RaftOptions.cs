@@ -85,6 +85,7 @@ public sealed class RaftOptions
     /// Whether the leader delays commit notices instead of sending a separate message for each commit. Followers then learn of a commit from the next append,
     /// at the next tick with no proposal in flight, or from the next heartbeat at the latest. Only a follower with <see cref="RaftCore.AwaitsCommits"/> set is
     /// notified immediately. This halves the messages of a group that receives one proposal at a time, and a follower's state is older by that delay.
+    /// A tick that follows several commits sends no notice, because another append is likely.
     /// </summary>
     public bool DelayCommitNotices { get; init; } = true;
 

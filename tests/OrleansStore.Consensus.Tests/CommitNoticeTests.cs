@@ -39,6 +39,20 @@ public sealed class CommitNoticeTests
     }
 
     [Fact]
+    public void Notice_WaitsOneMoreTick_WhenTheGroupIsBusy()
+    {
+        for (var i = 0; i < 4; i++)
+        {
+            Propose("a");
+            _group.Settle();
+        }
+
+        Assert.Empty(SentAtNextTick());
+        _group.Tick(1, 1);
+        Assert.All(Followers, follower => Assert.Equal(Leader.CommitIndex, follower.CommitIndex));
+    }
+
+    [Fact]
     public void Notice_StandsForTheNextHeartbeat()
     {
         Propose("a");

@@ -31,7 +31,7 @@ internal sealed class ParkingHandler(
         }
         else if (hibernator.IsIdleLeader && !preferredLeader.IsTransferAhead(tracker))
         {
-            var untilHeartbeat = heartbeats.IsDue ? 1 : heartbeats.TicksUntilIntervalEnds;
+            var untilHeartbeat = heartbeats.IsDue || heartbeats.HasPendingCommitNotice ? 1 : heartbeats.TicksUntilIntervalEnds;
             proxy.LeadIfSupported(self.Id, self.Term, log.Commit, tracker, clock.Now, options.LeaseDuration, untilHeartbeat);
         }
 

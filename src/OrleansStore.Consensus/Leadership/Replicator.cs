@@ -115,6 +115,7 @@ internal sealed class Replicator(
             return false;
         }
 
+        heartbeats.CountCommit();
         reads.ServePostponed();
         return true;
     }

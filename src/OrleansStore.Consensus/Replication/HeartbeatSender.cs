@@ -10,7 +10,12 @@ namespace OrleansStore.Consensus.Replication;
 internal sealed class HeartbeatSender(
     RaftOptions options, InputClock clock, ReplicaState self, RaftLog log, ProgressTracker tracker, ReadIndexQueue readQueue, Outbox outbox)
 {
+    // A group that has committed this often during a tick is likely to append again during the next one.
+    private const int BusyCommits = 4;
+
     private int _idleTicks = options.IdleHeartbeatTicks;
+    private int _commitsInTick;
+    private bool _wasBusy;
 
     /// <summary>Whether the group has had no requests for a while, which lengthens the interval.</summary>
     public bool IsIdle { get; set; }
@@ -26,14 +31,20 @@ internal sealed class HeartbeatSender(
     public bool HasIntervalEnded => TicksUntilIntervalEnds <= 0;
 
     /// <summary>Whether the interval has ended, or a commit notice is due. A notice replaces the next regular heartbeat.</summary>
-    public bool IsDue => HasIntervalEnded || (HasPendingCommitNotice && !HasProposalInFlight);
+    public bool IsDue => HasIntervalEnded || (HasPendingCommitNotice && !HasProposalInFlight && !_wasBusy);
 
     // While a proposal is in flight, another append is likely to follow soon and will carry the commit index.
     private bool HasProposalInFlight => log.Commit != log.LastIndex;
 
     public void AdaptTo(TimeSpan roundTrip) => _idleTicks = options.IdleHeartbeatTicksAt(roundTrip);
 
-    public void Advance(int ticks) => ElapsedTicks += ticks;
+    public void Advance(int ticks)
+    {
+        ElapsedTicks += ticks;
+        (_wasBusy, _commitsInTick) = (_commitsInTick >= BusyCommits, 0);
+    }
+
+    public void CountCommit() => _commitsInTick++;
 
     public void RestartInterval() => ElapsedTicks = 0;
 

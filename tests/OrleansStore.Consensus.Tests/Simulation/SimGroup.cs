@@ -328,7 +328,10 @@ internal sealed class SimGroup
         var type = config.IsVoter(id) && config.Voters.Length > 3
             ? (ConfigChangeType)(2 + _random.Next(2))
             : (ConfigChangeType)(1 + (config.IsVoter(id) ? 0 : _random.Next(2)));
-        return new MemberChange(type, id);
+
+        // A replica that has never received an entry does not vote, so a group that needs its vote stops. The store adds it as a learner first, too.
+        var isBlank = !config.IsVoter(id) && _nodes[id.Value].AppliedIndex == LogIndex.None;
+        return new MemberChange(isBlank ? ConfigChangeType.AddLearner : type, id);
     }
 
     private void Heal()
@@ -346,7 +349,7 @@ internal sealed class SimGroup
     {
         var leader = _nodes.Values.SingleOrDefault(
             node => node.Core is { Role: RaftRole.Leader } core && core.Term == _nodes.Values.Max(other => other.Core?.Term ?? Term.None))
-            ?? throw new SimulationViolationException("no leader 15 s after everything was healed");
+            ?? throw new SimulationViolationException($"no leader 15 s after everything was healed:\n{string.Join('\n', _nodes.Values.Select(Describe))}");
         if (leader.Core!.Config.IsJoint && leader.Core.Config.AutoLeave)
         {
             throw new SimulationViolationException("the joint configuration was not left");
@@ -368,6 +371,10 @@ internal sealed class SimGroup
 
         _checker.CheckNothingLost(leader);
     }
+
+    private static string Describe(SimNode node) => node.Core is { } core
+        ? $"{node.Id}: {core.Role} in term {core.Term}, {core.Hibernation}, commit {core.CommitIndex}, last {core.LastEntry}, {core.Config}"
+        : $"{node.Id}: down";
 
     private void Mix(params ReadOnlySpan<ulong> values)
     {
