@@ -30,8 +30,8 @@ public sealed class RequestCostTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Theory]
-    [InlineData("put", 1, 9000, 5.5, 3)]
-    [InlineData("put", 2, 11000, 5.5, 5)]
+    [InlineData("put", 1, 8200, 5.5, 3)]
+    [InlineData("put", 2, 10400, 5.5, 5)]
     [InlineData("get", 1, 1300, 0.7, 0.1)]
     [InlineData("get", 2, 3100, 0.7, 2.1)]
     public void Request_StaysWithinItsBudget(string operation, int through, int bytes, double turns, double messages)
