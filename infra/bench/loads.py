@@ -20,6 +20,8 @@ class Side:
         self.load(case, 1)  # Buckets may have fallen asleep while the other sides were measured.
         before = self.cost()
         count, p50, p99 = self.load(case, seconds)
+        if count == 0:
+            sys.exit(f"{self.title} completed no request of '{case}' in {seconds} s. Use longer rounds or a quieter machine.")
         return [count / seconds, p50, p99, *((end - begin) / count for begin, end in zip(before, self.cost()))]
 
 
