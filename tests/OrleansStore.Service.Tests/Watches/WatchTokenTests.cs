@@ -121,7 +121,7 @@ public sealed class WatchTokenTests
     private static IEnumerable<Revision>? Plan(ResumePoint point, ImmutableArray<BucketId> buckets) =>
         new StartPlanner(new KeyRange(NamespaceId.Default), point, bucket => new BucketFeed(bucket)).Plan(buckets)?.Select(start => start.Position);
 
-    private static IEnumerable<Revision>? Expand(ResumePoint point, Revision[] current)
+    private static List<Revision>? Expand(ResumePoint point, Revision[] current)
     {
         var buckets = current.Select((_, number) => point.First with { Number = (uint)number }).ToList();
         var whole = buckets.ConvertAll(bucket => point.PositionIn(bucket, current[bucket.Number])!.Value);
