@@ -19,7 +19,8 @@ def snapshot_bytes(store: Store) -> int:
 
 
 def load(options: argparse.Namespace) -> None:
-    with started(options, "--buckets", "16", pairs=False) as store:
+    options.buckets = 16
+    with started(options, pairs=False) as store:
         store.fill(options.megabytes)
         store.ostore("verify --clients 12 --rate 100 --duration 5s", tuple(DATACENTERS))  # The first request of each kind compiles its code.
         with store.verified(*DATACENTERS):
@@ -53,7 +54,8 @@ def story(options: argparse.Namespace) -> None:
         split = store.call(f"{ORDERS}/split")
         return split["wantedBuckets"] == split["buckets"] >= records * options.value_bytes / split["splitBytes"]
 
-    with started(options, "--buckets", "4", "--memory-limit", f"{options.memory}M", "--silo-absence", "20s", pairs=False) as store:
+    options.buckets = 4
+    with started(options, "--memory-limit", f"{options.memory}M", "--silo-absence", "20s", pairs=False) as store:
         store.ostore(f"keyspace create orders --buckets 4 --split-bytes {options.memory // 2}MiB")
         with stage(store, f"{records:,} records were written"):
             in_parallel(records, lambda number: until("a put", lambda: put(number)))
