@@ -96,7 +96,7 @@ public sealed class TestStore : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(time, MaxClockOffset - _clock.Offset);
         _clock.Advance(time);
 
-        // Reads return an expired record until the leader of its bucket has removed it. A scan also wakes the buckets that sleep.
+        // Reads return an expired record until the leader of its bucket has removed it. A sleeping bucket wakes by itself for that.
         var (now, keysOnly) = (_clock.GetUtcNow(), new ScanOptions { IncludeValues = false, Timeout = CallOptions.MaxTimeout });
         foreach (var keyspace in (await Client.ListKeyspacesAsync(keysOnly, cancellationToken)).Where(static keyspace => !keyspace.IsDeleting))
         {
