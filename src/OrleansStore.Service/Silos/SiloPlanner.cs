@@ -12,9 +12,9 @@ internal sealed class SiloPlanner
     private const float EndDeviation = 0.03f;
     private const double MaxFilledShare = 0.85;
 
-    // Every replica has at least this size, and the datacenter this load. Empty and idle buckets are thus spread by their number.
+    // Every replica has at least this size, and the datacenter this load. Small and quiet buckets are thus spread by their number.
     private const long BaseBytes = 64 << 10;
-    private const float BaseRate = 100;
+    private const float BaseRate = 1_000;
 
     // A move must gain this part of what it would gain if source and target differed by the mean.
     private const float MinGain = 0.02f;
@@ -99,9 +99,10 @@ internal sealed class SiloPlanner
                 var own = known.FirstOrDefault(each => each.Silo == silo).Load;
                 var bytes = map.WitnessOf(bucket) == silo ? 0 : known.Max(static each => each.Load.Bytes);
 
-                // A leader exchanges twice as many messages as a follower. A copy has the load of the replica that it replaces.
-                var rate = (BaseRate / map.AllBuckets.Length * (voters[0] == silo ? 2 : 1))
-                    + (own.IsArriving ? known.Max(static each => each.Load.Rate) : own.Rate);
+                // A leader exchanges twice as many messages as a follower. Until a new copy has been measured, its load is derived from the leader's.
+                var factor = voters[0] == silo ? 2 : 1;
+                var rate = (BaseRate / map.AllBuckets.Length * factor)
+                    + (own is { IsArriving: true } or { IsRecent: true, Rate: 0 } ? known.Max(static each => each.Load.Rate) / 2 * factor : own.Rate);
                 var isStuck = voters.Count(isReachable) <= voters.Length / 2 && !known.Any(static each => each.Load.Leads);
                 yield return (Shares.Find(share => share.Silo.Id == silo)!,
                     new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck));

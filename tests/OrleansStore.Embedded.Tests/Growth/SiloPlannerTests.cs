@@ -37,10 +37,19 @@ public sealed class SiloPlannerTests
     }
 
     [Fact]
+    public void LightLoad_MovesNothing_HoweverUneven()
+    {
+        Balance();
+        CreatePlanner().Shares[0].Replicas[..6].ForEach(replica => _rates[replica.Bucket.Number] = 4);
+
+        Assert.Equal(0, Balance());
+    }
+
+    [Fact]
     public void HotBuckets_AreSpread_WhileSizesStayEven()
     {
         Balance();
-        CreatePlanner().Shares[0].Replicas[..6].ForEach(replica => _rates[replica.Bucket.Number] = 1_000);
+        CreatePlanner().Shares[0].Replicas[..6].ForEach(replica => _rates[replica.Bucket.Number] = 10_000);
         Balance();
 
         Assert.All(CreatePlanner().Shares, share => Assert.Equal(2, share.Replicas.Count(replica => _rates[replica.Bucket.Number] > 0)));

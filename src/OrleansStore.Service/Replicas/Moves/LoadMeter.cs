@@ -67,7 +67,7 @@ internal sealed class LoadMeter(
         return new ReplicaLoad(bucket.Packed, status?.RecordBytes ?? storage.SnapshotBytesOf(bucket), sample.Rate)
         {
             Leads = status?.Role == RaftRole.Leader,
-            IsRecent = clock.Now < sample.RecentUntil,
+            IsRecent = sample == default ? HasArrivedSinceStart(bucket) : clock.Now < sample.RecentUntil,
             IsArriving = placement.LearnersOf(bucket).Contains(topology.Local)
                 ? commits.GetValueOrDefault(bucket) == LogIndex.None
                 : placement.HasChanged && placement.IsHeldBy(bucket, topology.Local)
