@@ -20,6 +20,7 @@ public sealed class FairnessTests
     [InlineData(0x5EED_0047, 64, 75)]
     [InlineData(0x5EED_0048, 1024, 20)]
     [InlineData(0x5EED_0049, 65536, 2)]
+    [Trait("Category", "Long")]
     public void EveryDatacenter_IsWithinOneBucketOfItsShare_ThroughManyRandomChanges(ulong seed, int buckets, int runs) =>
         Check(seed, buckets, runs, maxDatacenters: 40);
 

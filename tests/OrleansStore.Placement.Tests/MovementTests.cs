@@ -33,6 +33,7 @@ public sealed class MovementTests(ITestOutputHelper output)
     [InlineData(1024, 1.15, 4, 2, 0x5EED_0057)]
     [InlineData(1024, 1.15, 10, 2, 0x5EED_0058)]
     [InlineData(4096, 1.15, 10, 1, 0x5EED_0059)]
+    [Trait("Category", "Long")]
     public void Movement_IsNearTheIdeal_ForManyTopologies(int buckets, double bound, int maxWeight, int topologies, ulong seed) =>
         Check(buckets, bound, maxWeight, topologies, seed);
 
