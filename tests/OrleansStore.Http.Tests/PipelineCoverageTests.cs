@@ -34,7 +34,7 @@ public sealed class PipelineCoverageTests
         ["putMany"] = [("/v1/batch/put", """{"puts":[{"key":"a","text":"1"}]}""")],
         ["getMany"] = [("/v1/batch/get", """{"keys":["a"]}""")],
         ["deleteKeys"] = [("/v1/kv?prefix=a", null)],
-        ["splitKeyspace"] = [("/v1/split", """{"buckets":8}""")],
+        ["splitKeyspace"] = [("/v1/split?buckets=8", null)],
         ["transact"] = [("/v1/txn", """{"then":[{"delete":{"key":"a"}}]}"""), ("/v1/txn", """{"guards":[{"key":"z","exists":true}]}""")],
         ["getOutcome"] = [("/v1/outcomes", """{"key":"a","requestId":"k:1"}""")],
         ["changeFile"] = [("/v1/files/a?append=true", "1"), ("/v1/files/a?move-from=b", null), ("/v1/files/a?copy-from=b", null)],
