@@ -29,7 +29,7 @@ internal static class RareStates
         // The features of a whole datacenter.
         "crash during bootstrap", "damaged records copied again", "return to the older release", "upgrade finalized under faults",
         "bucket split under faults", "second split under faults", "leader change in a doubling", "child without records",
-        "silo Drain", "silo Resume", "silo absent", "voters exchanged within a datacenter",
+        "silo Drain", "silo Resume", "voters exchanged within a datacenter",
         "table read", "table read failed", "tables in a joining datacenter",
         "files read back", "copy of a block damaged",
         "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored",
@@ -60,6 +60,6 @@ internal static class RareStates
     public static readonly string[] InLongRuns =
     [
         "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "flipped bit", "misdirected write", "outcome Expired",
-        "joint configuration during a crash", "snapshot resumed",
+        "joint configuration during a crash", "snapshot resumed", "silo absent",
     ];
 }

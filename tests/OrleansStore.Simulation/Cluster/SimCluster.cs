@@ -204,7 +204,7 @@ internal sealed class SimCluster : IDisposable
         },
         Storage = new StorageOptions
         {
-            SegmentBytes = 16_384, MinRetainedBytes = 65_536, MaxBatchBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
+            SegmentBytes = 16_384, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
         },
     };
 }
