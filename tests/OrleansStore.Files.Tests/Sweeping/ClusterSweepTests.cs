@@ -43,14 +43,17 @@ public sealed class ClusterSweepTests
         {
             // The coordinator stands still at another step each time.
             var (key, other) = (ContentKeys.Block(Content, 0, pausedAt), ContentKeys.Of(ContentKind.Receipt, 0, [(byte)pausedAt]));
-            var block = StoreUnnamed(cluster, Second / 2);
+            var block = StoreUnnamed(cluster, Second / 20);
             var copy = block.Copies.First(static copy => copy.Datacenter.Value != 1);
             var naming = new Transaction([Guard.Before(key, copy.Id.Deadline)], [Operation.Put(key, block.Encode()), Operation.Put(other, "x"u8.ToArray())]);
             var write = cluster.Begin(1, () => RecordsOf(cluster, 1).WriteAsync(naming, CancellationToken.None).AsTask());
             cluster.World.RunFor(TimeSpan.FromMilliseconds(pausedAt));
             cluster.ProcessOf(1).Pause();
-            cluster.World.RunFor(0.6 * Second);
-            var wasNamed = cluster.Run(2, () => RecordsOf(cluster, 2).GetAsync(key, ReadConsistency.Eventual, CancellationToken.None).AsTask()) is not null;
+            cluster.World.RunFor(Second / 10);
+
+            // A get of the locked key could hasten the settlement, so look at the replica itself.
+            var silo = cluster[2].Buckets;
+            var wasNamed = silo.ViewOf(silo.Placement.BucketOf(key.Namespace, key.Bytes.Span))!.Records.TryGet(key, out _);
             cluster.World.RunFor(3 * Second);
             cluster.ProcessOf(1).Resume();
             cluster.RunUntil(() => write.IsCompleted);
