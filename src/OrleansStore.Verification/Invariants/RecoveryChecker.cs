@@ -78,9 +78,10 @@ public sealed class RecoveryChecker(Action<Violation> report)
         }
 
         // The crash came after a snapshot from the leader became durable but before the log recorded it. Storage then resets the log to the snapshot (Raft
-        // section 7). The child of a split begins in the same way, but may not have seen the term of its snapshot.
+        // section 7). The child of a split begins in the same way with an empty log, but may not have seen the term of its snapshot.
+        var isEmpty = log.Equals(log.Vote, compactedTo: default, entries: []);
         return recovered.Snapshot is { } snapshot && recovered.CompactedTo == snapshot && recovered.Entries.Count == 0 && !log.Holds(snapshot)
-            && recovered.Vote == (snapshot.Term > log.Vote.Term ? new DurableVote(snapshot.Term, ReplicaId.None) : log.Vote);
+            && (recovered.Vote == log.Vote || (isEmpty && snapshot.Term > log.Vote.Term && recovered.Vote == new DurableVote(snapshot.Term, ReplicaId.None)));
     }
 
     private Replica ReplicaOf(BucketId bucket, ReplicaId replica)

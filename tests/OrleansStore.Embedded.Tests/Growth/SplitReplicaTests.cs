@@ -1,3 +1,5 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
@@ -48,22 +50,30 @@ public sealed class SplitReplicaTests
         store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
         store.WriteAll("new");
 
-        Crash(store, 1);
+        // A replay that saved the child again would never end.
+        store.Cluster.Kill(1);
+        store.Cluster.Start(1);
+        store.HoldSnapshots(store.Child, 1);
+        store.Cluster.AwaitReady();
         store.AssertAll("new");
         Crash(store, 1);
         store.AssertAll("new");
     }
 
-    [Fact]
-    public void Voter_ThatMissedTheSplit_HasTheChildBeforeASnapshotOfTheParent()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Voter_ThatMissedTheSplit_HasTheChildBeforeASnapshotOfTheParent(bool usesTables)
     {
-        using var store = new SplittingStore();
+        using var store = new SplittingStore(usesTables: usesTables);
         store.HoldSnapshots(store.Child, 3);
         store.Order(4);
         store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
         store.Cluster.Kill(3);
-        store.WriteAll(new string('x', 500));
+        var missed = store.StatusOf(1, store.Parent)!.Value.LastIndex.Next;
+        "abcde".ToList().ForEach(letter => store.WriteAll(new string(letter, 1_000)));
         store.WriteAll("new");
+        Assert.True(store.Cluster[1].Buckets.Storage.ListBuckets().Single(each => each.Bucket == store.Parent).CompactedTo.Index >= missed);
 
         store.Cluster.Start(3);
         var held = store.HoldSnapshots(store.Child, 3);
@@ -89,6 +99,25 @@ public sealed class SplitReplicaTests
 
         store.Cluster.Start(3);
         store.AssertAll("new");
+    }
+
+    [Fact]
+    public void Read_IsRefused_WhenItHasWaitedAcrossTheSplit()
+    {
+        using var store = new SplittingStore(usesTables: false);
+        var (held, follower) = (store.HoldSnapshots(store.Child, 3), store.Cluster[3].Buckets);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        var split = store.StatusOf(1, store.Parent)!.Value.Applied;
+        store.Cluster.RunUntil(() => store.StatusOf(3, store.Parent)!.Value.Commit >= split);
+
+        var request = new ReadRequest(StoreKey.FromText("key0"), ReadConsistency.Eventual, follower.Now + While) { After = split };
+        var read = store.Cluster.Begin(3, () => follower.CallAsync(follower.Local, store.Parent, request, VirtualCluster.Context(While), default).AsTask());
+        store.Cluster.World.RunFor(TimeSpan.FromMilliseconds(1));
+        Assert.False(read.IsCompleted);
+        held.SetResult();
+
+        Assert.True(store.Cluster.Finish(read).Reply is { Read.Status: ReadStatus.NotLeader, LaterSplits: 1 });
     }
 
     [Fact]

@@ -19,7 +19,7 @@ internal sealed class SplittingStore : IDisposable
         {
             Datacenters = datacenters,
             BucketCount = 1,
-            Buckets = usesTables ? new() { Tables = new() { ChangeBytes = 2_048 }, MinSnapshotLogBytes = 1_024, TrailingLogBytes = 0 } : new(),
+            Buckets = new() { Tables = usesTables ? new() { ChangeBytes = 2_048 } : new(), MinSnapshotLogBytes = 1_024, TrailingLogBytes = 0 },
         });
         Cluster.PutKeyspace(new KeyspaceWish(Name) { Buckets = 2, Primary = "dc1", Policy = policy ?? new() });
         Parent = Map.Buckets.First();
@@ -63,7 +63,8 @@ internal sealed class SplittingStore : IDisposable
 
         return release;
 
-        bool IsSnapshot(string path) => path.Contains(folder, StringComparison.Ordinal) && path.Contains(".snap", StringComparison.Ordinal);
+        // A snapshot has a further suffix until it is complete.
+        bool IsSnapshot(string path) => path.Contains(folder, StringComparison.Ordinal) && path.Contains(".snap.", StringComparison.Ordinal);
     }
 
     public void Dispose() => Cluster.Dispose();

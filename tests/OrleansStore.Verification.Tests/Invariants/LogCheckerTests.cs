@@ -195,6 +195,14 @@ public sealed class LogCheckerTests
     }
 
     [Fact]
+    public void Recovery_MustNotTakeTheTermOfASnapshot_WhenTheLogHadEntries()
+    {
+        var checker = Written();
+        checker.Observe(Recovered(1, 1, At(9, 5)) with { Snapshot = At(9, 5), Vote = new DurableVote(new Term(5), ReplicaId.None) });
+        AssertViolated(VerifiedProperty.Recovery);
+    }
+
+    [Fact]
     public void Recovery_MustKeepTheLog_BehindASnapshotOfItsOwn()
     {
         var checker = Written();
