@@ -1,6 +1,6 @@
 """Starts the servers that the benchmarks measure. All of them listen on loopback and keep their data in the current folder."""
 import contextlib, os, pathlib, subprocess, sys, tempfile, time, urllib.request
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 built: pathlib.Path | None = None  # The checkout that --built names.
@@ -11,6 +11,18 @@ def run(*command, **options):
     if result.returncode != 0:
         sys.exit(f"{command[0]} failed:\n{result.stdout}{result.stderr}")
     return result.stdout.strip()
+
+
+def until(what: str, condition: Callable[[], object], seconds: int = 300, pause: float = 0.5) -> None:
+    failure, end = None, time.monotonic() + seconds
+    while time.monotonic() < end:
+        try:
+            if condition():
+                return
+        except OSError as error:
+            failure = error
+        time.sleep(pause)
+    sys.exit(f"Waited {seconds} s for {what}. The last error was: {failure}")
 
 
 def publish(folder: pathlib.Path, **more: str) -> pathlib.Path:

@@ -15,22 +15,11 @@ from typing import Any
 
 import loads, servers
 from scenarios.builds import LOAD, REQUESTS
+from servers import until
 
 RECORD_BYTES, FILE_BYTES = 50_000, 500_000
 PROBE_KEYS = 400  # Enough to reach nearly all of the 64 buckets.
 DATACENTERS = ["dc1", "dc2", "dc3"]
-
-
-def until(what: str, condition: Callable[[], object], seconds: int = 300) -> None:
-    failure, end = None, time.monotonic() + seconds
-    while time.monotonic() < end:
-        try:
-            if condition():
-                return
-        except OSError as error:
-            failure = error
-        time.sleep(0.5)
-    sys.exit(f"Waited {seconds} s for {what}. The last error was: {failure}")
 
 
 def in_parallel(count: int, action: Callable[[int], object]) -> None:

@@ -9,7 +9,8 @@ import argparse, contextlib, random, shutil, sys, tempfile, time
 from collections.abc import Iterator
 
 import servers
-from scenarios.silos import DATACENTERS, Store, in_parallel, started, until
+from scenarios.silos import DATACENTERS, Store, in_parallel, started
+from servers import until
 
 ORDERS = "/v1/keyspaces/orders"
 

@@ -7,6 +7,7 @@ drains it. The exit code is 1 where a history is wrong.
 import argparse
 import concurrent.futures
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -20,17 +21,7 @@ import servers
 VALUE_BYTES = 50_000
 BUCKETS = 64
 
-
-def until(what, condition, seconds=600):
-    failure, end = None, time.monotonic() + seconds
-    while time.monotonic() < end:
-        try:
-            if condition():
-                return
-        except OSError as error:
-            failure = error
-        time.sleep(0.2)
-    sys.exit(f"topology.py: waited {seconds} s for {what}: {failure}")
+until = functools.partial(servers.until, seconds=600, pause=0.2)
 
 
 class Store(servers.Store):

@@ -18,12 +18,7 @@ internal static class SiloTopologyHandler
 
     public static async Task ChangeAsync(Exchange exchange, SiloChangeKind kind)
     {
-        var isDryRun = exchange.ReadQuery("dry-run")[0] switch
-        {
-            "true" => true,
-            null or "false" => false,
-            _ => throw ProblemException.BadRequest("dry-run must be true or false."),
-        };
+        var isDryRun = exchange.ReadQuery("dry-run").StrictFlag(0, "dry-run");
         ProblemException.ThrowIfAny(await TopologyHandler.RefuseUnusedInputAsync(exchange, "silo", "dry-run=true"));
         await Reply.JsonAsync(exchange, ToAnswer(await exchange.AdministerAsync(new ChangeSiloRequest(new SiloChange(NameOf(exchange), kind, isDryRun)))));
     }

@@ -19,14 +19,13 @@ internal static class SplitHandler
     public static async Task OrderAsync(Exchange exchange)
     {
         var query = exchange.ReadQuery("buckets", "dry-run");
-        var (count, dryRun) = (query[0], query[1]);
+        var (count, isDryRun) = (query[0], query.StrictFlag(1, "dry-run"));
         ProblemException.ThrowIfAny(await TopologyHandler.RefuseUnusedInputAsync(exchange, "bucket count", "buckets=256"));
         if (!int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var buckets))
         {
             throw ProblemException.BadRequest("buckets must be the new number of buckets, as in ?buckets=256.");
         }
 
-        var isDryRun = dryRun is null or "true" or "false" ? dryRun == "true" : throw ProblemException.BadRequest("dry-run must be true or false.");
         await AnswerAsync(exchange, await exchange.AdministerAsync(new SplitKeyspaceRequest(NameOf(exchange), buckets, isDryRun)));
     }
 

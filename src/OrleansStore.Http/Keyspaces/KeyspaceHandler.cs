@@ -99,7 +99,5 @@ internal static class KeyspaceHandler
     }
 
     /// <summary>Reads a query that has at most one parameter, which is true or false.</summary>
-    private static bool ReadSwitch(Exchange exchange, string name) => exchange.ReadQuery(name)[0] is var text and (null or "true" or "false")
-        ? text == "true"
-        : throw ProblemException.BadRequest($"{name} must be true or false.");
+    private static bool ReadSwitch(Exchange exchange, string name) => exchange.ReadQuery(name).StrictFlag(0, name);
 }

@@ -19,6 +19,11 @@ internal readonly struct QueryParameters
     /// <summary>Returns the value at a position, or null if it is missing or empty.</summary>
     public string? NonEmpty(int position) => this[position] is { Length: > 0 } text ? text : null;
 
+    /// <summary>Returns whether the value at a position is <c>true</c>. Unlike <see cref="Flag"/>, it refuses an empty value and digits.</summary>
+    /// <exception cref="ProblemException">The value is invalid.</exception>
+    public bool StrictFlag(int position, string name) =>
+        this[position] is null or "true" or "false" ? this[position] == "true" : throw ProblemException.BadRequest($"{name} must be true or false.");
+
     /// <summary>Returns the Boolean value at a position, or null if it is missing or empty.</summary>
     /// <exception cref="ProblemException">The value is invalid.</exception>
     public bool? Flag(int position, string name) => NonEmpty(position) switch
