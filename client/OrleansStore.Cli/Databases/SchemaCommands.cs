@@ -11,7 +11,7 @@ internal sealed class SchemaCommands : CommandGroup
 {
     private readonly DatabaseSelection _databases = new();
     private readonly Option<bool> _noClustering = NewOption.Flag(
-        "--no-clustering", "Do not create the tables for Orleans clustering. Only datacenters with several silos need them.");
+        "--no-clustering", "Do not create the tables for Orleans clustering. Only servers with --clustering postgres need them.");
 
     public SchemaCommands(CommandRunner runner)
         : base(runner, "schema", "Creates and checks the tables of a store on PostgreSQL.\nThese commands connect to the databases, not to the store.")

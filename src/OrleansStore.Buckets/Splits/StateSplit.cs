@@ -7,7 +7,7 @@ using OrleansStore.Placement.Hashing;
 namespace OrleansStore.Buckets.Splits;
 
 /// <summary>Divides a state into the two that follow its split. It is created in a turn, and any thread may then run it once.</summary>
-/// <remarks>Both halves have the revision, time, settings, history and remembered results. The votes stay with the parent, which others ask for them.</remarks>
+/// <remarks>Both halves have the revision, time, settings, history and remembered results. Only the parent keeps the votes on transactions.</remarks>
 internal sealed class StateSplit
 {
     private readonly HashRange _range;

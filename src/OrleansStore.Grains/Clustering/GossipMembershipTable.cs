@@ -34,7 +34,7 @@ internal sealed class GossipMembershipTable(SiloAddress self) : IMembershipTable
 
     public async Task<MembershipTableData> ReadAll()
     {
-        // Orleans reads in a tight loop while it waits for a version that a sibling's message has mentioned.
+        // Orleans reads in a tight loop while it waits for a version that a sibling's message has mentioned. The delay keeps that loop from using a core.
         await Task.Delay(1);
         return Read(static _ => true);
     }

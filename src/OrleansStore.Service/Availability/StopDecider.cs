@@ -60,7 +60,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         var buckets = ImmutableArray.CreateBuilder<BucketId>();
         var count = 0;
 
-        // A child that nobody reports does not exist yet, and its parent has its records.
+        // A child that no silo reports does not exist yet, and its parent has its records.
         foreach (var bucket in placement.AllBuckets.Where(bucket => !placement.IsNewChild(bucket) || committed.ContainsKey(bucket)))
         {
             var voters = KnownVoters.Of(placement, bucket, datacenter => datacenter == local ? own : others.GetValueOrDefault(datacenter).Report);

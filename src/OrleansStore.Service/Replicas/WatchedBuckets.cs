@@ -49,7 +49,7 @@ internal sealed class WatchedBuckets(
         var answer = result.Reply.History ?? HistoryAnswer.Unavailable;
         if (answer.Through == Revision.None && topology.Placement.IsChild(bucket))
         {
-            // The replica has not received its inheritance yet.
+            // The replica of a child is empty until it has its first snapshot.
             return HistoryAnswer.Unavailable;
         }
 

@@ -4,7 +4,7 @@ using OrleansStore.Service.Silos;
 
 namespace OrleansStore.Embedded.Tests.Growth;
 
-/// <summary>What an operator does with the silos of a <see cref="VirtualCluster"/>, through the last one that runs.</summary>
+/// <summary>Lists and changes the silos of a <see cref="VirtualCluster"/>. Each call goes to the running silo with the highest number.</summary>
 internal static class SiloCalls
 {
     public static ImmutableArray<SiloStatus> ListSilos(this VirtualCluster store) => store.Call(silos => silos.ListAsync(default));

@@ -8,7 +8,7 @@ using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Replicas.Splits;
 
-/// <summary>Has a leader bring its bucket to rest and propose a split, and keeps requests from crossing a split.</summary>
+/// <summary>Drains a leader's pending work, proposes the split, and holds requests until the split is applied.</summary>
 /// <remarks>
 /// The leader proposes only when it has applied its whole log, so it knows the state that the split divides. No leader admits a request behind a split that it
 /// has not applied. An entry therefore needs no count of splits, and a replica without records knows that every split takes effect.
