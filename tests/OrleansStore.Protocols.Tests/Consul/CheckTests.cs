@@ -97,8 +97,12 @@ public sealed class CheckTests(ConsulFixture store) : IClassFixture<ConsulFixtur
     private async Task RegisterAsync(string name, string check) =>
         Assert.Equal((200, ""), await store.SendAsync("PUT", "agent/service/register", $$"""{"Check":{ {{check}},"Timeout":"1m"},"Name":"{{name}}"}"""));
 
-    private Task<TimeSpan> AwaitAsync(string name, HealthStatus status, string output) =>
-        Until.TrueAsync($"{name} is {status.Status} with '{output}'", async () =>
-        (await store.Client.Health.Checks(name)).Response is [var check]
-        && check.Status.Equals(status) && check.Output.Contains(output, StringComparison.Ordinal));
+    private async Task AwaitAsync(string name, HealthStatus status, string output)
+    {
+        HealthCheck[] seen = [];
+        var failure = await Record.ExceptionAsync(() => Until.TrueAsync($"{name} is {status.Status} with '{output}'", async () =>
+            (seen = (await store.Client.Health.Checks(name)).Response) is [var check]
+            && check.Status.Equals(status) && check.Output.Contains(output, StringComparison.Ordinal)));
+        Assert.True(failure is null, $"{failure?.Message} The last output was: {string.Join(", ", seen.Select(static check => check.Output))}");
+    }
 }

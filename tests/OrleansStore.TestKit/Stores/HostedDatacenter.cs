@@ -35,9 +35,9 @@ internal sealed class HostedDatacenter(EmbeddedDatacenter engine, TimeProvider t
     public Task ReadyAsync() => Until.TrueAsync(
         $"{engine.Name} is ready at the newest feature level", async () => Store.NotReadyReason is null && !(await Store.GetVersionAsync()).IsPending);
 
-    public async Task ServeHttpAsync()
+    public async Task ServeHttpAsync(HttpFacadeOptions? options = null)
     {
-        var options = new HttpFacadeOptions { AllowsMultiplexing = true, DefaultTimeout = StoreFixture.RequestTimeout };
+        options = (options ?? new()) with { AllowsMultiplexing = true, DefaultTimeout = StoreFixture.RequestTimeout };
         var app = await ServeAsync(server => server.Listen(IPAddress.Loopback, 0), app => app.MapOrleansStore(Store, options, time));
         Address = new Uri(app.Urls.Single());
     }

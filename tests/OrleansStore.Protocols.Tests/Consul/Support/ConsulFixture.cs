@@ -20,7 +20,7 @@ public sealed class ConsulFixture : StoreFixture
 
     private ServiceRegistry _registry = null!;
 
-    public ConsulFixture() => (Names, BucketCount, Mode) = (["one"], 2, AccessMode.On);
+    public ConsulFixture() => (Names, BucketCount, Mode, ServesHttp) = (["one"], 2, AccessMode.On, false);
 
     internal string Endpoint { get; private set; } = "";
 
@@ -36,6 +36,9 @@ public sealed class ConsulFixture : StoreFixture
     {
         await base.InitializeAsync();
         _registry = new ServiceRegistry(Store, new RegistryOptions { CheckNetworks = [IPNetwork.Parse("127.0.0.1/32")] }, Clock, NullLoggerFactory.Instance);
+
+        // By default the HTTP API has a registry of its own, which allows no network and would compete for the checks.
+        await Datacenters[0].ServeHttpAsync(new() { Registry = _registry });
         Endpoint = (await ServeConsulAsync(new() { MaxAuthenticationFailures = 1000, DefaultTimeout = RequestTimeout })).Urls.First();
         await Datacenters[0].ServeAsync(server => server.ListenForConsulDns(DnsEndpoint), _ => { }, services => services.AddConsulDns(Store, _registry, Clock));
         Client = Connect(RootToken);
