@@ -202,6 +202,31 @@ public sealed class RequestTests
         Assert.Equal(20, store.Execute(new KeyspaceUsageRequest()).Records);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void FencedDeletion_SparesNewerRecords_WhenRepeatedAfterSplits(bool beginsEmpty)
+    {
+        using var store = new StaleRouter();
+        var held = store.Execute(new AcquireLockRequest("default", Key("l"), TimeSpan.FromMinutes(5), default, store.Cluster.ProcessOf(1).Time)).Value;
+        List<DeletePrefixRequest> done = [];
+        foreach (var buckets in (int[])[4, 16])
+        {
+            foreach (var prefix in Keys.Select(key => $"{{{key}}}{buckets}/").Append($"{buckets}/"))
+            {
+                Fill(store, beginsEmpty ? "other" : prefix);
+                done.Add(new(new(NamespaceId.Default, Key(prefix).Bytes) { Lock = held, Id = $"run{done.Count}" }));
+                Assert.Equal(beginsEmpty ? 0 : 20, store.Execute(done[^1]).Count);
+                Fill(store, $"{prefix}new");
+            }
+
+            store.Split(buckets);
+
+            Assert.All(done, deletion => Assert.Equal(new PrefixDeletionResult(WriteStatus.Applied, beginsEmpty ? 0 : 20), store.Execute(deletion)));
+            Assert.Equal(20 * (done.Count + (beginsEmpty ? 1 : 0)), store.Execute(new KeyspaceUsageRequest()).Records);
+        }
+    }
+
     [Fact]
     public void WidestTransaction_FitsAnyNumberOfBuckets()
     {

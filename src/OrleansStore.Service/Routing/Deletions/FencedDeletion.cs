@@ -13,6 +13,17 @@ internal sealed class FencedDeletion(
 {
     private const int BatchSize = StoreLimits.MaxOperations;
 
+    /// <summary>Returns the id of a command in one bucket. The lock's bucket takes part in the commands of all buckets, so their ids must differ.</summary>
+    public static RequestId IdOf(RequestId command, uint bucket) => RequestId.ForKey($"{command.Key}-{bucket:x}");
+
+    /// <summary>Returns the result of a command in a child, given the outcomes of its ancestors' ids there; null if the child must perform it.</summary>
+    /// <remarks>The ancestor counts the records. A result without operations only means that this bucket has checked a lock for another one.</remarks>
+    public static WriteResult? Inherit(OutcomeResult[] outcomes) =>
+        outcomes.Select(static outcome => outcome.Result).FirstOrDefault(static result => result is { Operations.IsEmpty: false }) is { } first
+            ? new WriteResult(WriteStatus.Applied, first.Revision) { Steps = [new StepResult { HasMore = first.Operations.Length == BatchSize }] }
+            : Array.TrueForAll(outcomes, static outcome => outcome is { Result: not null } or { Status: OutcomeStatus.NeverApplied }) ? null
+            : new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
+
     /// <summary>Performs a command from <see cref="DeletionRun.CommandOf"/>, and returns the result that its range deletion would have had.</summary>
     public async ValueTask<WriteResult> RunAsync(Transaction command)
     {
@@ -24,8 +35,10 @@ internal sealed class FencedDeletion(
             return new WriteResult(status, Revision.None) { RetryAfter = page.RetryAfter };
         }
 
+        // A bucket without such records remembers a read, from which its future children learn that the command is done.
+        var expectsRecords = command.Guards.Any(static guard => guard is { Kind: GuardKind.CompareRange, Number: > 0 });
         var result = page.Records.IsEmpty
-            ? null
+            ? expectsRecords ? null : await writeAsync(Transaction.Of(Operation.Get(prefix)))
             : await writeAsync(new Transaction(command.Guards, [.. page.Records.Select(static record => Operation.Delete(record.Key))]));
         if (result is { Status: not (WriteStatus.IdempotencyMismatch or WriteStatus.NeverApplied) })
         {
@@ -33,7 +46,6 @@ internal sealed class FencedDeletion(
         }
 
         var outcome = await settleAsync();
-        var expectsRecords = command.Guards.Any(static guard => guard is { Kind: GuardKind.CompareRange, Number: > 0 });
         return outcome switch
         {
             { Result: { } first } => AsRangeDeletion(first),

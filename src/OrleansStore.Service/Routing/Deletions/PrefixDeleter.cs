@@ -105,7 +105,7 @@ internal sealed class PrefixDeleter(
     /// <remarks>A child uses the same ids, so that it deletes nothing if its parent had finished. A guard that always holds tells the commands apart.</remarks>
     private async ValueTask<WriteResult> RemoveOrInheritAsync(PendingDeletion deletion, PlacementMap map, BucketId bucket, Transaction command, RequestId id)
     {
-        for (var author = bucket.Number; ; author -= 1u << BitOperations.Log2(author))
+        for (var author = bucket.Number; ; author = ParentOf(author))
         {
             var isChild = !deletion.IsInOneBucket && author >= map.FoundingCount.Value;
             var mark = Guard.Compare(command.Operations[0].Key, CompareField.Version, CompareOperator.Less, ulong.MaxValue - author);
@@ -128,22 +128,44 @@ internal sealed class PrefixDeleter(
             return await RemoveOrInheritAsync(deletion, map, bucket, command, id);
         }
 
-        // The bucket of the lock takes part in the commands of all buckets, so their ids must differ.
-        id = RequestId.ForKey($"{id.Key}-{(deletion.IsInOneBucket ? bucket.Number % map.FoundingCount.Value : bucket.Number):x}");
-        var fenced = new FencedDeletion(
-            page => environment.Caller.CallAsync(Plan(), new PageTracker(page, environment.Options), context, clock),
-            async batch => (await transactions.TransactAsync(
-                SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
-            () => environment.Caller.CallAsync(Plan(), new OutcomeTracker(deletion.Scope.Apply(id), environment.Wall, environment.Options), context, clock));
-        return await fenced.RunAsync(command);
+        if (map.RangeOf(bucket).Splits > 0 && await FindInheritedAsync(deletion, map, bucket, command, id) is { } inherited)
+        {
+            return inherited;
+        }
 
-        RoutePlan Plan() => routes.ToLeader(map, bucket);
+        id = FencedDeletion.IdOf(id, deletion.IsInOneBucket ? bucket.Number % (uint)map.FoundingCount.Value : bucket.Number);
+        var fenced = new FencedDeletion(
+            page => environment.Caller.CallAsync(routes.ToLeader(map, bucket), new PageTracker(page, environment.Options), context, clock),
+            async batch => batch.IsReadOnly
+                ? await WriteAsync(deletion, map, bucket, batch, id)
+                : (await transactions.TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
+            () => SettleAsync(deletion, map, bucket, id));
+        return await fenced.RunAsync(command);
 
         // A batch must stay in one bucket, whose remembered result says whether more records follow.
         PlacementMap MapOf(string? keyspace) => keyspace is null
             ? routes.Map is var present && present.RangeOf(bucket) == map.RangeOf(bucket) ? present : throw new BucketSplitException(bucket)
             : keyspaces.FindRoutes(keyspace)?.Map ?? throw new StoreException(ErrorCode.LockLost, $"The lock was deleted with its keyspace '{keyspace}'.");
     }
+
+    /// <summary>Returns the result of a command under a lock that was performed before a split under another id; null if there is none.</summary>
+    private async ValueTask<WriteResult?> FindInheritedAsync(PendingDeletion deletion, PlacementMap map, BucketId bucket, Transaction command, RequestId id)
+    {
+        List<RequestId> ids = [id];
+        for (var ancestor = bucket.Number; !deletion.IsInOneBucket && ancestor >= map.FoundingCount.Value;)
+        {
+            ids.Add(FencedDeletion.IdOf(id, ancestor = ParentOf(ancestor)));
+        }
+
+        // The first id was used if the lock shared the bucket at that time.
+        var outcomes = await Task.WhenAll(ids.Select(each => SettleAsync(deletion, map, bucket, each).AsTask()));
+        return outcomes[0].Result is null ? FencedDeletion.Inherit(outcomes) : await RemoveOrInheritAsync(deletion, map, bucket, command, id);
+    }
+
+    private static uint ParentOf(uint child) => child - (1u << BitOperations.Log2(child));
+
+    private ValueTask<OutcomeResult> SettleAsync(PendingDeletion deletion, PlacementMap map, BucketId bucket, RequestId id) => environment.Caller.CallAsync(
+        routes.ToLeader(map, bucket), new OutcomeTracker(deletion.Scope.Apply(id), environment.Wall, environment.Options), deletion.Context, deletion.Clock);
 
     // After this time, buckets may have forgotten the ids of the run's commands, and would treat retries as new commands.
     private bool IsForgotten(WallTime made) => environment.Wall - made > environment.Options.Limits.KeyRetention - environment.Options.MaxTimeout;
