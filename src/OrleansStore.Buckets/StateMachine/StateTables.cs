@@ -58,6 +58,9 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
         records.Rebase(flush.View.RecordTrees, tables);
         keys.Rebase(flush.View.Keys, tables);
         History.Rebase(flush.Through, tables);
+
+        // The events of the last command would keep its records in memory until the next one.
+        journal.ClearEvents();
         SwitchTo(tables);
         FollowMerges();
     }

@@ -34,6 +34,17 @@ public sealed class FlushTests
     }
 
     [Fact, Trait("Category", "Unit")]
+    public void Flush_ReleasesTheRecordsOfTheLastCommand()
+    {
+        var state = Fill(1);
+        var put = new TransactionCommand(Start, default, Transaction.Of(Operation.Put(Make.Key("last"), Make.Value("large"))));
+        var events = state.Apply(CommandCodec.Encode(put)).Events;
+        Assert.NotNull(events.Span[0].Record.Item);
+        Complete(state.BeginFlush());
+        Assert.Null(events.Span[0].Record.Item);
+    }
+
+    [Fact, Trait("Category", "Unit")]
     public void Expiry_DoesNotPassTheSameRemovalsAgain()
     {
         var state = Fill(500);
