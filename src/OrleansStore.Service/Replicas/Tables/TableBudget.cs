@@ -6,8 +6,8 @@ namespace OrleansStore.Service.Replicas.Tables;
 /// <summary>Divides the memory of a silo between unflushed changes and cached blocks, and counts the former. Safe for concurrent use.</summary>
 internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, SiloStorage storage)
 {
-    // This also bounds what a restart must load.
-    private const long MaxChangeBytes = 256L << 20;
+    // This also bounds what a restart must load. It exceeds the default history of 64 buckets, so that a small, busy store needs no tables.
+    private const long MaxChangeBytes = 1L << 30;
 
     // A larger cache would gain little over the page cache of the operating system.
     private const long MaxCacheBytes = 1L << 30;
