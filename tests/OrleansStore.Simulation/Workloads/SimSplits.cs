@@ -1,4 +1,5 @@
 using OrleansStore.Placement;
+using OrleansStore.Service;
 using OrleansStore.Simulation.Cluster;
 
 namespace OrleansStore.Simulation.Workloads;
@@ -17,10 +18,16 @@ internal sealed class SimSplits(SimCluster cluster) : SimUser(cluster)
     private async Task SplitAsync(string keyspace, int buckets)
     {
         await World.Delay(World.Milliseconds(15_000));
-        while (Cluster.Any() is var through && !await TryAsync(
-            through, _ => through.Machine.Datacenter!.Splits.SplitAsync(keyspace, buckets, isDryRun: false, default), ErrorCode.DiskFull))
+        while (Cluster.Any() is var through && !await TryAsync(through, store => OrderAsync(through, store), ErrorCode.DiskFull))
         {
             await World.Delay(World.Milliseconds(1_000));
+        }
+
+        // Like the HTTP route, it opens the keyspace first, because a silo that has just joined may not know it yet.
+        async Task OrderAsync(SimDatacenter through, IStoreService store)
+        {
+            await store.OpenKeyspaceAsync(keyspace, default);
+            await through.Machine.Datacenter!.Splits.SplitAsync(keyspace, buckets, isDryRun: false, default);
         }
     }
 }

@@ -22,11 +22,12 @@ internal static class DiskAudit
                where block.Record.Copies.Where(static copy => !copy.IsDamaged).DistinctBy(static copy => copy.Datacenter).Count() != SimFiles.Copies
                select $"A block of {ContentOf(block.Key)} has the copies {string.Join(", ", block.Record.Copies)}.",
         ];
-        foreach (var number in cluster.Numbers)
+        foreach (var silos in cluster.Numbers.GroupBy(silo => cluster[silo].Buckets.Topology.Home))
         {
+            int number = silos.Key.Value;
             var named = live.SelectMany(block => block.Record.Copies.Where(copy => copy.Datacenter == VirtualCluster.IdOf(number))
                 .Select(copy => $"{ContentOf(block.Key)}.{copy.Id}")).ToList();
-            var present = cluster.CopyFilesOf(number).Select(static path => Path.GetFileName(path))
+            var present = silos.SelectMany(silo => cluster.CopyFilesOf(silo)).Select(static path => Path.GetFileName(path))
                 .Where(static name => !name.Contains(".aside-", StringComparison.Ordinal)).ToList();
             differences.AddRange(named.Except(present).Select(name => $"dc{number} lacks the copy {name}."));
             differences.AddRange(present.Except(named).Select(name => $"dc{number} has the file {name}, which no live block names."));

@@ -4,6 +4,7 @@ using OrleansStore.Files;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Requests;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -122,7 +123,9 @@ internal sealed class SimFiles : SimUser
     private void ResumeDrainedDisks()
     {
         var disks = Execute(new ListDisksRequest()).Disks.Select(static each => each.Disk);
-        foreach (var disk in disks.Where(each => each.Status == DiskStatus.Draining && !Cluster.Placement.Topology.Find(each.Datacenter)!.IsDraining))
+        var topology = Cluster.Placement.Topology;
+        foreach (var disk in disks.Where(each => each.Status == DiskStatus.Draining && !topology.Find(each.Datacenter)!.IsDraining
+            && topology.FindSilo(each.Owner) is not { State: SiloState.Draining }))
         {
             Execute(new ChangeDiskRequest(disk.Id, DiskAction.Resume));
         }
