@@ -36,7 +36,7 @@ def fill(store: Store, records: int, files: int) -> dict[str, tuple[str, bytes]]
     signed = s3.generate_presigned_url("list_objects_v2", {"Bucket": "lists", "Delimiter": "/", "MaxKeys": PAGE})
     return {
         "100 records": (f"{base}/kv?limit={PAGE}&values=true", b'"key-'),
-        "100 directories": (f"{base}/files?prefix=lists/&delimiter=/&limit={PAGE}", b"/dir-"),
+        "100 directories": (f"{base}/files?prefix=lists/dir&delimiter=/&limit={PAGE}", b"/dir-"),
         "100 directories through S3": (signed, b">dir-"),
     }
 
