@@ -192,6 +192,12 @@ public sealed class RaftCore
         set => _parts.Outbox.ForgetfulMember = value;
     }
 
+    /// <summary>The offers of a leader. Only releases from data level 4 on know their message.</summary>
+    internal Leadership.CommitOfferer Offers => _parts.Offers;
+
+    /// <summary>The lease of a follower. It needs data level 4, and a follower that wants one must not be parked.</summary>
+    internal Leases.ReadLease ReadLease => _parts.ReadLease;
+
     /// <summary>The role changes, for tests of single transitions.</summary>
     internal RoleTransitions Transitions => _parts.Transitions;
 
@@ -509,6 +515,22 @@ public sealed class RaftCore
 
     /// <summary>Whether <see cref="AwaitsCommits"/> is set on this replica or, as far as a leader knows, on a follower.</summary>
     internal bool DoesAnyMemberAwaitCommits() => AwaitsCommits || _parts.Status.DoesFollowerAwaitCommits();
+
+    /// <summary>Returns the bounds of a read that has arrived by <paramref name="now"/>; null if this replica has no lease of either kind.</summary>
+    internal ReadBounds? FindReadBounds(MonotonicTime now)
+    {
+        _parts.Clock.AdvanceTo(now);
+        return _parts.Reads.Bounds;
+    }
+
+    /// <summary>As <see cref="ReadIndex"/>, for a follower that serves the read itself. Its term can save the leader a round. It needs data level 4.</summary>
+    /// <returns>The id of the result, which no earlier instance of this replica has used; null if no leader is known.</returns>
+    internal ulong? ReadIndexAsFollower(MonotonicTime now, ulong sequence)
+    {
+        Wake(now);
+        var id = _parts.Nonce.Value + sequence;
+        return _parts.Reads.TryRequest(id, confirmsTerm: true) ? id : null;
+    }
 
     /// <summary>Passes in the result of a read of the stored log. The term is that of the previous entry, or null if the read has failed.</summary>
     internal void CompleteStoredRead(MonotonicTime now, in StoredRead read, Term? previousTerm, ReadOnlyMemory<Entry> entries)

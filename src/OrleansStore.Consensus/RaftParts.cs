@@ -29,6 +29,10 @@ internal sealed class RaftParts
         var lease = new LeaderLease(options.TrustedLeaseDuration);
         Leases = new LeaseRules(options, Clock, Self, Tracker, ElectionTimer, lease, Promise);
 
+        Nonce = new InstanceNonce(random);
+        ReadLease = new ReadLease(options, Clock, Nonce, Self, Log, Tracker, Outbox);
+        var holders = new ReadLeaseHolders(options.LeaseDuration, Clock);
+        var offered = new OfferedCommit(Self, Log);
         var readQueue = new ReadIndexQueue();
         StoredAppends = new StoredAppendSender(Clock, Self, Log, Tracker, Outbox);
         var appends = Appends = new AppendSender(options, Clock, Log, Tracker, StoredAppends, snapshots, Outbox);
@@ -37,27 +41,30 @@ internal sealed class RaftParts
 
         var pendingConfig = new PendingConfigChange(Log, Tracker);
         Successors = new SuccessorFinder(Self, Log, Tracker, Preferences, pendingConfig);
-        Transfer = new LeadershipTransfer(Self, Log, Tracker, ElectionTimer, lease, appends, Outbox);
+        Transfer = new LeadershipTransfer(Self, Log, Tracker, ElectionTimer, lease, holders, appends, Outbox);
         var preferredLeader = new PreferredLeaderPolicy(options, Preferences, pendingConfig, Successors, Transfer);
-        Proposer = new Proposer(options, Self, Log, Tracker, pendingConfig, Transfer, appends, Outbox);
-        Reads = new LinearizableReads(options, Self, Log, Tracker, readQueue, Leases, Heartbeats, Outbox);
-        var replicator = new Replicator(options, Clock, Self, Log, Tracker, pendingConfig, appends, Heartbeats, Reads, Transfer);
+        Proposer = new Proposer(options, Self, Log, Tracker, pendingConfig, Transfer, holders, appends, Outbox);
+        Offers = new CommitOfferer(Self, Log, Tracker, pendingConfig, holders, Outbox);
+        Reads = new LinearizableReads(options, Clock, Self, Log, Tracker, readQueue, Leases, ReadLease, Offers, Heartbeats, Outbox);
+        var replicator = new Replicator(options, Clock, Self, Log, Tracker, pendingConfig, appends, Heartbeats, holders, Offers, Reads, Transfer);
 
-        Transitions = new RoleTransitions(Clock, Self, Log, Tracker, ElectionTimer, lease, Heartbeats, Reads, Proposer, Transfer, preferredLeader);
+        Transitions = new RoleTransitions(
+            Clock, Self, Log, Tracker, ElectionTimer, lease, ReadLease, holders, Offers, offered, Heartbeats, Reads, Proposer, Transfer, preferredLeader);
         var commitIndex = new VoteCommitIndex(options, Self, Log, Transitions);
         var voter = new Voter(Self, Log, Tracker, ElectionTimer, commitIndex, Outbox);
         Candidate = new Candidate(options, Self, Log, Tracker, Preferences, ElectionTimer, Leases, commitIndex, Transitions, appends, Outbox);
         Follower = new Follower(options, Clock, Self, Log, Tracker, Preferences, ElectionTimer, Promise, Transfer, Transitions, Candidate, Outbox);
         Hibernator = new Hibernator(
-            options, Clock, Self, Log, Tracker, ElectionTimer, lease, Promise, Heartbeats, Reads, Transfer, Transitions, Outbox);
+            options, Clock, Self, Log, Tracker, ElectionTimer, lease, holders, Promise, Heartbeats, Reads, Transfer, Transitions, Outbox);
         Leader = new Leader(
             options, Self, Tracker, ElectionTimer, Heartbeats, replicator, Reads, Proposer, Transfer, preferredLeader, Transitions, Hibernator, Outbox);
 
+        var granter = new ReadLeaseGranter(Clock, Self, Log, Tracker, Leases, Promise, holders, pendingConfig, Transfer, Offers, Reads, Outbox);
         Messages = new MessageDispatcher(
-            options, Self, Leases, Reads, Proposer, Transfer, Transitions, voter, Candidate, Follower, Leader, Hibernator, Outbox);
-        Ticks = new TickDispatcher(Self, ElectionTimer, Heartbeats, Candidate, Leader);
+            options, Self, Leases, ReadLease, granter, offered, Reads, Proposer, Transfer, Transitions, voter, Candidate, Follower, Leader, Hibernator, Outbox);
+        Ticks = new TickDispatcher(Self, ElectionTimer, ReadLease, Heartbeats, Candidate, Leader);
         Parking = new ParkingHandler(options, Clock, Self, Log, Tracker, ElectionTimer, Promise, Heartbeats, preferredLeader, Hibernator, Ticks, Outbox);
-        Acknowledgements = new AcknowledgementHandler(Self, Log, Proposer, Messages, Outbox);
+        Acknowledgements = new AcknowledgementHandler(Self, Log, offered, Proposer, Messages, Outbox);
 
         // The initial role is not a change that the first Ready must report.
         Transitions.BecomeFollower(Self.Term, ReplicaId.None);
@@ -81,6 +88,12 @@ internal sealed class RaftParts
     public VoterPromise Promise { get; }
 
     public LeaseRules Leases { get; }
+
+    public InstanceNonce Nonce { get; }
+
+    public ReadLease ReadLease { get; }
+
+    public CommitOfferer Offers { get; }
 
     public StoredAppendSender StoredAppends { get; }
 

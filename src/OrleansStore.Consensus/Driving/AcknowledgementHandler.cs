@@ -1,13 +1,15 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Consensus.Leadership;
 using OrleansStore.Consensus.Log;
+using OrleansStore.Consensus.Replication;
 using OrleansStore.Consensus.State;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Driving;
 
 /// <summary>Handles the driver's reports that the writes of a <see cref="Ready"/> are durable, and that its entries are applied.</summary>
-internal sealed class AcknowledgementHandler(ReplicaState self, RaftLog log, Proposer proposer, MessageDispatcher messages, Outbox outbox)
+internal sealed class AcknowledgementHandler(
+    ReplicaState self, RaftLog log, OfferedCommit offered, Proposer proposer, MessageDispatcher messages, Outbox outbox)
 {
     /// <summary>Delivers the replica's own vote and append acknowledgements, which count only now that they are durable.</summary>
     public void DeliverOwnMessages(Ready ready)
@@ -31,6 +33,7 @@ internal sealed class AcknowledgementHandler(ReplicaState self, RaftLog log, Pro
         if (acknowledgement.Term == self.Term && acknowledgement.LastEntry.Index != LogIndex.None)
         {
             log.MarkDurable(acknowledgement.LastEntry);
+            offered.CommitDurable();
         }
 
         // A snapshot holds only committed state, so its acknowledgement is valid even if the term has changed.

@@ -1,6 +1,7 @@
 using OrleansStore.Consensus.Leadership;
 using OrleansStore.Consensus.Leases;
 using OrleansStore.Consensus.Messages;
+using OrleansStore.Consensus.Replication;
 using OrleansStore.Consensus.Roles;
 using OrleansStore.Consensus.State;
 
@@ -11,6 +12,9 @@ internal sealed class MessageDispatcher(
     RaftOptions options,
     ReplicaState self,
     LeaseRules leases,
+    ReadLease readLease,
+    ReadLeaseGranter granter,
+    OfferedCommit offered,
     LinearizableReads reads,
     Proposer proposer,
     LeadershipTransfer transfer,
@@ -57,6 +61,7 @@ internal sealed class MessageDispatcher(
     private static bool RequestsWork(in RaftMessage message) => message.Type switch
     {
         RaftMessageType.Hibernate or RaftMessageType.HibernateResponse or RaftMessageType.HeartbeatResponse => false,
+        RaftMessageType.CommitOffer or RaftMessageType.ReadLeaseRequest or RaftMessageType.ReadLeaseGrant => false,
         RaftMessageType.AppendResponse => message.Reject,
         _ => true,
     };
@@ -110,6 +115,15 @@ internal sealed class MessageDispatcher(
                 break;
             case RaftMessageType.Hibernate:
                 hibernator.HandleRequest(message);
+                break;
+            case RaftMessageType.CommitOffer:
+                offered.Accept(message.Index);
+                break;
+            case RaftMessageType.ReadLeaseRequest:
+                granter.HandleRequest(message);
+                break;
+            case RaftMessageType.ReadLeaseGrant:
+                readLease.HandleGrant(message);
                 break;
             default:
                 leader.HandleResponse(message);

@@ -1,3 +1,4 @@
+using OrleansStore.Consensus.Leases;
 using OrleansStore.Consensus.Replication;
 using OrleansStore.Consensus.Roles;
 using OrleansStore.Consensus.State;
@@ -6,7 +7,8 @@ using OrleansStore.Diagnostics;
 namespace OrleansStore.Consensus.Driving;
 
 /// <summary>Passes each tick to the current role, and tells the driver how many ticks it may skip. No time passes for a sleeping replica.</summary>
-internal sealed class TickDispatcher(ReplicaState self, ElectionTimer electionTimer, HeartbeatSender heartbeats, Candidate candidate, Leader leader)
+internal sealed class TickDispatcher(
+    ReplicaState self, ElectionTimer electionTimer, ReadLease readLease, HeartbeatSender heartbeats, Candidate candidate, Leader leader)
 {
     /// <inheritdoc cref="RaftCore.TicksUntilDue"/>
     public int TicksUntilDue => (self.Hibernation, self.Role) switch
@@ -15,7 +17,7 @@ internal sealed class TickDispatcher(ReplicaState self, ElectionTimer electionTi
         (HibernationPhase.Awake, RaftRole.Leader) when !heartbeats.HasPendingCommitNotice =>
             Math.Max(1, Math.Min(heartbeats.TicksUntilIntervalEnds, electionTimer.TicksUntilBaseTimeout)),
         (HibernationPhase.Awake, RaftRole.Follower) when !electionTimer.IsCampaignRequested =>
-            Math.Max(1, Math.Min(electionTimer.TicksUntilTimeout, electionTimer.TicksUntilBaseTimeout)),
+            Math.Max(1, Math.Min(readLease.TicksUntilRenewal, Math.Min(electionTimer.TicksUntilTimeout, electionTimer.TicksUntilBaseTimeout))),
         _ => 1,
     };
 
@@ -33,6 +35,7 @@ internal sealed class TickDispatcher(ReplicaState self, ElectionTimer electionTi
         else
         {
             candidate.Tick();
+            readLease.RenewIfDue();
         }
     }
 

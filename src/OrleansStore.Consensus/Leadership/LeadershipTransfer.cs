@@ -8,8 +8,12 @@ namespace OrleansStore.Consensus.Leadership;
 
 /// <summary>Leadership transfer (Raft thesis, section 3.10): the leader completes the target's log, and then tells the target to campaign.</summary>
 internal sealed class LeadershipTransfer(
-    ReplicaState self, RaftLog log, ProgressTracker tracker, ElectionTimer electionTimer, LeaderLease lease, AppendSender appends, Outbox outbox)
+    ReplicaState self, RaftLog log, ProgressTracker tracker, ElectionTimer electionTimer, LeaderLease lease, ReadLeaseHolders holders, AppendSender appends,
+    Outbox outbox)
 {
+    /// <summary>The target of a transfer that starts when the read leases have ended. Proposals are accepted until then.</summary>
+    public ReplicaId? Postponed { get; set; }
+
     /// <summary>The target of the current transfer; <see cref="ReplicaId.None"/> if there is none.</summary>
     public ReplicaId Target { get; private set; }
 
@@ -30,7 +34,10 @@ internal sealed class LeadershipTransfer(
 
         // A new request replaces the previous one, even if its target is the current leader.
         Abort();
-        if (target == self.Id)
+
+        // The voters will ignore their promises, on which read leases depend.
+        Postponed = target == self.Id || holders.TryDrain() ? null : target;
+        if (target == self.Id || Postponed is not null)
         {
             return;
         }
@@ -57,6 +64,15 @@ internal sealed class LeadershipTransfer(
         lease.Forfeit();
         outbox.Send(new RaftMessage { Type = RaftMessageType.TimeoutNow, To = member.Id });
         return true;
+    }
+
+    public void StartPostponed()
+    {
+        if (Postponed is { } target)
+        {
+            Postponed = null;
+            Request(target);
+        }
     }
 
     public void Abort() => Target = ReplicaId.None;

@@ -10,11 +10,14 @@ namespace OrleansStore.Consensus.Leadership;
 /// <summary>Linearizable reads without a log entry: ReadIndex (Raft thesis, section 6.4) and leases (6.4.1).</summary>
 internal sealed class LinearizableReads(
     RaftOptions options,
+    InputClock clock,
     ReplicaState self,
     RaftLog log,
     ProgressTracker tracker,
     ReadIndexQueue unconfirmed,
     LeaseRules leases,
+    ReadLease readLease,
+    CommitOfferer offers,
     HeartbeatSender heartbeats,
     Outbox outbox)
 {
@@ -25,20 +28,23 @@ internal sealed class LinearizableReads(
     public bool HasCommittedInTerm => log.TermAt(log.Commit) == self.Term;
 
     /// <summary>Whether the state machine may answer a read at once (invariant "lease safety").</summary>
-    public bool CanReadLocally => leases.HoldsLease && HasCommittedInTerm && log.Applied == log.Commit;
+    public bool CanReadLocally => leases.HoldsLease && HasCommittedInTerm && log.Applied == offers.PossibleCommit;
+
+    /// <summary>The bounds of a read under the lease of a leader or of a follower; null if this replica has no lease.</summary>
+    public ReadBounds? Bounds => leases.HoldsLease && HasCommittedInTerm ? new ReadBounds(log.Commit, offers.PossibleCommit) : readLease.BoundsAt(clock.Now);
 
     public bool HasPendingRequests => unconfirmed.Count > 0 || _postponed.Count > 0;
 
     /// <summary>Requests a read index for a caller on this replica.</summary>
     /// <returns>False if no leader is known.</returns>
-    public bool TryRequest(ulong requestId)
+    public bool TryRequest(ulong requestId, bool confirmsTerm = false)
     {
         if (!self.IsLeader && !self.HasLeaderToFollow)
         {
             return false;
         }
 
-        HandleRequest(new RaftMessage { Type = RaftMessageType.ReadIndex, Context = requestId });
+        HandleRequest(new RaftMessage { Type = RaftMessageType.ReadIndex, Context = requestId, LogTerm = confirmsTerm ? self.Term : Term.None });
         return true;
     }
 
@@ -113,13 +119,13 @@ internal sealed class LinearizableReads(
 
     private void Serve(in RaftMessage request)
     {
-        if (leases.HoldsLease)
+        if (leases.HoldsLease || IsConfirmedByAsker(request))
         {
-            Answer(request, log.Commit);
+            Answer(request, offers.PossibleCommit);
             return;
         }
 
-        unconfirmed.Add(request, log.Commit);
+        unconfirmed.Add(request, offers.PossibleCommit);
         if (tracker.Find(self.Id) is { } own)
         {
             // In a group with a single voter, this confirmation completes the request.
@@ -131,6 +137,10 @@ internal sealed class LinearizableReads(
             heartbeats.Broadcast();
         }
     }
+
+    // Both replicas were still in this term after the read began. If they are a majority, no later leader had been elected by then.
+    private bool IsConfirmedByAsker(in RaftMessage request) =>
+        request.LogTerm == self.Term && tracker.Find(request.From) is { } asker && offers.IsMajorityWith(asker);
 
     private void Answer(in RaftMessage request, LogIndex index)
     {
@@ -145,6 +155,12 @@ internal sealed class LinearizableReads(
         {
             // The follower cannot serve the read until it has applied this index, so send it the commit index now.
             heartbeats.Send(member);
+        }
+
+        // A heartbeat covers only committed entries that the follower has acknowledged. Only a release that confirms its term knows offers.
+        if (request.LogTerm != Term.None && tracker.Find(request.From) is { } asker && (index > asker.Match || index > log.Commit))
+        {
+            offers.Offer(asker, index);
         }
     }
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Consensus.Leases;
 using OrleansStore.Consensus.Log;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Consensus.Messages;
@@ -15,6 +16,7 @@ internal sealed class Proposer(
     ProgressTracker tracker,
     PendingConfigChange pendingConfig,
     LeadershipTransfer transfer,
+    ReadLeaseHolders holders,
     AppendSender appends,
     Outbox outbox)
 {
@@ -118,6 +120,11 @@ internal sealed class Proposer(
                 // A refused change becomes an empty entry, so that the other proposals keep their indexes.
                 entries[i] = entries[i] with { Type = EntryType.Normal, Data = default };
                 isRefused = true;
+            }
+            else if (!holders.TryDrain())
+            {
+                // Read leases rest on a majority of the present voters.
+                return new ProposeResult(ProposeStatus.Throttled);
             }
             else
             {

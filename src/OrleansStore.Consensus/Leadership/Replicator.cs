@@ -1,3 +1,4 @@
+using OrleansStore.Consensus.Leases;
 using OrleansStore.Consensus.Log;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Consensus.Replication;
@@ -15,6 +16,8 @@ internal sealed class Replicator(
     PendingConfigChange pendingConfig,
     AppendSender appends,
     HeartbeatSender heartbeats,
+    ReadLeaseHolders holders,
+    CommitOfferer offers,
     LinearizableReads reads,
     LeadershipTransfer transfer)
 {
@@ -43,6 +46,10 @@ internal sealed class Replicator(
         if (member.Id != self.Id)
         {
             appends.FillWindow(member);
+        }
+        else
+        {
+            offers.OnDurable(member.Match);
         }
 
         transfer.TryHandOver(member);
@@ -88,6 +95,15 @@ internal sealed class Replicator(
     /// <summary>Starts replicating to new members. A smaller quorum may also commit entries that were waiting for a larger one.</summary>
     public void HandleNewConfig() => appends.Broadcast(evenIfEmpty: TryCommit());
 
+    /// <summary>Commits the entries that have waited only for a member whose read lease has ended.</summary>
+    public void CommitAfterReadLeases()
+    {
+        if (holders.HasGranted && TryCommit())
+        {
+            AnnounceCommit();
+        }
+    }
+
     private void OpenWindow(Progress member, LogIndex acknowledged)
     {
         switch (member.State)
@@ -110,7 +126,7 @@ internal sealed class Replicator(
 
     private bool TryCommit()
     {
-        if (!log.TryCommit(tracker.CommittedIndex(), self.Term))
+        if (!log.TryCommit(holders.LimitToHeld(tracker.CommittedIndex()), self.Term))
         {
             return false;
         }
@@ -123,7 +139,8 @@ internal sealed class Replicator(
     private void AnnounceCommit()
     {
         // The commit of a configuration change is never delayed, so that all members switch to the new configuration promptly.
-        if (options.DelayCommitNotices && !pendingConfig.IsUnapplied)
+        // Nor is a commit for which the reads of a lease holder may be waiting.
+        if (options.DelayCommitNotices && !pendingConfig.IsUnapplied && !holders.Any)
         {
             heartbeats.ScheduleCommitNotice();
         }

@@ -11,6 +11,10 @@ namespace OrleansStore.Consensus.Leases;
 /// </remarks>
 internal sealed class VoterPromise(TimeSpan duration, MonotonicTime until)
 {
+    // The part of the promise that backs read leases, which the leader cannot release.
+    private MonotonicTime _forReaders = MonotonicTime.Zero;
+    private MonotonicTime? _renewedAt;
+
     /// <summary>The time at which the promise expires.</summary>
     public MonotonicTime Until { get; private set; } = until;
 
@@ -21,8 +25,19 @@ internal sealed class VoterPromise(TimeSpan duration, MonotonicTime until)
     {
         var extended = now + duration;
         Until = extended > Until ? extended : Until;
+        _renewedAt = now;
+    }
+
+    /// <summary>Whether the leader has renewed the promise within the last two thirds of its duration, which covers the heartbeats of an idle group.</summary>
+    public bool IsRenewedByLeaderAt(MonotonicTime now) => now - _renewedAt < duration * 2 / 3;
+
+    /// <summary>Renews the promise because this replica grants a read lease.</summary>
+    public void ExtendForReader(MonotonicTime now)
+    {
+        _forReaders = now + duration;
+        Until = _forReaders > Until ? _forReaders : Until;
     }
 
     /// <summary>Ends the promise. Called when the leader reports that it holds no lease.</summary>
-    public void Release() => Until = MonotonicTime.Zero;
+    public void Release() => Until = _forReaders;
 }

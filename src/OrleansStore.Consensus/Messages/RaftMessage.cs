@@ -29,7 +29,7 @@ public readonly record struct RaftMessage
 
     /// <summary>
     /// The term of the entry at <see cref="Index"/>. In a rejecting <see cref="RaftMessageType.AppendResponse"/>, it is the term of the entry at
-    /// <see cref="RejectHint"/>.
+    /// <see cref="RejectHint"/>. In <see cref="RaftMessageType.ReadIndex"/>, it is the asker's own term, or 0 if the asker confirms none.
     /// </summary>
     public Term LogTerm { get; init; }
 

@@ -58,4 +58,13 @@ public enum RaftMessageType : byte
     /// Reports that the sender's state is damaged, and asks for a snapshot that reaches <see cref="RaftMessage.Index"/>. The driver handles it, not the core.
     /// </summary>
     SnapshotRequest = 17,
+
+    /// <summary>Lets the recipient commit the entries of this term up to <see cref="RaftMessage.Index"/>, once they are durable on its own disk.</summary>
+    CommitOffer = 18,
+
+    /// <summary>Asks a voter for a read lease that starts at <see cref="RaftMessage.SentAt"/> on the sender's clock.</summary>
+    ReadLeaseRequest = 19,
+
+    /// <summary>Grants a read lease. In the grant of the leader, <see cref="RaftMessage.Index"/> is the entry that the holder must apply first.</summary>
+    ReadLeaseGrant = 20,
 }

@@ -56,6 +56,9 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
     /// <summary>Whether the member has agreed to the current hibernation handshake.</summary>
     public bool HibernationConfirmed { get; set; }
 
+    /// <summary>The last entry that the member wants to commit by itself; <see cref="LogIndex.None"/> once that has been offered.</summary>
+    public LogIndex WantedOffer { get; set; }
+
     /// <summary>Whether appends are paused until the member responds.</summary>
     public bool FlowPaused { get; set; }
 
@@ -78,6 +81,7 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
         ConfirmedReadRound = 0;
         HibernationConfirmed = false;
         HasForgotten = false;
+        WantedOffer = LogIndex.None;
         _sentCommit = LogIndex.None;
     }
 

@@ -80,6 +80,10 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
     public bool IsQuorumActive(ReplicaId self) =>
         MajorityOf(static (member, self) => member.RecentActive || member.Id == self ? 1UL : 0, self) != 0;
 
+    /// <summary>Whether two members are a majority by themselves.</summary>
+    public bool AreMajority(ReplicaId one, ReplicaId other) =>
+        MajorityOf(static (member, pair) => member.Id == pair.one || member.Id == pair.other ? 1UL : 0, (one, other)) == 1;
+
     public void ForgetActivity(ReplicaId self)
     {
         foreach (var member in _members)

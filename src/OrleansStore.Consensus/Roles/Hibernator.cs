@@ -28,6 +28,7 @@ internal sealed class Hibernator(
     ProgressTracker tracker,
     ElectionTimer electionTimer,
     LeaderLease lease,
+    ReadLeaseHolders holders,
     VoterPromise promise,
     HeartbeatSender heartbeats,
     LinearizableReads reads,
@@ -38,14 +39,14 @@ internal sealed class Hibernator(
     private MonotonicTime _handshakeStart;
     private int _handshakeTicks;
 
-    public bool IsIdleLeader =>
+    public bool IsIdleLeader => transfer.Postponed is null &&
         self.IsLeader && self.IsAwake && !tracker.Config.IsJoint && !transfer.IsInProgress && !reads.HasPendingRequests && reads.HasCommittedInTerm
         && log.Commit == log.LastIndex && log.Applied == log.LastIndex && log.Durable == log.LastIndex;
 
     /// <inheritdoc cref="RaftCore.TryHibernate" path="/summary"/>
     public bool TryBeginHandshake(IReadOnlyCollection<ReplicaId> unreachable)
     {
-        if (!IsIdleLeader || !AreReachableMembersUpToDate(unreachable))
+        if (!IsIdleLeader || holders.Any || !AreReachableMembersUpToDate(unreachable))
         {
             return false;
         }

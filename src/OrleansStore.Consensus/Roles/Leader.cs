@@ -43,6 +43,8 @@ internal sealed class Leader(
             return;
         }
 
+        replicator.CommitAfterReadLeases();
+        transfer.StartPostponed();
         proposer.LeaveJointIfDue();
         if (self.Hibernation == HibernationPhase.Draining)
         {

@@ -25,6 +25,10 @@ internal sealed class RoleTransitions(
     ProgressTracker tracker,
     ElectionTimer electionTimer,
     LeaderLease lease,
+    ReadLease readLease,
+    ReadLeaseHolders holders,
+    CommitOfferer offers,
+    OfferedCommit offered,
     HeartbeatSender heartbeats,
     LinearizableReads reads,
     Proposer proposer,
@@ -103,6 +107,11 @@ internal sealed class RoleTransitions(
         proposer.Reset();
         lease.Forfeit();
         reads.Reset();
+        readLease.Reset();
+        holders.Reset();
+        offers.Reset();
+        offered.Reset();
+        transfer.Postponed = null;
         tracker.ForgetVotes();
         foreach (var member in tracker.Members)
         {
