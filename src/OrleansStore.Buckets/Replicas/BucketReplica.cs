@@ -230,6 +230,10 @@ public sealed class BucketReplica : ISnapshotSource
 
     internal LogIndex LastIndex => _core.LastEntry.Index;
 
+    internal ReplicaConditions Conditions => _parts.Conditions;
+
+    internal Consensus.Leases.ReadLease ReadLease => _core.ReadLease;
+
     internal ReplicaTables Tables => _parts.Tables;
 
     internal Splits.SplitBarrier SplitBarrier => _parts.SplitBarrier;
@@ -282,7 +286,7 @@ public sealed class BucketReplica : ISnapshotSource
 
         var slept = _core.Hibernation == HibernationPhase.Asleep;
         _core.Step(time.Now, message);
-        if (slept && _core.Hibernation == HibernationPhase.Awake)
+        if ((slept && _core.Hibernation == HibernationPhase.Awake) || message is { Type: RaftMessageType.ReadIndex, LogTerm.Value: > 0 })
         {
             // Another replica needs the group, so do not go back to sleep at the next tick.
             _parts.Sleep.MarkUsed();
@@ -351,12 +355,7 @@ public sealed class BucketReplica : ISnapshotSource
         _parts.Replay.Tick();
         _parts.Leadership.HandOverIfUnfit();
 
-        _parts.Election.Expire();
-        SplitGate.Held.Expire();
-        _parts.Proposals.Expire();
-        _parts.ReadQueue.Expire();
-        _parts.Votes.Tick();
-        _parts.Blocked.Expire();
+        _parts.ExpireRequests();
         if (!IsHeld)
         {
             _parts.Proposals.ReleaseDeferred();

@@ -21,4 +21,10 @@ public abstract record BucketRequest(MonotonicTime Deadline)
 
     /// <summary>The number of splits that the sender assumes for the bucket. A replica with another number refuses the request like a follower.</summary>
     internal byte Splits { get; init; }
+
+    /// <summary>
+    /// The silo of the replica next to the caller, which answers even if it is a follower. A write goes both to that replica, which only waits for its entry,
+    /// and to the leader. It is unset below feature level 4.
+    /// </summary>
+    internal DatacenterId Nearby { get; init; }
 }

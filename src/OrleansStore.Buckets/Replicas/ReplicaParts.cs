@@ -40,7 +40,9 @@ internal sealed class ReplicaParts
         Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
         Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, options);
         SplitGate = new SplitGate(core, Applied, Clock, SplitBarrier, Proposals, Responder);
-        Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, SplitGate, options.MaxPendingRequests);
+        Forwarded = new ForwardedWrites(Clock, Responder, options.MaxClockDifference);
+        Backlog = new Backlog(
+            Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, SplitGate, Forwarded, options.MaxPendingRequests);
 
         // The log and the members.
         Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted);
@@ -60,15 +62,17 @@ internal sealed class ReplicaParts
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, Responder);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
-        var writes = new WriteHandler(core, Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
+        var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
+        var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(
-            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, SplitGate, Responder);
+            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
         OwnRepair = new RepairRequester(core, Applied, Clock, Conditions, Snapshots, effects);
         PeerRepairs = new RepairResponder(core, Applied, Clock, Snapshots, Members, Sleep, effects);
         DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
         Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
-        var applier = new EntryApplier(core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, SplitBarrier);
+        var applier = new EntryApplier(
+            core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, SplitBarrier, Forwarded);
         Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, effects);
     }
 
@@ -91,6 +95,8 @@ internal sealed class ReplicaParts
     public ElectionWaiters Election { get; }
 
     public ProposalQueue Proposals { get; }
+
+    public ForwardedWrites Forwarded { get; }
 
     public ReadQueue ReadQueue { get; }
 
@@ -137,4 +143,16 @@ internal sealed class ReplicaParts
     public SplitBarrier SplitBarrier { get; }
 
     public SplitGate SplitGate { get; }
+
+    /// <summary>Ends the waiting requests whose deadline has passed.</summary>
+    public void ExpireRequests()
+    {
+        Election.Expire();
+        SplitGate.Held.Expire();
+        Proposals.Expire();
+        Forwarded.Expire();
+        ReadQueue.Expire();
+        Votes.Tick();
+        Blocked.Expire();
+    }
 }

@@ -20,4 +20,10 @@ internal sealed class ReplicaConditions
     public bool IsMemoryShort { get; set; }
 
     public long MaxRangeBytes { get; set; } = long.MaxValue;
+
+    /// <summary>Whether the keyspace has local reads, so that a follower in use keeps a read lease.</summary>
+    public bool ReadsLocally { get; set; }
+
+    /// <summary>Whether the bucket counts as in use without requests, because waking it would cost a distant caller round trips.</summary>
+    public bool StaysAwake { get; set; }
 }

@@ -176,6 +176,10 @@ internal sealed class ProposalQueue(RaftCore core, AppliedState applied, Replica
         }
 
         _proposed.Add(index, proposal);
+        if (proposal.Request is { Nearby: { Value: > 0 } nearby })
+        {
+            core.Offers.OfferWhenDurable(nearby, index);
+        }
     }
 
     // An entry that was lost with its term may never be replaced, so do not wait for its index to be applied.

@@ -7,6 +7,8 @@ namespace OrleansStore.Buckets.Replicas.Queues;
 /// <summary>The reads that wait for a ReadIndex round or for an index to be applied. All reads of a turn share one round (Raft thesis, section 6.4).</summary>
 internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder responder)
 {
+    private static readonly TimeSpan LagPause = TimeSpan.FromSeconds(2);
+
     // The reads of this turn. The next flush starts their round.
     private readonly List<(ulong Token, BucketRequest Request)> _new = [];
 
@@ -21,6 +23,7 @@ internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder res
     private ulong _lastRound;
     private int _countInRounds;
     private Term _termOfRounds;
+    private MonotonicTime? _nearbyReadExpiredAt;
 
     // The highest index of a session read for which this replica has requested the leader's commit index.
     private LogIndex _requestedUpTo;
@@ -29,6 +32,12 @@ internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder res
 
     /// <summary>Whether the next flush must start a round.</summary>
     public bool HasNewReads => _new.Count > 0;
+
+    /// <summary>Whether a read has just timed out on this follower, so that the next ones should go to the leader at once.</summary>
+    public bool IsLagging => clock.Now - _nearbyReadExpiredAt < LagPause;
+
+    /// <summary>Adds a linearizable read that needs no round, and waits until an index is applied.</summary>
+    public void AddConfirmed(LogIndex index, ulong token, BucketRequest request) => _confirmed.Add((index, token, request));
 
     /// <summary>Adds a linearizable read to the next round.</summary>
     public void Add(ulong token, BucketRequest request) => _new.Add((token, request));
@@ -60,10 +69,9 @@ internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder res
             return;
         }
 
-        var round = ++_lastRound;
         var reads = _new.ToList();
         _new.Clear();
-        if (core.Role != RaftRole.Leader || !core.ReadIndex(clock.Now, round))
+        if (RequestIndex(reads) is not { } round)
         {
             foreach (var (token, request) in reads)
             {
@@ -142,6 +150,12 @@ internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder res
         _confirmed.RemoveAll(read => RefuseIfExpired((read.Token, read.Request)));
     }
 
+    // A replica that has stopped leading during this turn may have accepted reads that only a leader can answer.
+    private ulong? RequestIndex(List<(ulong Token, BucketRequest Request)> reads) =>
+        core.Role == RaftRole.Leader ? (core.ReadIndex(clock.Now, ++_lastRound) ? _lastRound : null)
+        : reads.TrueForAll(static read => read.Request.Nearby != DatacenterId.None) ? core.ReadIndexAsFollower(clock.Now, ++_lastRound)
+        : null;
+
     private bool RefuseIfExpired((ulong Token, BucketRequest Request) read)
     {
         if (clock.Now < read.Request.Deadline)
@@ -149,6 +163,7 @@ internal sealed class ReadQueue(RaftCore core, ReplicaClock clock, Responder res
             return false;
         }
 
+        _nearbyReadExpiredAt = read.Request.Nearby == DatacenterId.None ? _nearbyReadExpiredAt : clock.Now;
         responder.Refuse(read.Token, read.Request, Refusal.Unavailable);
         return true;
     }

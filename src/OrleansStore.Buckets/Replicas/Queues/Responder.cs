@@ -9,6 +9,9 @@ internal sealed class Responder(ReplicaEffects effects, RaftCore core, AppliedSt
 {
     public void Reply(in BucketReply reply) => effects.Replies.Add(reply);
 
+    /// <summary>Returns how many members are known to have the applied entries. A follower knows only that they are a majority.</summary>
+    public int CountCopies() => core.Role == RaftRole.Leader ? core.CountDurableCopies(applied.Index) : (core.Config.Voters.Length / 2) + 1;
+
     /// <summary>Answers a read of one key with a record, or with "not found".</summary>
     public void ReplyWithRecord(ulong token, StoreRecord? record, TimeSpan? retryAfter = null) => Reply(new BucketReply(token, Read: new ReadResult(
         record is null ? ReadStatus.NotFound : ReadStatus.Found, record, applied.State.Revision, applied.Index)

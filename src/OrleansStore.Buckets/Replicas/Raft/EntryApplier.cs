@@ -17,7 +17,8 @@ namespace OrleansStore.Buckets.Replicas.Raft;
 /// <summary>Applies committed entries and received snapshots to the state, and informs the parts of the replica that depend on it.</summary>
 internal sealed class EntryApplier(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked,
-    RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members, SplitBarrier splits)
+    RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members, SplitBarrier splits,
+    ForwardedWrites forwarded)
 {
     private bool _hasNewConfig;
 
@@ -88,7 +89,7 @@ internal sealed class EntryApplier(
                 $"too many voters of {core.Config} may lack the records");
         }
 
-        if (proposals.TryTakeApplied(entry, out var token, out var request))
+        if (proposals.TryTakeApplied(entry, out var token, out var request) || forwarded.TryTake(entry, result, out token, out request))
         {
             requests.OnApplied(token, request, result);
         }

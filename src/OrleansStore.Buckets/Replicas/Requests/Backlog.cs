@@ -8,12 +8,13 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Counts the requests and own commands that wait anywhere in a replica (invariant "everything is bounded").</summary>
 internal sealed class Backlog(
     ElectionWaiters election, ProposalQueue proposals, ReadQueue reads, LockKeeper locks, BlockedRequests blocked, AcknowledgementQueue acknowledgements,
-    BackgroundReads background, SplitGate splits, int capacity)
+    BackgroundReads background, SplitGate splits, ForwardedWrites forwarded, int capacity)
 {
     public bool IsEmpty => Count == 0 && !splits.IsDraining;
 
     public bool IsFull => Count >= capacity;
 
     private int Count =>
-        splits.Held.Count + election.Count + proposals.Count + reads.Count + locks.HeldPollCount + blocked.Count + acknowledgements.Count + background.Count;
+        splits.Held.Count + election.Count + proposals.Count + reads.Count + locks.HeldPollCount + blocked.Count + acknowledgements.Count + background.Count
+        + forwarded.Count;
 }

@@ -26,10 +26,27 @@ internal sealed class ReadHandler(
         {
             Answer(token, request);
         }
-        else
+        else if (core.Role != RaftRole.Leader || !TryAcceptUnderLease(token, request))
         {
             queue.Add(token, request);
         }
+    }
+
+    /// <summary>Accepts a linearizable read on a follower, under its read lease or else for a read index from the leader.</summary>
+    /// <returns>False if the leader will answer it sooner.</returns>
+    public bool TryAcceptAsFollower(ulong token, BucketRequest request)
+    {
+        if (queue.IsLagging || OverlapsPrepared(request))
+        {
+            return false;
+        }
+
+        if (!TryAcceptUnderLease(token, request))
+        {
+            queue.Add(token, request);
+        }
+
+        return true;
     }
 
     /// <summary>Answers a read from the local state, on any replica. A session read first waits until the index that its client has seen is applied.</summary>
@@ -74,6 +91,27 @@ internal sealed class ReadHandler(
 
     private static KeyRange RangeOf(BucketRequest request) =>
         request is PageRequest { Scan: var scan } ? KeyRange.Of(scan.Namespace, scan.Prefix, scan.Start, scan.End) : KeyRange.Of(((ReadRequest)request).Key);
+
+    /// <summary>Answers a read under a lease, after the entries that another replica may have applied and that could change its result.</summary>
+    private bool TryAcceptUnderLease(ulong token, BucketRequest request)
+    {
+        if (core.FindReadBounds(clock.Now) is not var (required, possible))
+        {
+            return false;
+        }
+
+        var index = possible > required && ReadConflicts.Exist(request, core.Entries(applied.Index.Next, possible).Span, State) ? possible : required;
+        if (index > applied.Index)
+        {
+            queue.AddConfirmed(index, token, request);
+        }
+        else
+        {
+            Answer(token, request);
+        }
+
+        return true;
+    }
 
     private void WaitForSessionIndex(ulong token, BucketRequest request)
     {

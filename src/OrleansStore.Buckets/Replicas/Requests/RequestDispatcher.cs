@@ -10,7 +10,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Passes the requests that need a leader to their handlers. Other replicas redirect them, or keep them until a leader is known.</summary>
 internal sealed class RequestDispatcher(
     RaftCore core, ReplicaClock clock, ReplicaConditions conditions, Backlog backlog, ElectionWaiters election, ReadQueue readQueue, BlockedRequests blocked,
-    WriteHandler writes, VoteHandler votes, ReadHandler reads, Leadership leadership, SplitGate splits, Responder responder)
+    WriteHandler writes, VoteHandler votes, ReadHandler reads, NearbyHandler nearby, Leadership leadership, SplitGate splits, Responder responder)
 {
     public void Submit(ulong token, BucketRequest request)
     {
@@ -21,6 +21,10 @@ internal sealed class RequestDispatcher(
         else if (backlog.IsFull)
         {
             responder.Refuse(token, request, Refusal.Throttled);
+        }
+        else if (nearby.Handles(request))
+        {
+            nearby.Accept(token, request);
         }
         else if (core.Role == RaftRole.Leader)
         {

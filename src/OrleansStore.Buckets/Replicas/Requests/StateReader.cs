@@ -19,7 +19,7 @@ internal sealed class StateReader(
         var state = request is ReadRequest { Consistency: ReadConsistency.Uncommitted } or PageRequest { Scan.Consistency: ReadConsistency.Uncommitted }
             ? uncommitted.Read()
             : applied.State;
-        var copies = request is QueryRequest ? core.CountDurableCopies(applied.Index) : default;
+        var copies = request is QueryRequest ? responder.CountCopies() : default;
         if (request is PageRequest { Scan.Moment.Time: { } time } && TimeUntilSettled(time) is { Ticks: > 0 } wait)
         {
             responder.Reply(new BucketReply(token, Page: new ScanPage(ReadStatus.Throttled, [], null, Revision.None, LogIndex.None) { RetryAfter = wait }));

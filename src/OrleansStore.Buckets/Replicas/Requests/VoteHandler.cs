@@ -65,7 +65,7 @@ internal sealed class VoteHandler(
         var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
         var reply = new BucketReply(token)
         {
-            Vote = isYes ? new Vote(vote.Status, vote.Result with { DurableCopies = core.CountDurableCopies(applied.Index) }, vote.Time) : vote,
+            Vote = isYes ? new Vote(vote.Status, vote.Result with { DurableCopies = responder.CountCopies() }, vote.Time) : vote,
         };
         if (isYes && request is PartRequest { Command: PrepareCommand })
         {

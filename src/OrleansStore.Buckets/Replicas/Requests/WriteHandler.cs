@@ -3,13 +3,12 @@ using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Handles writes and outcome queries on the leader: it answers, blocks or proposes each, and answers a proposed one when it is applied.</summary>
 internal sealed class WriteHandler(
-    RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, ReadHandler reads,
+    AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, ReadHandler reads,
     AcknowledgementQueue acknowledgements, Responder responder)
 {
     private BucketState State => applied.State;
@@ -111,7 +110,7 @@ internal sealed class WriteHandler(
     /// <summary>Adds the fields of a write result that are computed at reply time and not remembered with it.</summary>
     private WriteResult Describe(WriteResult write, BucketRequest request) => write with
     {
-        DurableCopies = core.CountDurableCopies(applied.Index),
+        DurableCopies = responder.CountCopies(),
         ExpiresAt = write.Status == WriteStatus.Applied && request is WriteRequest { Transaction.Operations: [{ Kind: OperationKind.Put } put] }
             && (put.Expiry.Kind != ExpiryKind.Never || State.Policy.DefaultTimeToLive > TimeSpan.Zero)
             && State.Records.TryGet(put.Key, out var record) && record.ModifyRevision == write.Revision ? record.VisibleExpiry : null,

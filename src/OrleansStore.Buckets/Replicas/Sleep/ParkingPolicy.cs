@@ -30,10 +30,10 @@ internal sealed class ParkingPolicy(
 
         if (core.Role != RaftRole.Leader)
         {
-            return MaxDuration;
+            return core.ReadLease.IsWanted ? TimeSpan.Zero : MaxDuration;
         }
 
-        var untilSleep = options.HibernateAfter - (clock.Now - sleep.LastUsed);
+        var untilSleep = conditions.StaysAwake ? MaxDuration : options.HibernateAfter - (clock.Now - sleep.LastUsed);
         return HasLeaderDuties || MustHandOver ? TimeSpan.Zero : Min(Min(untilSleep, FindTimeUntilDue()), MaxDuration);
     }
 

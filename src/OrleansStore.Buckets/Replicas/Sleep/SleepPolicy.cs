@@ -28,8 +28,14 @@ internal sealed class SleepPolicy(
         applied.State.NextDueTime is { } due && clock.ReadBucketTime() - clock.Wall is var lead && lead > MaxLeadAsleep
         && (due - clock.Wall) * (1 - ReplicaClock.RateWhileAhead) < lead;
 
+    private bool IsUnused => clock.Now - _lastUsed >= options.HibernateAfter;
+
     /// <summary>Restarts the idle time.</summary>
-    public void MarkUsed() => _lastUsed = clock.Now;
+    public void MarkUsed()
+    {
+        _lastUsed = clock.Now;
+        UpdateReadLease();
+    }
 
     /// <summary>Notes that other members are reachable than before.</summary>
     public void OnReachabilityChanged() => _mayHaveMissedWrites |= core.Hibernation == HibernationPhase.Asleep;
@@ -60,13 +66,18 @@ internal sealed class SleepPolicy(
 
     public void Tick()
     {
-        if (clock.Now - _lastUsed >= options.HibernateAfter)
+        UpdateReadLease();
+        if (IsUnused && !(conditions.StaysAwake && core.Role == RaftRole.Leader))
         {
             TryHibernate();
         }
 
         core.IsIdle = backlog.IsEmpty && !conditions.IsChangingMembers && clock.Now - _lastUsed >= options.Raft.TickInterval * options.Raft.HeartbeatTicks;
     }
+
+    // The leader does not see local reads. It stays awake for as long as any follower renews its lease.
+    private void UpdateReadLease() => core.ReadLease.IsWanted =
+        conditions is { ReadsLocally: true, RefusesWritesWith: null } && !applied.State.IsHollow && (conditions.StaysAwake || !IsUnused);
 
     private void TryHibernate()
     {
