@@ -26,6 +26,12 @@ public interface IBucketClient
     /// <summary>The longest time by which a call outlasts the deadline of its request; null if the engine states no bound.</summary>
     internal TimeSpan? MaxCallOverrun => null;
 
+    /// <summary>The longest recent round trip to another silo.</summary>
+    internal TimeSpan RoundTrip => TimeSpan.Zero;
+
+    /// <summary>Whether a silo is so far away that saving a round trip to it is worth extra messages.</summary>
+    internal bool IsDistant(SiloId silo) => false;
+
     /// <summary>Whether a datacenter can be reached directly now; true for the local one.</summary>
     bool IsReachable(DatacenterId datacenter);
 

@@ -121,6 +121,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     // The first tick after the grace ends a call. The second tick allows for a late timer.
     TimeSpan? IBucketClient.MaxCallOverrun => PendingCalls.ReplyGrace + (2 * Options.Raft.TickInterval);
 
+    TimeSpan IBucketClient.RoundTrip => _parts.Cluster.RoundTrip;
+
     IChangeSource IBucketClient.Changes => _parts.Watches;
 
     ISiloScans? IBucketClient.Scans => _parts.Scans;
@@ -448,6 +450,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         _parts.Calls.AbandonAll();
     }
 
+    bool IBucketClient.IsDistant(SiloId silo) => _parts.Cluster.Distances.IsDistant(silo);
+
     void IBucketClient.CountLoad(KeyspaceId keyspace) => _parts.Loads.Count(keyspace);
 
     void IPeerHandler.OnBatchEnd() => _parts.Dispatcher.OnBatchEnd();
@@ -520,6 +524,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
             _parts.Rebalancer.Tick();
             _parts.Splits.Tick();
             _parts.Learners.Tick();
+            _parts.Cluster.Distances.Tick(Now);
+            _parts.EarlyElections.Tick();
             _parts.Tables.Tick();
         }
 

@@ -20,6 +20,9 @@ public sealed class SiloOptions
     /// <summary>How long a bucket without requests stays awake. 10 s by default.</summary>
     public TimeSpan HibernateAfter { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>How many of the most recently used buckets stay awake without requests, if another datacenter is distant.</summary>
+    internal int MaxAwakeBuckets { get; init; } = 1024;
+
     /// <summary>
     /// How long a hibernating bucket stays in memory, so that the next request need not reload it. It is unloaded immediately if memory is short, and after at
     /// most a minute in a datacenter of several silos. 1 hour by default.

@@ -45,7 +45,10 @@ internal sealed class SiloParts
         Topology = new SiloTopology(local, environment.Members, environment.Placement);
         Peers = new PeerFeatures(local, links);
         TableBudget = new TableBudget(options.Tables, Memory, Storage);
-        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, environment.IsMemoryShort, logger);
+        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, environment.IsMemoryShort, logger)
+        {
+            Recent = new RecentBuckets(options.MaxAwakeBuckets),
+        };
         Messenger = new PeerMessenger(links) { Epoch = initial.Epoch };
 
         // The buckets.
@@ -89,6 +92,7 @@ internal sealed class SiloParts
         SiloCalls.Handle(SiloTopic.PrepareSplit, Divisions.PrepareAsync);
         CatchUp = new CatchUpCheck(Work, PeerPositions, localPositions, Waker, Topology, Peers, Clock);
         Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
+        EarlyElections = new EarlyElections(Topology, Cluster, Loaded, Waker);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
         Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
@@ -189,6 +193,8 @@ internal sealed class SiloParts
     public SpaceReclaimer Space { get; }
 
     public BucketEraser Eraser { get; }
+
+    public EarlyElections EarlyElections { get; }
 
     public MoveWaker MoveWaker { get; }
 

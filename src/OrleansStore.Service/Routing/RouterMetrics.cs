@@ -15,6 +15,8 @@ internal sealed class RouterMetrics : IDisposable
     private readonly Counter<long> _retries;
     private readonly Counter<long> _redirects;
     private readonly Counter<long> _relays;
+    private readonly Counter<long> _followerCommits;
+    private readonly Counter<long> _followerReads;
     private readonly Counter<long> _unknownOutcomes;
     private readonly Counter<long> _sessions;
     private readonly Histogram<double> _duration;
@@ -31,6 +33,10 @@ internal sealed class RouterMetrics : IDisposable
         _retries = _meter.CreateCounter<long>("orleansstore.router.retries", "{copy}", "Attempts that had to be repeated, by verdict.");
         _redirects = _meter.CreateCounter<long>("orleansstore.router.redirects", "{copy}", "Attempts that reached a replica that is not the leader.");
         _relays = _meter.CreateCounter<long>("orleansstore.router.relays", "{copy}", "Attempts that were relayed through a third datacenter.");
+        _followerCommits = _meter.CreateCounter<long>(
+            "orleansstore.router.follower_commits", "{request}", "Writes and votes that a follower in this datacenter answered before the leader.");
+        _followerReads = _meter.CreateCounter<long>(
+            "orleansstore.router.follower_reads", "{request}", "Linearizable reads of one bucket that a follower in this datacenter answered.");
         _unknownOutcomes = _meter.CreateCounter<long>("orleansstore.router.unknown_outcomes", "{request}", "Writes that ended with an unknown outcome.");
         _sessions = _meter.CreateCounter<long>("orleansstore.router.sessions", "{session}", "Sessions opened.");
         _duration = _meter.CreateHistogram<double>("orleansstore.router.duration", "s", "The duration of requests, by operation.");
@@ -76,6 +82,10 @@ internal sealed class RouterMetrics : IDisposable
     }
 
     public void CountRelay() => _relays.Add(1, _datacenter);
+
+    public void CountFollowerCommit() => _followerCommits.Add(1, _datacenter);
+
+    public void CountFollowerRead() => _followerReads.Add(1, _datacenter);
 
     public void CountSession() => _sessions.Add(1, _datacenter);
 

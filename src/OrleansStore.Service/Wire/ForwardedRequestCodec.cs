@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Service.Wire;
@@ -10,8 +11,10 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// request   header 18, kind 2 | correlation id v | time left v, milliseconds, 0..600,000
-///           | options 1: bit 0 trace context follows, bit 1 destination follows, bit 2 splits follow (only after a split), others 0
-///           | principal (CallerCodec) | [trace (CallerCodec)] | [destination v, 1..65,535] | [splits v, 1..16] | body (RequestBodyCodec)
+///           | options 1: bit 0 trace context follows, bit 1 destination follows, bit 2 splits follow (only after a split),
+///             bit 3 nearby silo follows, bit 4 the read ignores other keys (both only from data level 4), others 0
+///           | principal (CallerCodec) | [trace (CallerCodec)] | [destination v, 1..65,535] | [splits v, 1..16] | [nearby v, 1..65,535]
+///           | body (RequestBodyCodec)
 /// </code>
 /// </remarks>
 public static class ForwardedRequestCodec
@@ -19,6 +22,8 @@ public static class ForwardedRequestCodec
     private const byte WithTrace = 1;
     private const byte WithDestination = 2;
     private const byte WithSplits = 4;
+    private const byte WithNearby = 8;
+    private const byte IgnoresOtherKeys = 16;
 
     /// <summary>Encodes a request. It goes on the connection that <see cref="LinkChoice"/> names for its length.</summary>
     /// <param name="request">The request. A page's bound is lowered to <see cref="WireLimits.MaxPageBytes"/>.</param>
@@ -64,13 +69,17 @@ public static class ForwardedRequestCodec
             var header = PayloadHeader.Read(ref reader, WireKind.Request);
             var correlationId = reader.Varint("correlation id");
             var milliseconds = reader.Varint("time left", 0, (ulong)WireLimits.MaxRemainingTime.TotalMilliseconds);
-            var options = reader.Options("request options", WithTrace | WithDestination | WithSplits);
+            var options = reader.Options("request options", WithTrace | WithDestination | WithSplits | WithNearby | IgnoresOtherKeys);
             var principal = CallerCodec.ReadPrincipal(ref reader);
             ActivityContext? trace = (options & WithTrace) != 0 ? CallerCodec.ReadTrace(ref reader) : null;
             var destination = (options & WithDestination) != 0 ? (ushort)reader.Varint("destination", 1, ushort.MaxValue) : (ushort)0;
             var splits = (byte)((options & WithSplits) == 0 ? 0 : reader.Count("splits", 1, HashRange.MaxBits));
+            var nearby = new SiloId((ushort)((options & WithNearby) == 0 ? 0 : reader.Count("nearby silo", 1, ushort.MaxValue)));
             var request = RequestBodyCodec.Read(ref reader, memory, now + TimeSpan.FromMilliseconds((long)milliseconds));
-            return new ForwardedRequest(header.Bucket, header.Epoch, correlationId, splits == 0 ? request : request with { Splits = splits }, principal)
+            reader.Require((options & IgnoresOtherKeys) == 0 || request is ReadRequest, "request options", options);
+            request = (options & IgnoresOtherKeys) == 0 ? request : (ReadRequest)request with { IgnoresOtherKeys = true };
+            request = (options & (WithSplits | WithNearby)) == 0 ? request : request with { Splits = splits, Nearby = nearby };
+            return new ForwardedRequest(header.Bucket, header.Epoch, correlationId, request, principal)
             {
                 Trace = trace,
                 Destination = new DatacenterId(destination)
@@ -94,7 +103,8 @@ public static class ForwardedRequestCodec
         writer.Varint(request.CorrelationId);
         writer.Varint(RemainingMilliseconds(request.Request.Deadline, now));
         writer.Byte((byte)((trace is null ? 0 : WithTrace) | (request.Destination == DatacenterId.None ? 0 : WithDestination)
-            | (request.Request.Splits == 0 ? 0 : WithSplits)));
+            | (request.Request.Splits == 0 ? 0 : WithSplits) | (request.Request.Nearby == SiloId.None ? 0 : WithNearby)
+            | (request.Request is ReadRequest { IgnoresOtherKeys: true } ? IgnoresOtherKeys : 0)));
         CallerCodec.Write(ref writer, request.Principal);
         if (trace is { } valid)
         {
@@ -109,6 +119,11 @@ public static class ForwardedRequestCodec
         if (request.Request.Splits > 0)
         {
             writer.Varint(request.Request.Splits);
+        }
+
+        if (request.Request.Nearby != SiloId.None)
+        {
+            writer.Varint(request.Request.Nearby.Value);
         }
 
         RequestBodyCodec.Write(ref writer, request.Request);

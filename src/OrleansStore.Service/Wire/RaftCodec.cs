@@ -86,7 +86,7 @@ public static class RaftCodec
     {
         var reader = new WireReader(payload);
         _ = PayloadHeader.Read(ref reader, WireKind.Raft);
-        var type = (RaftMessageType)reader.Enum("message type", (byte)RaftMessageType.SnapshotRequest);
+        var type = (RaftMessageType)reader.Enum("message type", (byte)RaftMessageType.ReadLeaseGrant);
         var bits = reader.Byte("fields") | (reader.Byte("fields") << 8);
         reader.Require((bits & ~(int)Fields.All) == 0, "fields", (ulong)bits);
         var fields = (Fields)bits;

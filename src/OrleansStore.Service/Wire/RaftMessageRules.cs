@@ -13,7 +13,7 @@ internal static class RaftMessageRules
     /// <returns>A fixed sentence, or null.</returns>
     public static string? FindViolation(in RaftMessage message)
     {
-        if (message.Type is < RaftMessageType.PreVote or > RaftMessageType.SnapshotRequest)
+        if (message.Type is < RaftMessageType.PreVote or > RaftMessageType.ReadLeaseGrant)
         {
             return "The type is unknown.";
         }

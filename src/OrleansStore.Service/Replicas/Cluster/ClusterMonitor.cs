@@ -29,7 +29,7 @@ internal sealed class ClusterMonitor
         SiloTopology topology, IPeerLinks links, SiloStorage storage, MemoryMonitor memory, TableBudget tables, Func<bool> isMachineMemoryShort, ILogger logger)
     {
         (_topology, _links, _storage, _memory, _isMachineMemoryShort, _logger) = (topology, links, storage, memory, isMachineMemoryShort, logger);
-        _tables = tables;
+        (_tables, Distances) = (tables, new Distances(links));
         _view = ClusterView.Refresh(null, topology, links, MayLead, refusesWritesWith: null, DatacenterCondition.None, isMachineMemoryShort());
     }
 
@@ -41,6 +41,13 @@ internal sealed class ClusterMonitor
 
     /// <summary>The longest recent round trip to a reachable datacenter. It changes all the time, so it is not part of the view.</summary>
     public TimeSpan RoundTrip => new(Volatile.Read(ref _roundTripTicks));
+
+    public Distances Distances { get; }
+
+    public required RecentBuckets Recent { get; init; }
+
+    /// <summary>Whether the <see cref="Recent"/> buckets stay awake.</summary>
+    public bool KeepsBucketsAwake => Distances.IsAnyDistant && !_view.IsMemoryShort;
 
     /// <summary>Whether this datacenter may lead: its clock agrees with the others' and it is not being stopped.</summary>
     public bool MayLead { get; private set; } = true;

@@ -29,6 +29,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     public bool TryApplyView(BucketReplica replica)
     {
         replica.AdaptTimers(cluster.RoundTrip);
+        replica.Conditions.StaysAwake = cluster.KeepsBucketsAwake && cluster.Recent.Admit(bucket, replica.LastUsed);
         if (IsCurrent(replica))
         {
             return false;
@@ -43,6 +44,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.IsSpaceShort = view.Space != DiskSpaceState.Ample;
         replica.IsMemoryShort = view.IsMemoryShort;
         replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
+        replica.Conditions.ReadsLocally = topology.Placement.KeyspaceOf(bucket) is { Rules.ReadsLocally: true };
         replica.MayLead = view.MayLead;
         replica.FeatureFloor = view.FeatureFloor;
         replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);

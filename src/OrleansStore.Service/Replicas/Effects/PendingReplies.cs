@@ -45,6 +45,7 @@ internal sealed class PendingReplies(DatacenterId local, MemoryMonitor memory, S
             if (_requests.Remove(reply.Token, out var request))
             {
                 var answer = (holdsClaim ? WithMemoryUsage(reply) : Refusals.Withhold(reply)) with { Applied = replica.Applied };
+                answer = request.Content.Nearby == SiloId.None ? answer : answer with { Leader = replica.Status.Leader };
                 request.Reply(replica.State.Range.Splits > request.Content.Splits ? AfterSplit(answer, request.Content, replica) : answer);
             }
         }

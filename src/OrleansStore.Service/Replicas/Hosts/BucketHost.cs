@@ -59,7 +59,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         _cuts = new CutParticipant(bucket, services.Cuts);
         _sleep = new SleepTimer(bucket, services.DueTimes, _clock);
         _lifecycle = new ReplicaLifecycle(bucket, Mailbox, services, _log, _replies, _history, _membership, Snapshots, _cuts, _sleep);
-        Viewer = new ReplicaViewer(Mailbox, _lifecycle, _log, _parking, _sleep);
+        Viewer = new ReplicaViewer(Mailbox, _lifecycle, _log, _parking, _sleep, _clock);
     }
 
     private enum TurnCause

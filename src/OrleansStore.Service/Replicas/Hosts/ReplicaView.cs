@@ -9,5 +9,5 @@ namespace OrleansStore.Service.Replicas.Hosts;
 /// <param name="Tables">Their tables, with a pin that the holder must release; null if there are none.</param>
 /// <param name="Index">The last entry of the log.</param>
 /// <param name="Config">The members at that entry.</param>
-/// <param name="HasLease">Whether the replica led with a lease, which proves that it had missed nothing.</param>
+/// <param name="HasLease">Whether the replica had a leader lease or a read lease, which proves that it had missed nothing.</param>
 internal readonly record struct ReplicaView(RecordReader Records, ITableSet? Tables, LogIndex Index, GroupConfig Config, bool HasLease);

@@ -1,12 +1,14 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Effects;
+using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 
 namespace OrleansStore.Service.Replicas.Hosts;
 
 /// <summary>Shows the records and the log end of one replica to scans, without an input that would wake or unpark it. Safe for concurrent use.</summary>
-internal sealed class ReplicaViewer(Mailbox mailbox, ReplicaLifecycle lifecycle, LogWriter log, ReplicaParking parking, SleepTimer sleep)
+internal sealed class ReplicaViewer(
+    Mailbox mailbox, ReplicaLifecycle lifecycle, LogWriter log, ReplicaParking parking, SleepTimer sleep, SiloClock clock)
 {
     private const ulong NeverLoaded = ulong.MaxValue;
 
@@ -17,8 +19,15 @@ internal sealed class ReplicaViewer(Mailbox mailbox, ReplicaLifecycle lifecycle,
     /// <summary>The last index of the log, also after the replica was unloaded; null if it has not run since the start.</summary>
     public LogIndex? LogEnd => Volatile.Read(ref _logEnd) is not NeverLoaded and var end ? new LogIndex(end) : null;
 
+    /// <summary>Whether the replica had a read lease after its last flush. It is only a hint that a view will need no other proof.</summary>
+    public bool ExpectsReadLease { get; private set; }
+
     /// <summary>Updates <see cref="LogEnd"/> in a turn, before any of its entries can be stored or acknowledged.</summary>
-    public void BeforeEffects(BucketReplica replica) => Volatile.Write(ref _logEnd, replica.LastIndex.Value);
+    public void BeforeEffects(BucketReplica replica)
+    {
+        Volatile.Write(ref _logEnd, replica.LastIndex.Value);
+        ExpectsReadLease = replica.ReadLease.IsWanted && replica.ReadLease.BoundsAt(replica.LastInputAt) is not null;
+    }
 
     /// <summary>Takes a view between two turns.</summary>
     /// <param name="range">The keys that will be read.</param>
@@ -41,7 +50,8 @@ internal sealed class ReplicaViewer(Mailbox mailbox, ReplicaLifecycle lifecycle,
                 }
 
                 sleep.Postpone();
-                var hasLease = replica.IsAwakeLeader && parking.LeaseEndOf(replica) is not null;
+                var hasLease = replica.IsAwakeLeader ? parking.LeaseEndOf(replica) is not null
+                    : ExpectsReadLease && replica.ReadLease.BoundsAt(clock.Now)?.Required <= replica.Applied;
                 return new ReplicaView(replica.State.FreezeRecords(), replica.State.Tables.Pin(), replica.Applied, replica.Config, hasLease);
             }
             finally

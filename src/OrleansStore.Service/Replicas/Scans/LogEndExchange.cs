@@ -67,13 +67,13 @@ internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopol
         return host?.State == HostState.Failed ? null : host?.Viewer.LogEnd ?? storage.FoundAtStart.GetValueOrDefault(bucket).LastIndex;
     }
 
-    /// <summary>Lists the distinct sets of voters of the loaded replicas. An awake leader is left out, because it normally has a lease.</summary>
+    /// <summary>Lists the distinct sets of voters of the loaded replicas. Awake leaders and holders of read leases need no proof.</summary>
     private HashSet<ImmutableArray<ReplicaId>> ListVoters(SiloScan scan)
     {
         var groups = new HashSet<ImmutableArray<ReplicaId>>(SameVoters);
         foreach (var (bucket, _) in scan.Buckets)
         {
-            if (hosts.Find(bucket) is { State: HostState.Active, LastStatus: { } status }
+            if (hosts.Find(bucket) is { State: HostState.Active, Viewer.ExpectsReadLease: false, LastStatus: { } status }
                 && status is not { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake })
             {
                 groups.Add(status.Config.Voters);

@@ -14,6 +14,7 @@ namespace OrleansStore.Service.Routing.Calls;
 /// </remarks>
 internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
 {
+    private readonly CommitRace _race = new(client, metrics);
     private volatile StrongBox<MonotonicTime>? _abandonedUntil;
 
     /// <summary>Makes the requests that have started so far fail instead of sending another attempt.</summary>
@@ -41,7 +42,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             }
 
             var verdict = AttemptVerdict.NotServed;
-            var isReachable = plan.TryNext(out var hop);
+            var isReachable = (tracker.SuitsFollower && plan.TryNearby(out var hop)) || plan.TryNext(out hop);
             if (isReachable)
             {
                 // The attempt is awaited here, because a method of its own would cost every request another state machine.
@@ -51,7 +52,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
                 CallResult call;
                 try
                 {
-                    call = await SendAsync(hop, plan.Bucket, request, context with { Trace = span?.Span }, token);
+                    call = await SendAsync(hop, plan, request, context with { Trace = span?.Span }, token);
                 }
                 catch (OperationCanceledException) when (token.IsCancellationRequested)
                 {
@@ -66,6 +67,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
                 ThrowIfSplit(plan, request, call.Reply, verdict);
                 if (verdict == AttemptVerdict.Settled)
                 {
+                    CountIfFollowerRead(hop, call.Reply);
                     RecordPosition(context.Seen, plan.Bucket, call.Reply);
                     return tracker.Answer!;
                 }
@@ -100,15 +102,29 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             : request;
     }
 
-    private ValueTask<CallResult> SendAsync(RouteHop hop, BucketId bucket, BucketRequest request, in RequestContext context, CancellationToken token)
+    private ValueTask<CallResult> SendAsync(RouteHop hop, RoutePlan plan, BucketRequest request, in RequestContext context, CancellationToken token)
     {
+        var bucket = plan.Bucket;
+        if (CommitRace.Suits(request) && plan.FindCommitter(hop) is { Value: > 0 } committer)
+        {
+            return _race.RunAsync(hop.Target, plan, request with { Nearby = committer }, context, token);
+        }
+
         if (hop.Relay == DatacenterId.None)
         {
-            return client.CallAsync(hop.Target, bucket, request, context, token);
+            return client.CallAsync(hop.Target, bucket, hop.IsNearby ? request with { Nearby = hop.Target } : request, context, token);
         }
 
         metrics.CountRelay();
         return client.RelayAsync(hop.Relay, hop.Target, bucket, request, context, token);
+    }
+
+    private void CountIfFollowerRead(RouteHop hop, in BucketReply reply)
+    {
+        if (hop.IsNearby && reply.Leader.Datacenter != hop.Target.Value)
+        {
+            metrics.CountFollowerRead();
+        }
     }
 
     private static void RecordPosition(StorePosition? seen, BucketId bucket, in BucketReply reply)

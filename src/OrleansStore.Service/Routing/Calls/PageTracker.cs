@@ -10,6 +10,8 @@ namespace OrleansStore.Service.Routing.Calls;
 /// </param>
 internal sealed class PageTracker(ScanRequest scan, RouterOptions options, LogIndex after = default) : RequestTracker<ScanPage>(options)
 {
+    public override bool SuitsFollower => scan is { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true };
+
     public override BucketRequest CreateAttempt(MonotonicTime deadline) => new PageRequest(scan, deadline) { After = after };
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Page is not { } page ? AttemptVerdict.Lost : page.Status switch

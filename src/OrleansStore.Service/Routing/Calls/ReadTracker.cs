@@ -12,7 +12,13 @@ namespace OrleansStore.Service.Routing.Calls;
 internal sealed class ReadTracker(StoreKey key, ReadConsistency consistency, RouterOptions options, LogIndex after = default)
     : RequestTracker<ReadResult>(options)
 {
-    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new ReadRequest(key, consistency, deadline) { After = after };
+    /// <inheritdoc cref="ReadRequest.IgnoresOtherKeys"/>
+    public bool IgnoresOtherKeys { get; init; }
+
+    public override bool SuitsFollower => consistency == ReadConsistency.Linearizable && key.Namespace != NamespaceId.System;
+
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) =>
+        new ReadRequest(key, consistency, deadline) { After = after, IgnoresOtherKeys = IgnoresOtherKeys };
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Read is not { } read ? AttemptVerdict.Lost : read.Status switch
     {

@@ -24,6 +24,9 @@ internal abstract class RequestTracker<TResult>(RouterOptions options)
     /// <summary>The answer; null until a verdict was <see cref="AttemptVerdict.Settled"/>.</summary>
     public TResult? Answer { get; private set; }
 
+    /// <summary>Whether the request is a linearizable read of the state alone. Only a leader knows the deadlines of locks and leases.</summary>
+    public virtual bool SuitsFollower => false;
+
     protected RouterOptions Options { get; } = options;
 
     /// <summary>Creates the next attempt.</summary>

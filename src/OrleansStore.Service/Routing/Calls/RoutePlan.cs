@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 
@@ -12,9 +13,13 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 {
     private const int MaxDoublings = 16;
 
+    // The time for the syncs and turns of a nearby replica, in addition to its round trips.
+    private static readonly TimeSpan NearbyMargin = TimeSpan.FromMilliseconds(100);
+
     // The position in the search order at which the next probe starts.
     private int _next;
     private int _relays;
+    private bool _hasTriedNearby;
     private int _attemptsSincePause;
     private int _pauses;
 
@@ -44,8 +49,31 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverFileQuota"/>
     public bool IsOverFileQuota { get; init; }
 
+    /// <inheritdoc cref="KeyspaceRules.ReadsLocally"/>
+    public bool ReadsLocally { get; init; }
+
+    /// <inheritdoc cref="KeyspaceRules.AwaitsAllVoters"/>
+    public bool AwaitsAllVoters { get; init; }
+
+    /// <summary>The time after which the replica of this datacenter is unlikely to answer sooner than the leader.</summary>
+    public TimeSpan NearbyTimeout => (2 * client.RoundTrip) + NearbyMargin;
+
     /// <summary>Whether to pause. After one attempt more than there are replicas, every replica was tried and one hint was followed.</summary>
     public bool IsPauseDue => _attemptsSincePause > (map.HasChanged ? map.Topology.Silos.Length : map.ReplicasPerBucket);
+
+    /// <summary>Chooses the replica of this datacenter for one attempt of a linearizable read, if it may have a read lease or the leader is distant.</summary>
+    public bool TryNearby(out RouteHop hop)
+    {
+        var leader = hints.Find(bucket) is { Value: > 0 } known ? known : map.PrimaryOf(bucket);
+        var nearby = !_hasTriedNearby && (ReadsLocally || client.IsDistant(leader)) ? FindNearby(leader) : SiloId.None;
+        hop = new RouteHop(nearby, DatacenterId.None, IsKnownLeader: false) { IsNearby = nearby != SiloId.None };
+        _hasTriedNearby |= hop.IsNearby;
+        return hop.IsNearby;
+    }
+
+    /// <summary>Returns the follower in this datacenter that may commit a write before the answer of a distant leader arrives, if there is one.</summary>
+    public SiloId FindCommitter(RouteHop hop) =>
+        client.IsDistant(hop.Target) && hop.Relay == DatacenterId.None && !AwaitsAllVoters ? FindNearby(hop.Target) : SiloId.None;
 
     /// <summary>Chooses the route of the next attempt.</summary>
     /// <returns>False if no replica can be reached.</returns>
@@ -77,6 +105,11 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     /// <param name="remaining">The time that is left for attempts.</param>
     public TimeSpan TimeFor(RouteHop hop, TimeSpan remaining)
     {
+        if (hop.IsNearby)
+        {
+            return NearbyTimeout < remaining / 2 ? NearbyTimeout : remaining / 2;
+        }
+
         var (first, doublings) = hop.IsKnownLeader ? (options.AttemptTimeout, _leaderTimeouts) : (options.ProbeTimeout, _probeTimeouts);
         var time = first * (1 << Math.Min(doublings, MaxDoublings));
 
@@ -93,6 +126,17 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     /// <param name="usedItsTime">Whether it ended because <see cref="TimeFor"/> was over.</param>
     public void Note(RouteHop hop, AttemptVerdict verdict, DatacenterId leader, bool usedItsTime)
     {
+        if (hop.IsNearby)
+        {
+            // A follower that could not serve the read may know less than the hint.
+            if ((verdict == AttemptVerdict.Settled || hints.Find(bucket) == DatacenterId.None) && map.Topology.FindSilo(leader) is not null)
+            {
+                hints.Learn(bucket, leader);
+            }
+
+            return;
+        }
+
         _attemptsSincePause++;
         _refused = verdict == AttemptVerdict.Throttled ? DatacenterId.None : hop.Target;
         if (usedItsTime)
@@ -132,6 +176,10 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         const int steps = 1024;
         return longest * ((steps + random.Next(steps)) / (2.0 * steps));
     }
+
+    private SiloId FindNearby(SiloId leader) =>
+        client.FeatureFloor >= FeatureLevels.Trimming && map.SiloOf(bucket, client.Home) is var silo && silo != leader && silo != map.WitnessOf(bucket)
+        && map.IsHeldBy(bucket, silo) && client.IsReachable(silo) ? silo : SiloId.None;
 
     private bool TryProbe(out RouteHop hop)
     {

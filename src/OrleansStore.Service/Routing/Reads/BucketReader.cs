@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
@@ -67,7 +68,7 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
         PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock) =>
         consistency is ReadConsistency.Eventual or ReadConsistency.Bounded
             ? ReadNearbyAsync(map, bucket, key, consistency, context, clock)
-            : environment.Caller.CallAsync(routes.PlanFor(map, bucket, consistency), new ReadTracker(key, consistency, environment.Options), context, clock);
+            : environment.Caller.CallAsync(routes.PlanFor(map, bucket, consistency), Track(map, key, consistency), context, clock);
 
     /// <summary>Reads a page of one bucket, as one step of a request.</summary>
     public async ValueTask<ScanPage> ReadPageAsync(PlacementMap map, BucketId bucket, ScanRequest request, RequestContext context, RequestClock clock)
@@ -145,6 +146,12 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
 
         return recent > seen ? recent : recent is null ? null : seen;
     }
+
+    // In a keyspace with one bucket, the revision of a read is that of the keyspace, which the etcd and Consul fronts report.
+    private ReadTracker Track(PlacementMap map, StoreKey key, ReadConsistency consistency) => new(key, consistency, environment.Options)
+    {
+        IgnoresOtherKeys = map.BucketCount.Value > 1 && environment.Client.FeatureFloor >= FeatureLevels.Trimming,
+    };
 
     private void RecordLeaderPosition(BucketId bucket, ReadConsistency consistency, MonotonicTime sentAt, ReadStatus status, LogIndex applied)
     {

@@ -145,6 +145,8 @@ internal sealed class KeyspaceRoutes
         var rules = Rules;
         return new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _environment.Client, _environment.Options)
         {
+            ReadsLocally = rules.ReadsLocally,
+            AwaitsAllVoters = rules.AwaitsAllVoters,
             TryLearnSplit = _tryLearnSplit,
             IsOverQuota = rules.QuotaBytes > 0 && RecordSize!.Bytes >= rules.QuotaBytes,
             IsOverFileQuota = rules.QuotaFileBytes > 0 && FileSize!.Bytes >= rules.QuotaFileBytes,

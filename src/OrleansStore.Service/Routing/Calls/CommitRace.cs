@@ -1,0 +1,32 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Service.Engine;
+
+namespace OrleansStore.Service.Routing.Calls;
+
+/// <summary>Sends a write to a distant leader, and takes the result from the follower in this datacenter if that one commits it first.</summary>
+internal sealed class CommitRace(IBucketClient client, RouterMetrics metrics)
+{
+    /// <summary>Whether a caller waits for a request, and a follower can recognize its entry.</summary>
+    public static bool Suits(BucketRequest request) => request is WriteRequest { Identity.Id.Form: not RequestIdForm.None }
+        or PartRequest { Command: PrepareCommand } or PartRequest { Waits: false, Command: ResolveCommand { Verdict: PartVerdict.Commit } };
+
+    /// <summary>Performs one attempt of a request that names its <see cref="BucketRequest.Nearby"/> replica. The slower call ends by itself.</summary>
+    public async ValueTask<CallResult> RunAsync(SiloId leader, RoutePlan plan, BucketRequest request, RequestContext context, CancellationToken token)
+    {
+        var copy = request with { Deadline = client.Now + plan.NearbyTimeout };
+        var nearby = client.CallAsync(request.Nearby, plan.Bucket, copy, context with { Trace = null }, token).AsTask();
+        var distant = client.CallAsync(leader, plan.Bucket, request, context, token).AsTask();
+
+        // Only the results of applied entries have copies. A refusal of the follower says nothing about the write.
+        if (await Task.WhenAny(distant, nearby) == nearby
+            && await nearby is { Reply: { Write.DurableCopies: > 0 } or { Vote.Result.DurableCopies: > 0 } } result)
+        {
+            metrics.CountFollowerCommit();
+            return result;
+        }
+
+        return await distant;
+    }
+}
