@@ -85,6 +85,7 @@ public sealed class GoldenRaftTests
         [
             "PreVote", "PreVoteResponse", "Vote", "VoteResponse", "Append", "AppendResponse", "Heartbeat", "HeartbeatResponse", "InstallSnapshot",
             "TimeoutNow", "Propose", "ReadIndex", "ReadIndexResponse", "TransferLeadership", "Hibernate", "HibernateResponse", "SnapshotRequest",
+            "CommitOffer", "ReadLeaseRequest", "ReadLeaseGrant",
         ];
         Assert.Equal(types, Enum.GetValues<RaftMessageType>().Order().Select(type => type.ToString()));
         Assert.Equal(Enumerable.Range(1, types.Length), Enum.GetValues<RaftMessageType>().Order().Select(type => (int)type));

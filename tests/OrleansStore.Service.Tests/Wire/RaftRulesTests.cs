@@ -21,7 +21,7 @@ public sealed class RaftRulesTests
     {
         var (heartbeat, append) = (GoldenPayloads.Heartbeat, GoldenPayloads.Append);
         Refuses(heartbeat with { Type = 0 });
-        Refuses(heartbeat with { Type = (RaftMessageType)18 });
+        Refuses(heartbeat with { Type = (RaftMessageType)21 });
         Refuses(heartbeat with { From = ReplicaId.None });
         Refuses(heartbeat with { To = ReplicaId.None });
         Refuses(heartbeat with { Term = Term.None });
@@ -141,7 +141,7 @@ public sealed class RaftRulesTests
         var payload = Encode(GoldenPayloads.Append);
         Unknown(payload, 0, 200);
         Unknown(payload, 1, 2);
-        Unknown(payload, TypeOffset, 18);
+        Unknown(payload, TypeOffset, 21);
         Unknown(payload, payload.Length - 4, 3);
         Assert.Throws<UnknownPayloadException>(() => PayloadHeader.Read([200]));
         Assert.Throws<UnknownPayloadException>(() => PayloadHeader.Read([1, 2]));
