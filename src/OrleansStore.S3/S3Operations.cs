@@ -32,13 +32,13 @@ internal static class S3Operations
         new("GET", "list-type", new(
             "ListObjectsV2", ListingHandler.ListV2Async, [.. ListParameters, "list-type", "max-keys", "continuation-token", "start-after", "fetch-owner"])
         {
-            PublicAction = ReadPolicy.ListBucket,
+            PublicAction = S3Policy.ListBucket,
         }),
         new("GET", "versions", new(
             "ListObjectVersions", ListingHandler.ListVersionsAsync, [.. ListParameters, "versions", "max-keys", "key-marker", "version-id-marker"])),
         new("GET", "uploads", new(
             "ListMultipartUploads", UploadListing.ListUploadsAsync, [.. ListParameters, "uploads", "max-uploads", "key-marker", "upload-id-marker"])),
-        new("GET", "location", new("GetBucketLocation", BucketHandler.GetLocationAsync, "location") { PublicAction = ReadPolicy.GetBucketLocation }),
+        new("GET", "location", new("GetBucketLocation", BucketHandler.GetLocationAsync, "location") { PublicAction = S3Policy.GetBucketLocation }),
         new("GET", "versioning", new("GetBucketVersioning", BucketHandler.GetVersioningAsync, "versioning")),
         new("GET", "acl", new("GetBucketAcl", BucketHandler.GetAclAsync, "acl")),
         new("PUT", "acl", new("PutBucketAcl", BucketHandler.PutAclAsync, "acl") { Headers = [CannedAcl.Header] }),
@@ -49,8 +49,8 @@ internal static class S3Operations
         .. RowsOf("encryption", "BucketEncryption", XmlSetting.Encryption),
         .. RowsOf("lifecycle", "BucketLifecycle", XmlSetting.Lifecycle),
         .. RowsOf("tagging", "BucketTagging", XmlSetting.Tagging),
-        new("GET", "", new("ListObjects", ListingHandler.ListAsync, [.. ListParameters, "max-keys", "marker"]) { PublicAction = ReadPolicy.ListBucket }),
-        new("HEAD", "", new("HeadBucket", BucketHandler.HeadAsync) { PublicAction = ReadPolicy.ListBucket }),
+        new("GET", "", new("ListObjects", ListingHandler.ListAsync, [.. ListParameters, "max-keys", "marker"]) { PublicAction = S3Policy.ListBucket }),
+        new("HEAD", "", new("HeadBucket", BucketHandler.HeadAsync) { PublicAction = S3Policy.ListBucket }),
         new("PUT", "", new("CreateBucket", BucketHandler.CreateAsync) { Headers = [CannedAcl.Header] }),
         new("DELETE", "", new("DeleteBucket", BucketHandler.DeleteAsync)),
         new("POST", "delete", new("DeleteObjects", DeleteHandler.DeleteManyAsync, "delete")),
@@ -63,8 +63,8 @@ internal static class S3Operations
         new("GET", "tagging", new("GetObjectTagging", LabelHandler.GetTaggingAsync, "tagging", "versionId")),
         new("GET", "acl", new("GetObjectAcl", LabelHandler.GetAclAsync, "acl", "versionId")),
         new("GET", "attributes", new("GetObjectAttributes", DescriptionHandler.GetAttributesAsync, "attributes", "versionId")),
-        new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters) { PublicAction = ReadPolicy.GetObject }),
-        new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters) { PublicAction = ReadPolicy.GetObject }),
+        new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters) { PublicAction = S3Policy.GetObject }),
+        new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters) { PublicAction = S3Policy.GetObject }),
         new("PUT", "tagging", new("PutObjectTagging", LabelHandler.PutTaggingAsync, "tagging", "versionId")),
         new("PUT", "acl", new("PutObjectAcl", LabelHandler.PutAclAsync, "acl", "versionId") { Headers = [CannedAcl.Header] }),
         new("PUT", "uploadId", new("UploadPartCopy", CopyHandler.CopyPartAsync, "uploadId", "partNumber"), IsCopy: true),

@@ -28,7 +28,7 @@ internal static class PolicyHandler
         var text = length < bytes.Length && Utf8.IsValid(bytes.AsSpan(0, length))
             ? Encoding.UTF8.GetString(bytes, 0, length)
             : throw S3Error.MalformedPolicy.With($"A policy must have at most {FileLimits.MaxAttributeBytes} bytes of UTF-8.");
-        if (!ReadPolicy.Parse(text).NamesOnly(exchange.Name.Bucket))
+        if (!S3Policy.Parse(text).NamesOnly(exchange.Name.Bucket))
         {
             throw S3Error.MalformedPolicy.With($"Every Resource of the policy must name the bucket '{exchange.Name.Bucket}'.");
         }

@@ -14,13 +14,13 @@ internal static class PublicReads
     {
         var settings = await BucketSettings.ConsultAsync(exchange);
         var isListable = CannedAcl.IsPublic(settings);
-        if ((isListable && action == ReadPolicy.ListBucket)
-            || (settings.TryGetValue(BucketSettings.Policy, out var policy) && ReadPolicy.Parse(policy).Allows(action, exchange.Name)))
+        if ((isListable && action == S3Policy.ListBucket)
+            || (settings.TryGetValue(BucketSettings.Policy, out var policy) && S3Policy.Parse(policy).Allows(action, exchange.Name)))
         {
             return Publication.ByBucket;
         }
 
-        if (action != ReadPolicy.GetObject)
+        if (action != S3Policy.GetObject)
         {
             return Publication.None;
         }

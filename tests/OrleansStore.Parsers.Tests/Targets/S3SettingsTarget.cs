@@ -30,7 +30,7 @@ internal sealed class S3SettingsTarget : FuzzTarget
                 _ = CorsRule.ReadAll((await S3Xml.ReadAsync(new MemoryStream(input), "C", CancellationToken.None))!);
                 break;
             case [_, _, 'S', ..] text:
-                _ = ReadPolicy.Parse(text);
+                _ = S3Policy.Parse(text);
                 break;
             default:
                 FormPolicy.Parse(Convert.ToBase64String(input)).Require(new HeaderDictionary(), "b", DateTimeOffset.UnixEpoch);

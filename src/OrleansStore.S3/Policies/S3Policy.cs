@@ -5,7 +5,7 @@ using OrleansStore.S3.Targets;
 namespace OrleansStore.S3.Policies;
 
 /// <summary>A bucket policy that allows everyone to read. A policy that says anything else is refused.</summary>
-internal sealed class ReadPolicy
+internal sealed class S3Policy
 {
     public const string GetObject = "s3:GetObject";
     public const string ListBucket = "s3:ListBucket";
@@ -17,7 +17,7 @@ internal sealed class ReadPolicy
 
     private readonly List<(string[] Actions, ObjectName[] Resources)> _statements;
 
-    private ReadPolicy(JsonElement root)
+    private S3Policy(JsonElement root)
     {
         RequireOnly(root, "Version", "Id", "Statement");
         if (root.TryGetProperty("Version", out var version) && version.GetString() is not ("2012-10-17" or "2008-10-17"))
@@ -29,12 +29,12 @@ internal sealed class ReadPolicy
     }
 
     /// <exception cref="S3Exception">The policy is malformed, or is not one for public reads.</exception>
-    public static ReadPolicy Parse(string text)
+    public static S3Policy Parse(string text)
     {
         try
         {
             using var document = JsonDocument.Parse(text, new() { AllowDuplicateProperties = false });
-            return new ReadPolicy(document.RootElement);
+            return new S3Policy(document.RootElement);
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
