@@ -45,6 +45,9 @@ public sealed record KeyspacePolicy
     /// <summary>The replicas that a write waits for; by default a majority.</summary>
     public Acknowledgement? Acknowledge { get; init; }
 
+    /// <summary>The replicas that serve linearizable reads by themselves; by default only the leader.</summary>
+    public ReadPolicy? Reads { get; init; }
+
     /// <summary>The time to live of records that are written without one and without a lease; whole milliseconds. Records that exist keep theirs.</summary>
     public TimeSpan? DefaultTimeToLive { get; init; }
 
@@ -83,6 +86,8 @@ public sealed record KeyspacePolicy
 
     private string? AcknowledgeText => Acknowledge switch { null => null, Acknowledgement.Quorum => "quorum", _ => "all-sync" };
 
+    private string? ReadsText => Reads switch { null => null, ReadPolicy.Local => "local", _ => "leader" };
+
     /// <summary>Writes the members that are not null into an open JSON object, as the HTTP interface names them.</summary>
     public void WriteTo(Utf8JsonWriter writer)
     {
@@ -91,6 +96,7 @@ public sealed record KeyspacePolicy
         WriteList(writer, "asynchronous", Asynchronous);
         WriteText(writer, "witness", Witness);
         WriteText(writer, "acknowledge", AcknowledgeText);
+        WriteText(writer, "reads", ReadsText);
         WriteText(writer, "defaultTtl", Format(DefaultTimeToLive));
         WriteText(writer, "history", Format(History));
         WriteNumber(writer, "historyBytes", HistoryBytes);
@@ -114,7 +120,7 @@ public sealed record KeyspacePolicy
         && (Witness, Acknowledge, DefaultTimeToLive, History, HistoryBytes, QuotaBytes, QuotaRequests)
         == (other.Witness, other.Acknowledge, other.DefaultTimeToLive, other.History, other.HistoryBytes, other.QuotaBytes, other.QuotaRequests)
         && (FileCopies, InlineBytes, Compression, QuotaFileBytes) == (other.FileCopies, other.InlineBytes, other.Compression, other.QuotaFileBytes)
-        && (SplitBytes, MaxBuckets) == (other.SplitBytes, other.MaxBuckets);
+        && (SplitBytes, MaxBuckets, Reads) == (other.SplitBytes, other.MaxBuckets, other.Reads);
 
     /// <summary>Returns the settings in a short form for a table; empty if none is set.</summary>
     public override string ToString()
@@ -123,7 +129,8 @@ public sealed record KeyspacePolicy
         [
             ("synchronous", Synchronous is null ? null : string.Join(',', Synchronous)),
             ("asynchronous", Asynchronous is null ? null : string.Join(',', Asynchronous)), ("witness", Witness),
-            ("acknowledge", AcknowledgeText), ("default-ttl", Format(DefaultTimeToLive)), ("history", Format(History)), ("history-bytes", HistoryBytes),
+            ("acknowledge", AcknowledgeText), ("reads", ReadsText),
+            ("default-ttl", Format(DefaultTimeToLive)), ("history", Format(History)), ("history-bytes", HistoryBytes),
             ("quota-bytes", QuotaBytes), ("quota-requests", QuotaRequests), ("file-copies", FileCopies), ("inline-bytes", InlineBytes),
             ("compression", Compression switch { null => null, true => "on", false => "off" }), ("quota-file-bytes", QuotaFileBytes),
             ("split-bytes", SplitBytes), ("max-buckets", MaxBuckets),

@@ -27,6 +27,15 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
             : throw new MalformedJsonException("The value must be quorum or all-sync.");
     }
 
+    /// <summary>Where linearizable reads are served: <c>leader</c>, or <c>local</c> for every full replica, which makes writes wait for all of them.</summary>
+    public string? Reads
+    {
+        get;
+        set => field = value is null or WireNames.LeaderReads or WireNames.LocalReads
+            ? value ?? WireNames.LeaderReads
+            : throw new MalformedJsonException("The value must be leader or local.");
+    }
+
     /// <summary>The time to live of records that are written without one and without a lease.</summary>
     public TimeSpan? DefaultTtl { get; set => field = Limit(value); }
 
@@ -66,6 +75,7 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
         Asynchronous = Asynchronous,
         Witness = Witness,
         Acknowledge = WireNames.ParseAcknowledgement(Acknowledge),
+        Reads = WireNames.ParseReadPolicy(Reads),
         DefaultTimeToLive = DefaultTtl,
         History = History,
         HistoryBytes = HistoryBytes,
@@ -116,12 +126,13 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
 /// <param name="SplitBytes">The size of a bucket at which it doubles by itself, unless that is 1 GiB or off. Its <c>split</c> route tells those apart.</param>
 /// <param name="MaxBuckets">The number of buckets up to which it does so.</param>
 /// <param name="SplittingTo">During a split: how many buckets it will have.</param>
+/// <param name="Reads"><c>local</c> if every full replica serves linearizable reads.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
     int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null,
-    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null)
+    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";
@@ -133,6 +144,7 @@ internal sealed record KeyspaceAnswer(
         Asynchronous = Asynchronous,
         Witness = Witness,
         Acknowledge = WireNames.ParseAcknowledgement(Acknowledge),
+        Reads = WireNames.ParseReadPolicy(Reads),
         DefaultTimeToLive = DefaultTtl,
         History = History,
         HistoryBytes = HistoryBytes,

@@ -7,6 +7,8 @@ internal static class WireNames
 {
     public const string Quorum = "quorum";
     public const string AllSynchronous = "all-sync";
+    public const string LeaderReads = "leader";
+    public const string LocalReads = "local";
 
     // Codes from 100 upwards describe the environment of a process. They are never sent.
     private static readonly Dictionary<ErrorCode, string> ErrorNames = Enum.GetValues<ErrorCode>()
@@ -44,6 +46,9 @@ internal static class WireNames
     /// <summary>Parses the setting <c>acknowledge</c>. A name from a later release counts as the default.</summary>
     public static Acknowledgement? ParseAcknowledgement(string? name) =>
         name switch { null => null, AllSynchronous => Acknowledgement.AllSynchronous, _ => Acknowledgement.Quorum };
+
+    /// <summary>Parses the setting <c>reads</c>. A name from a later release counts as the default.</summary>
+    public static ReadPolicy? ParseReadPolicy(string? name) => name switch { null => null, LocalReads => ReadPolicy.Local, _ => ReadPolicy.Leader };
 
     public static string Of(CompareOperator op) =>
         op switch { CompareOperator.Equal => "=", CompareOperator.NotEqual => "!=", CompareOperator.Less => "<", _ => ">" };

@@ -12,19 +12,19 @@ public sealed class KeyspaceTests(ReplicatedStoreFixture real) : IClassFixture<R
     [Fact]
     public async Task Policy_IsSetShownAndTakenBack()
     {
-        const string policy = "synchronous=dc1,dc2 witness=dc3 acknowledge=all-sync default-ttl=90m "
+        const string policy = "synchronous=dc1,dc2 witness=dc3 acknowledge=all-sync reads=local default-ttl=90m "
             + "history=1d history-bytes=1572864 quota-bytes=2000000000 quota-requests=500";
         await RunAsync("datacenter set dc1 --region europe");
         Assert.Contains(
             (await RunAsync("datacenter set dc2 --region europe --weight 2")).Lines, line => line.StartsWith("dc2 (europe)", StringComparison.Ordinal));
         var created = await RunAsync(
-            "keyspace create orders --buckets 2 --primary follow-callers --synchronous europe --witness dc3 --acknowledge all-sync "
+            "keyspace create orders --buckets 2 --primary follow-callers --synchronous europe --witness dc3 --acknowledge all-sync --reads local "
                 + "--default-ttl 1.5h --history 24h --history-bytes 1.5MiB --quota-bytes 2GB --quota-requests 500");
         Assert.Contains(created.Lines, line => line.EndsWith(policy, StringComparison.Ordinal) && line.Contains("follows callers", StringComparison.Ordinal));
         Assert.Contains((await RunAsync("status")).Lines, line => line.EndsWith(policy, StringComparison.Ordinal));
 
         var changed = (await RunAsync(
-            "keyspace set orders --primary dc1 --witness none --asynchronous dc3 --acknowledge quorum "
+            "keyspace set orders --primary dc1 --witness none --asynchronous dc3 --acknowledge quorum --reads leader "
                 + "--default-ttl none --history none --history-bytes none --quota-bytes none -o json")).Json;
         Assert.Equal(["name", "id", "buckets", "primary", "state", "synchronous", "asynchronous", "quotaRequests"],
             changed.EnumerateObject().Select(static member => member.Name));
@@ -67,6 +67,7 @@ public sealed class KeyspaceTests(ReplicatedStoreFixture real) : IClassFixture<R
     [InlineData("--synchronous dc1,dc2 --witness dc3 --primary dc3", "one of the synchronous ones")]
     [InlineData("--synchronous dc1,dc9", "Choose from: dc1, dc2, dc3")]
     [InlineData("--synchronous ,", "comma-separated list of names")]
+    [InlineData("--reads nearest", "leader or local")]
     [InlineData("--history 5s", "from 1m to 30d")]
     [InlineData("--history-bytes 1TiB", "The history of a bucket must have")]
     [InlineData("--quota-bytes 0", "a size")]

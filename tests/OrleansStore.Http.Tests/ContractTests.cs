@@ -49,6 +49,7 @@ public sealed class ContractTests
     [InlineData("""{"quotaRequests":-1}""", "/quotaRequests", "whole number")]
     [InlineData("""{"history":"0s"}""", "/history", "above zero")]
     [InlineData("""{"acknowledge":"all"}""", "/acknowledge", "quorum or all-sync")]
+    [InlineData("""{"reads":"nearest"}""", "/reads", "leader or local")]
     [InlineData("""{"synchronous":["a",1]}""", "/synchronous/1", "must be a string")]
     public void KeyspaceSettings_AreRefused_WithPlaceAndReason(string body, string place, string reason) => AssertRefused<KeyspaceBody>(body, place, reason);
 

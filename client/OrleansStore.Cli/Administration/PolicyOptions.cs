@@ -19,6 +19,9 @@ internal sealed class PolicyOptions
     private readonly Option<string?> _acknowledge = NewOption.Text(
         "--acknowledge", "quorum|all-sync", "Whether a write waits for a majority (the default), or for all voters that are keeping up.");
 
+    private readonly Option<string?> _reads = NewOption.Text(
+        "--reads", "leader|local", "Whether linearizable reads need the leader (the default), or are local. With local, writes wait for the farthest copy.");
+
     private readonly Option<string?> _defaultTtl = NewOption.Text("--default-ttl", "TIME", "The time to live of records written without one, or none.");
     private readonly Option<string?> _history = NewOption.Text(
         "--history", "TIME", "How long changes are kept for watches, undelete and reads of earlier versions. Default: 10m.");
@@ -46,8 +49,8 @@ internal sealed class PolicyOptions
 
     public IEnumerable<Option> All =>
     [
-        _synchronous, _asynchronous, _witness, _acknowledge, _defaultTtl, _history, _historyBytes, _quotaBytes, _quotaRequests, _fileCopies, _inlineBytes,
-        _compression, _quotaFileBytes, _splitBytes, _maxBuckets,
+        _synchronous, _asynchronous, _witness, _acknowledge, _reads, _defaultTtl, _history, _historyBytes, _quotaBytes, _quotaRequests, _fileCopies,
+        _inlineBytes, _compression, _quotaFileBytes, _splitBytes, _maxBuckets,
     ];
 
     /// <exception cref="UsageException">A value cannot be read.</exception>
@@ -68,6 +71,13 @@ internal sealed class PolicyOptions
             "quorum" => Acknowledgement.Quorum,
             "all-sync" => Acknowledgement.AllSynchronous,
             _ => throw Wrong(arguments, _acknowledge, "quorum or all-sync"),
+        },
+        Reads = arguments.GetValue(_reads) switch
+        {
+            null => null,
+            "leader" or None => ReadPolicy.Leader,
+            "local" => ReadPolicy.Local,
+            _ => throw Wrong(arguments, _reads, "leader or local"),
         },
         DefaultTimeToLive = ReadTime(arguments, _defaultTtl),
         History = ReadTime(arguments, _history),

@@ -117,6 +117,8 @@ internal sealed record KeyspaceDefinition(string Name)
         "witness" => policy with { Witness = Text(member.Value) },
         "acknowledge" when member.Value.ValueEquals("all-sync") => policy with { Acknowledge = Acknowledgement.AllSynchronous },
         "acknowledge" when member.Value.ValueEquals("quorum") => policy,
+        "reads" when member.Value.ValueEquals("local") => policy with { Reads = ReadPolicy.Local },
+        "reads" when member.Value.ValueEquals("leader") => policy,
         "defaultTtl" => policy with { DefaultTimeToLive = Duration(member.Value) },
         "history" => policy with { History = Duration(member.Value) },
         "historyBytes" => policy with { HistoryBytes = JsonNumbers.Read(member.Value) },

@@ -144,7 +144,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             await channel.FinishAsync(token);
 
             // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
-            var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, FileCopies = null };
+            var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, Reads = null, FileCopies = null };
             if (plan.Spec != plan.LoadingSpec || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
             {
                 await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = policy }, token);

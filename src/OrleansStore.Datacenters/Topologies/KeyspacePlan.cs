@@ -110,9 +110,7 @@ internal static class KeyspacePlan
         null => found?.Rules.HasAutomaticLeaders ?? level >= FeatureLevels.Trimming,
         _ when primary != KeyspaceWish.Automatic || topology.Datacenters.Any(datacenter => datacenter.Name == primary) => false,
         _ when level >= FeatureLevels.Trimming => true,
-        _ => throw new StoreException(
-            ErrorCode.NotUpgraded,
-            $"The primary {primary} needs feature level {FeatureLevels.Trimming}, but the data are at level {level}. Finalize the upgrade first."),
+        _ => throw NotUpgraded($"The primary {primary} needs", level),
     };
 
     private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
@@ -121,6 +119,10 @@ internal static class KeyspacePlan
         var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, spec.Policy);
         rules = spec.Primary is null || spec.KeepsFollowing ? rules : rules with { FollowsCallers = spec.Primary == KeyspaceWish.FollowCallers };
         rules = rules with { HasAutomaticLeaders = HasAutomaticLeaders(topology, found, spec.Primary, level) };
+        if (rules.ReadsLocally && level < FeatureLevels.Trimming)
+        {
+            throw NotUpgraded("Local reads need", level);
+        }
 
         // A primary that was chosen automatically to follow the callers must not block a layout change by an operator.
         var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary))
@@ -152,9 +154,7 @@ internal static class KeyspacePlan
 
         if (level < FeatureLevels.Trimming)
         {
-            throw new StoreException(
-                ErrorCode.NotUpgraded,
-                $"Settings for splits need feature level {FeatureLevels.Trimming}, but the data are at level {level}. Finalize the upgrade first.");
+            throw NotUpgraded("Settings for splits need", level);
         }
 
         var next = granted.Epoch != before.Epoch ? granted
@@ -164,4 +164,7 @@ internal static class KeyspacePlan
     }
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);
+
+    private static StoreException NotUpgraded(string subjectAndVerb, ushort level) => new(
+        ErrorCode.NotUpgraded, $"{subjectAndVerb} feature level {FeatureLevels.Trimming}, but the data are at level {level}. Finalize the upgrade first.");
 }

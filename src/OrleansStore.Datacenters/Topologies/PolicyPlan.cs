@@ -53,6 +53,7 @@ internal static class PolicyPlan
         return present with
         {
             AwaitsAllVoters = change.Acknowledge is { } acknowledge ? acknowledge == Acknowledgement.AllSynchronous : present.AwaitsAllVoters,
+            ReadsLocally = change.Reads is { } reads ? reads == ReadPolicy.Local : present.ReadsLocally,
             DefaultTimeToLive = change.DefaultTimeToLive ?? present.DefaultTimeToLive,
             HistoryAge = change.History ?? present.HistoryAge,
             HistoryBytes = change.HistoryBytes ?? present.HistoryBytes,

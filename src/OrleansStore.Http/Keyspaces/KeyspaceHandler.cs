@@ -87,7 +87,7 @@ internal static class KeyspaceHandler
             keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
-            policy.MaxBuckets, keyspace.SplittingTo);
+            policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null);
     }
 
     private static string NameOf(Exchange exchange) => Uri.UnescapeDataString(exchange.Target.Path[Route.KeyspacePrefix.Length..]);

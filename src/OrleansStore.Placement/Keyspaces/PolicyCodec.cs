@@ -7,10 +7,11 @@ namespace OrleansStore.Placement.Keyspaces;
 /// <code>
 /// length of what follows (4)
 /// for each keyspace that has a policy, or ever named datacenters, by ascending number:
-///   number (4), fewest voters (1), layout, layout at its creation, leaders (1), awaits all voters (1),
+///   number (4), fewest voters (1), layout, layout at its creation, leaders (1), flags (1),
 ///   default time to live in ms (8), history in ms (8), history in bytes (8), quota in bytes (8), quota in requests (4)
 /// layout: number of synchronous datacenters (1), each (2), number of asynchronous ones (1), each (2), witness or 0 (2)
 /// leaders: 0 if they are fixed, 1 if the primary follows the callers, or 2 if they are automatic (from feature level 4 on)
+/// flags: 1 if writes await all voters, plus 2 if reads are local (from feature level 4 on)
 /// </code>
 /// </remarks>
 internal static class PolicyCodec
@@ -18,6 +19,8 @@ internal static class PolicyCodec
     private const int FixedBytes = 51;
     private const byte FollowsCallers = 1;
     private const byte AutomaticLeaders = 2;
+    private const byte AwaitsAllVotersFlag = 1;
+    private const byte ReadsLocallyFlag = 2;
 
     public static bool HasPolicy(Keyspace keyspace) => keyspace.FewestVoters > 0 || keyspace.Rules != KeyspaceRules.None;
 
@@ -33,7 +36,7 @@ internal static class PolicyCodec
             Write(writer, keyspace.FoundingLayout);
             var rules = keyspace.Rules;
             writer.Write(rules.FollowsCallers ? FollowsCallers : rules.HasAutomaticLeaders ? AutomaticLeaders : (byte)0);
-            writer.Write(rules.AwaitsAllVoters);
+            writer.Write((byte)((rules.AwaitsAllVoters ? AwaitsAllVotersFlag : 0) | (rules.ReadsLocally ? ReadsLocallyFlag : 0)));
             writer.Write((long)rules.DefaultTimeToLive.TotalMilliseconds);
             writer.Write((long)rules.HistoryAge.TotalMilliseconds);
             writer.Write(rules.HistoryBytes);
@@ -55,7 +58,7 @@ internal static class PolicyCodec
                 FewestVoters = reader.ReadByte(),
                 Layout = ReadLayout(reader),
                 FoundingLayout = ReadLayout(reader),
-                Rules = ReadRules(leaders: reader.ReadByte(), reader)
+                Rules = ReadRules(leaders: reader.ReadByte(), flags: reader.ReadByte(), reader)
             });
         }
 
@@ -83,11 +86,12 @@ internal static class PolicyCodec
     private static ImmutableArray<DatacenterId> ReadList(BinaryReader reader) =>
         [.. Enumerable.Range(0, reader.ReadByte()).Select(_ => new DatacenterId(reader.ReadUInt16()))];
 
-    private static KeyspaceRules ReadRules(byte leaders, BinaryReader reader) => new()
+    private static KeyspaceRules ReadRules(byte leaders, byte flags, BinaryReader reader) => new()
     {
         FollowsCallers = leaders == FollowsCallers,
         HasAutomaticLeaders = leaders == AutomaticLeaders,
-        AwaitsAllVoters = reader.ReadBoolean(),
+        AwaitsAllVoters = (flags & AwaitsAllVotersFlag) != 0,
+        ReadsLocally = (flags & ReadsLocallyFlag) != 0,
         DefaultTimeToLive = TimeSpan.FromMilliseconds(reader.ReadInt64()),
         HistoryAge = TimeSpan.FromMilliseconds(reader.ReadInt64()),
         HistoryBytes = reader.ReadInt64(),

@@ -61,6 +61,7 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
         Asynchronous = NamesOf(topology, layout.Asynchronous),
         Witness = topology.Find(layout.Witness)?.Name,
         Acknowledge = rules.AwaitsAllVoters ? Acknowledgement.AllSynchronous : null,
+        Reads = rules.ReadsLocally ? ReadPolicy.Local : null,
         DefaultTimeToLive = UnlessZero(rules.DefaultTimeToLive),
         History = UnlessZero(rules.HistoryAge),
         HistoryBytes = UnlessZero(rules.HistoryBytes),

@@ -200,6 +200,7 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
             Asynchronous = ["dc4"],
             Witness = "dc3",
             Acknowledge = Acknowledgement.AllSynchronous,
+            Reads = ReadPolicy.Local,
             DefaultTimeToLive = TimeSpan.FromMilliseconds(1500),
             History = TimeSpan.FromDays(2),
             HistoryBytes = 1 << 20,

@@ -16,6 +16,7 @@ internal static class ProductFeatures
         ("It only reads the services.", ["Front.DNS"]),
         ("It lasts for seconds or minutes after a request, and holds no data of a client.", ["ContentKind.Pin", "ContentKind.Receipt", "LockDelay.Tag"]),
         ("It acts on requests or log entries, whatever they hold.", ["KeyspacePolicy.Acknowledge", "KeyspacePolicy.QuotaRequests", "DatacenterOptions.Router"]),
+        ("It chooses the replica that answers a read, whatever is read.", ["KeyspacePolicy.Reads"]),
         ("It limits the past, and no present data.", ["KeyspacePolicy.HistoryBytes"]),
         ("It applies only to blocks.", ["KeyspacePolicy.FileCopies", "KeyspacePolicy.Compression"]),
         ("It chooses where the same logs, snapshots and blocks are kept.", ["DatacenterOptions.DataDirectory", "DatacenterOptions.Postgres"]),

@@ -43,6 +43,7 @@ const GROUPS = {
     ['synchronous', 'Synchronous datacenters', NAMES, 'chosen by the ring'],
     ['asynchronous', 'Asynchronous datacenters', NAMES, 'none'],
     ['witness', 'Witness', TEXT, 'none'],
+    ['reads', 'Linearizable reads', TEXT, [['', 'at the leader'], ['local', 'local, with slower writes']]],
   ],
   Records: [
     ['defaultTtl', 'Default time to live', TEXT, 'none'],
