@@ -37,6 +37,7 @@ public sealed class UsageTests
     [InlineData("either --openid or --certificate", "access", "credential", "create", "a")]
     [InlineData("with a key or prefix", "access", "can", "read")]
     [InlineData("mode is 'yes'", "access", "mode", "yes")]
+    [InlineData("--reads has no effect", "verify", "--reads", "local", "--endpoints", "http://127.0.0.1:1")]
     [InlineData("--secure has no effect", "verify", "--secure", "--endpoints", "http://127.0.0.1:1")]
     [InlineData("file is missing", "import")]
     [InlineData("with --provider", "import", "--from-adonet", "Host=127.0.0.1;Port=1;Database=d;Username=u")]

@@ -35,6 +35,7 @@ internal sealed class VerifyCommand : CliCommand
             "ostore verify --silos 2 --duration 2m",
             "ostore verify --faults split --buckets 16 --duration 90s",
             "ostore verify --delay 80ms --jitter 10ms --faults none --rate 500",
+            "ostore verify --delay 40ms --reads local --buckets 8",
             "ostore verify --endpoints http://10.0.0.1:5101,http://10.0.1.1:5101 --rate 200 --output json",
             "ostore verify --silo ./OrleansStore.Silo.dll --seed 7") => _options = new VerifyOptions(this);
 

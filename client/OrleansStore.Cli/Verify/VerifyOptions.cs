@@ -15,6 +15,9 @@ namespace OrleansStore.Cli.Verify;
 /// <summary>The options of a verification.</summary>
 internal sealed class VerifyOptions
 {
+    // The default keyspace cannot have a read policy.
+    private const string LocalReadsKeyspace = "verify-local-reads";
+
     private readonly DefaultedOption<TimeSpan> _duration = DurationOption.Create(
         "--duration", "How long to run the load and the faults.", TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(1), TimeSpan.FromHours(24));
 
@@ -41,6 +44,9 @@ internal sealed class VerifyOptions
     private readonly DefaultedOption<int> _buckets = CountOption.Create(
         "--buckets", "The number of buckets of the temporary store, a power of two.", 64, 1, 65_536);
 
+    private readonly DefaultedOption<ReadPolicy> _reads = ChoiceOf<ReadPolicy>.Option(
+        "--reads", "The read policy of the keyspace in which the temporary store keeps the records.", ReadPolicy.Leader);
+
     private readonly DefaultedOption<TimeSpan> _delay = DurationOption.Create(
         "--delay", "The one-way network delay between the temporary datacenters.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
 
@@ -62,7 +68,7 @@ internal sealed class VerifyOptions
         "--seed", "NUMBER", "The seed for the choice of operations and faults. Default: random. The result shows the seed.");
 
     public VerifyOptions(Command command) => command.AddAll(
-        _duration, _faults, _clients, _keys, _rate, _load, _silo, _silos, _engine, _buckets, _delay, _jitter, _bandwidth, _secure, _recovery,
+        _duration, _faults, _clients, _keys, _rate, _load, _silo, _silos, _engine, _buckets, _reads, _delay, _jitter, _bandwidth, _secure, _recovery,
         _report, _seed);
 
     /// <summary>Reads and validates the settings of the verification.</summary>
@@ -94,6 +100,12 @@ internal sealed class VerifyOptions
             KeyPrefix = string.Create(CultureInfo.InvariantCulture, $"{space}verify-{random.Name:x16}/"),
             Seed = arguments.GetValue(_seed) ?? random.Seed,
         };
+        if (_reads.Read(arguments) == ReadPolicy.Local)
+        {
+            var policy = new KeyspacePolicy { Reads = ReadPolicy.Local };
+            run = run with { Keyspace = LocalReadsKeyspace, NewKeyspace = new() { Buckets = _buckets.Read(arguments), Policy = policy } };
+        }
+
         if (run.FindErrors() is { Count: > 0 } errors)
         {
             throw new UsageException(string.Join(' ', errors));
@@ -169,7 +181,7 @@ internal sealed class VerifyOptions
 
         arguments.Refuse(
             "with --endpoints, because it only applies to a store that verify starts",
-            isAttached ? [_silo, _silos, _engine, _buckets, _delay, _jitter, _bandwidth, _secure] : []);
+            isAttached ? [_silo, _silos, _engine, _buckets, _reads, _delay, _jitter, _bandwidth, _secure] : []);
     }
 
     // Returns a command line that repeats the run, including its seed.
@@ -187,12 +199,13 @@ internal sealed class VerifyOptions
         Add("--engine", arguments.Has(_engine), ChoiceOf<ServerEngine>.WordOf(_engine.Read(arguments)));
         Add("--silos", arguments.Has(_silos), arguments.GetValue(_silos));
         Add("--buckets", arguments.Has(_buckets), _buckets.Read(arguments));
+        Add("--reads", arguments.Has(_reads), ChoiceOf<ReadPolicy>.WordOf(_reads.Read(arguments)));
         Add("--delay", arguments.Has(_delay), DurationOption.Show(_delay.Read(arguments)));
         Add("--jitter", arguments.Has(_jitter), DurationOption.Show(_jitter.Read(arguments)));
         Add("--bandwidth", arguments.GetValue(_bandwidth) is not null, arguments.GetValue(_bandwidth));
         Add("--timeout", run.CallTimeout != new NemesisOptions { KeyPrefix = "-" }.CallTimeout, DurationOption.Show(run.CallTimeout));
         Add("--recovery", arguments.Has(_recovery), DurationOption.Show(run.RecoveryBound));
-        Add("--keyspace", run.Keyspace != StoreKeyspace.DefaultName, run.Keyspace);
+        Add("--keyspace", isAttached && run.Keyspace != StoreKeyspace.DefaultName, run.Keyspace);
         command.Append(arguments.GetValue(_secure) ? " --secure" : "");
         Add("--seed", true, run.Seed);
         return command.ToString();

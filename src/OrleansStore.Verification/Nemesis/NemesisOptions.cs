@@ -64,6 +64,9 @@ public sealed record NemesisOptions
     /// <summary>The seed for the random choices of the clients and the fault schedule.</summary>
     public ulong Seed { get; init; }
 
+    /// <summary>The settings with which the run first creates <see cref="Keyspace"/>; null if it exists.</summary>
+    internal KeyspaceOptions? NewKeyspace { get; init; }
+
     /// <summary>The certificates, keys and tokens. Default: none.</summary>
     internal ClusterSecurity Security { get; init; } = ClusterSecurity.None;
 

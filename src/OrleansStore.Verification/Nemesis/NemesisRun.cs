@@ -112,7 +112,15 @@ public sealed class NemesisRun
         var stores = _target.Endpoints.Select(CreateStore).ToList();
         try
         {
-            if (_options.Keyspace is var name and not StoreKeyspace.DefaultName)
+            if (_options.NewKeyspace is { } settings)
+            {
+                // The request goes to every datacenter, so that each knows the keyspace before its clients begin.
+                foreach (var store in stores)
+                {
+                    await store.CreateKeyspaceAsync(_options.Keyspace, settings, cancellationToken).ConfigureAwait(false);
+                }
+            }
+            else if (_options.Keyspace is var name and not StoreKeyspace.DefaultName)
             {
                 // A name that is misspelt fails here, and not in every client.
                 await stores[0].InKeyspace(name).GetAsync(_options.KeyPrefix, ReadOptions.Eventual, cancellationToken).ConfigureAwait(false);

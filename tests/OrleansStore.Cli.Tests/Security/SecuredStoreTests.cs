@@ -48,7 +48,7 @@ public sealed class SecuredStoreTests
     {
         var verified = await new Ostore().RunAsync(
             "verify", "--secure", "--faults", "none", "--duration", "2s", "--rate", "100", "--clients", "6", "--buckets", "4", "--recovery", "2m",
-            "--timeout", "60s");
+            "--timeout", "60s", "--reads", "local");
 
         Assert.Contains("with TLS, access control and encryption", verified.Ends(ExitCode.Ok).Output);
     }
