@@ -9,5 +9,6 @@ lint() {
 }
 
 lint shellcheck fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{postinst,prerm,postrm}
-MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent bench/{run,loads}.py bench/scenarios/{compare,large,recovery,transfers}.py
+MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent \
+  bench/{run,loads,delays}.py bench/scenarios/{compare,distance,large,recovery,transfers}.py
 exit "$status"

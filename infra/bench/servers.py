@@ -84,18 +84,21 @@ class Servers:
 
 
 class Store(Servers):
-    """A store with one process for each datacenter. It uses the ports from port + 1 to port + 23. In a flag, {} is the datacenter's number."""
+    """A store with one process for each datacenter. It uses the ports from port + 1 to port + 23. In a flag, {} is the datacenter's number.
 
-    def __init__(self, name, server, port, flags, scheme="http", datacenters=3, first=1, environment=None, embedded=False):
+    The datacenters listen for each other from port + 21 on, and dial those ports plus proxy_offset.
+    """
+
+    def __init__(self, name, server, port, flags, scheme="http", datacenters=3, first=1, environment=None, embedded=False, proxy_offset=0):
         numbers = range(1, datacenters + 1)
         started = numbers[first - 1:]  # The caller runs the datacenters before the first one.
         self.addresses = [f"{scheme}://127.0.0.1:{port + i}" for i in started]
         self.port, self.address, self.headers, commands = port, self.addresses[0], [], []
         for i in started:
-            remotes = ",".join(f"dc{j}=127.0.0.1:{port + 20 + j}" for j in numbers if j != i)
+            remotes = ",".join(f"dc{j}=127.0.0.1:{port + 20 + j + proxy_offset}" for j in numbers if j != i)
             links = ["--silo-port", f"{port + 10 + i}", "--gateway-port", f"{port + 20 + i}", *(["--remotes", remotes] if remotes else [])]
             if embedded:
-                links = ["--peer", f"127.0.0.1:{port + 20 + i}", "--peers", ",".join(f"dc{j}=127.0.0.1:{port + 20 + j}" for j in numbers)]
+                links = ["--peer", f"127.0.0.1:{port + 20 + i}", "--peers", ",".join(f"dc{j}=127.0.0.1:{port + 20 + j + proxy_offset}" for j in numbers)]
             own = ["--http", f"127.0.0.1:{port + i}", *links, *(flag.format(i) for flag in flags)]
             commands.append([server, "--engine", "embedded" if embedded else "orleans", "--datacenter", f"dc{i}", "--data", f"data-{name}", *own])
         super().__init__(name, commands, [f"{address}/health/ready" for address in self.addresses], environment)

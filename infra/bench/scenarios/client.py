@@ -18,15 +18,15 @@ from servers import Servers, Store, processor_seconds, publish, run
 
 
 class Etcd(Servers):
-    """Three members of etcd. They use the ports from port + 1 to port + 13."""
+    """Three members of etcd. They use the ports from port + 1 to port + 13, and dial each other's ports plus proxy_offset."""
 
-    def __init__(self, port):
-        self.addresses, peers = ([f"http://127.0.0.1:{first + i}" for i in (1, 2, 3)] for first in (port, port + 10))
+    def __init__(self, port, proxy_offset=0):
+        self.addresses, listeners, peers = ([f"http://127.0.0.1:{first + i}" for i in (1, 2, 3)] for first in (port, port + 10, port + 10 + proxy_offset))
         cluster = ",".join(f"m{i}={peer}" for i, peer in enumerate(peers))
         commands = [
             ["etcd", "--name", f"m{i}", "--data-dir", f"data-etcd{i}", "--log-level", "error", "--quota-backend-bytes", str(8 << 30), "--initial-cluster", cluster,
-             "--listen-client-urls", address, "--advertise-client-urls", address, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
-            for i, (address, peer) in enumerate(zip(self.addresses, peers))]
+             "--listen-client-urls", address, "--advertise-client-urls", address, "--listen-peer-urls", listener, "--initial-advertise-peer-urls", peer]
+            for i, (address, listener, peer) in enumerate(zip(self.addresses, listeners, peers))]
         super().__init__("etcd", commands, [f"{address}/health" for address in self.addresses])
 
 
