@@ -51,8 +51,8 @@ public sealed class RoundTripTests : IDisposable
         _store.World.RunFor(TimeSpan.FromSeconds(2));
         Read(_store, 1, Name, KeyIn(1));
 
-        Assert.Equal((1, 1), Count(Get, pauseSeconds: 15, afterwards: () => Read(_store, 1, Name, KeyIn(1))));
-        Assert.Equal((0, 1), Count(at => Read(_store, at, Name, KeyIn(1)), pauseSeconds: 15));
+        Assert.Equal((1, 1), Count(Get, pauseSeconds: 35, afterwards: () => Read(_store, 1, Name, KeyIn(1))));
+        Assert.Equal((0, 1), Count(at => Read(_store, at, Name, KeyIn(1)), pauseSeconds: 35));
     }
 
     [Theory]
@@ -121,8 +121,10 @@ public sealed class RoundTripTests : IDisposable
     [Fact]
     public void StoreWithAnOlderRelease_WaitsForTheLeader()
     {
-        _store.Configure(3, own => own with { Program = new(4, 3, "0.3.0") });
+        _store.Configure(own => own with { Program = new(4, 3, "0.3.0") });
         Start();
+        Array.ForEach([1, 2], number => _store.Upgrade(number, new ClusterSettings().Program));
+        _store.World.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Equal(((1, 2), (0, 1)), (Count(Put), Count(Get)));
     }

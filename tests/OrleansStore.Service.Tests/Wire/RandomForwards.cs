@@ -28,6 +28,8 @@ internal static class RandomForwards
                 random.Chance(50) ? new Revision(random.Number()) : null, deadline),
             _ => AfterWhatWasSeen(new PageRequest(Scan(random), deadline), random),
         };
+        request = request is ReadRequest read ? read with { IgnoresOtherKeys = random.Chance(50) } : request;
+        request = random.Chance(30) ? request with { Splits = (byte)random.Below(17), Nearby = new((ushort)random.Below(ushort.MaxValue)) } : request;
         return new ForwardedRequest(RandomMessages.Bucket(random), RandomMessages.Epoch(random), random.Number(), request, Principal(random))
         {
             Trace = random.Chance(50) ? Trace(random) : null,

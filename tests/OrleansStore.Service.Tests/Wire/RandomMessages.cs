@@ -17,7 +17,7 @@ internal static class RandomMessages
 
     public static RaftMessage Raft(WireRandom random, int maxEntries = 8)
     {
-        var type = (RaftMessageType)(1 + random.Below((int)RaftMessageType.SnapshotRequest));
+        var type = (RaftMessageType)(1 + random.Below((int)RaftMessageType.ReadLeaseGrant));
         var term = random.Number(min: type is RaftMessageType.Propose or RaftMessageType.ReadIndex or RaftMessageType.PreVoteResponse ? 0UL : 1UL);
         var index = random.Number(max: ulong.MaxValue - (ulong)maxEntries);
         var namesLastEntry = type is RaftMessageType.PreVote or RaftMessageType.Vote or RaftMessageType.Append or RaftMessageType.Hibernate;
