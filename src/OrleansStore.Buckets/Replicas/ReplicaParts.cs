@@ -59,7 +59,7 @@ internal sealed class ReplicaParts
         // The handling of requests, sleep, and the output of the core.
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership);
         var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, Conditions, options);
-        Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, Responder);
+        Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
         var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas.Leader;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
@@ -11,7 +12,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Decides when a read may be answered, and what it must wait for: a ReadIndex round, an applied index, or a prepared transaction.</summary>
 internal sealed class ReadHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, StateReader reader, ReadQueue queue, BlockedRequests blocked, Backlog backlog, LockKeeper locks,
-    LeaseKeeper leases, Responder responder)
+    LeaseKeeper leases, SplitGate splits, Responder responder)
 {
     /// <summary>Whether a linearizable read can be answered without a round (invariant "lease safety").</summary>
     /// <remarks>The core's applied index advances only when this replica acknowledges entries, so the two indexes must agree.</remarks>
@@ -76,7 +77,15 @@ internal sealed class ReadHandler(
     {
         while (queue.TryTakeAnswerable(applied.Index, out var read))
         {
-            AcceptLocal(read.Token, read.Request);
+            // A split or a snapshot may have taken the records away while the read waited.
+            if (State.IsHollow || !splits.Fits(read.Request is ReadBehind behind ? behind.Read : read.Request))
+            {
+                responder.Refuse(read.Token, read.Request, Refusal.NotLeader);
+            }
+            else
+            {
+                AcceptLocal(read.Token, read.Request);
+            }
         }
     }
 
