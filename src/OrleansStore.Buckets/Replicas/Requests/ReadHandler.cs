@@ -27,9 +27,9 @@ internal sealed class ReadHandler(
         {
             Answer(token, request);
         }
-        else if (core.Role != RaftRole.Leader || !TryAcceptUnderLease(token, request))
+        else
         {
-            queue.Add(token, request);
+            AnswerAt(core.Role == RaftRole.Leader ? FindIndexUnderLease(request) : null, token, request);
         }
     }
 
@@ -37,16 +37,14 @@ internal sealed class ReadHandler(
     /// <returns>False if the leader will answer it sooner.</returns>
     public bool TryAcceptAsFollower(ulong token, BucketRequest request)
     {
-        if (queue.IsLagging || OverlapsPrepared(request))
+        var index = FindIndexUnderLease(request);
+        var mustWait = index is null || index > applied.Index;
+        if ((mustWait && queue.IsLagging) || OverlapsPrepared(request))
         {
             return false;
         }
 
-        if (!TryAcceptUnderLease(token, request))
-        {
-            queue.Add(token, request);
-        }
-
+        AnswerAt(index, token, request);
         return true;
     }
 
@@ -101,25 +99,26 @@ internal sealed class ReadHandler(
     private static KeyRange RangeOf(BucketRequest request) =>
         request is PageRequest { Scan: var scan } ? KeyRange.Of(scan.Namespace, scan.Prefix, scan.Start, scan.End) : KeyRange.Of(((ReadRequest)request).Key);
 
-    /// <summary>Answers a read under a lease, after the entries that another replica may have applied and that could change its result.</summary>
-    private bool TryAcceptUnderLease(ulong token, BucketRequest request)
-    {
-        if (core.FindReadBounds(clock.Now) is not var (required, possible))
-        {
-            return false;
-        }
+    /// <summary>Returns the index that covers the entries that another replica may have applied and that could change a read; null without a lease.</summary>
+    private LogIndex? FindIndexUnderLease(BucketRequest request) => core.FindReadBounds(clock.Now) is not var (required, possible) ? null
+        : possible > required && ReadConflicts.Exist(request, core.Entries(applied.Index.Next, possible).Span, State) ? possible
+        : required;
 
-        var index = possible > required && ReadConflicts.Exist(request, core.Entries(applied.Index.Next, possible).Span, State) ? possible : required;
-        if (index > applied.Index)
+    /// <summary>Answers a read once an index is applied. Without an index, the read first needs a round.</summary>
+    private void AnswerAt(LogIndex? index, ulong token, BucketRequest request)
+    {
+        if (index is null)
         {
-            queue.AddConfirmed(index, token, request);
+            queue.Add(token, request);
+        }
+        else if (index > applied.Index)
+        {
+            queue.AddConfirmed(index.Value, token, request);
         }
         else
         {
             Answer(token, request);
         }
-
-        return true;
     }
 
     private void WaitForSessionIndex(ulong token, BucketRequest request)
