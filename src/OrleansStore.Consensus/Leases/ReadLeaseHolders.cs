@@ -35,7 +35,7 @@ internal sealed class ReadLeaseHolders(TimeSpan duration, InputClock clock)
             _holders.Add(holder = new Holder(member));
         }
 
-        if (holder.MeasureLag(lastIndex, clock.Now) > duration * 0.75 || clock.Now < _suspendedUntil)
+        if (!holder.KeepsUp(lastIndex, clock.Now, duration) || clock.Now < _suspendedUntil)
         {
             return false;
         }
@@ -59,23 +59,23 @@ internal sealed class ReadLeaseHolders(TimeSpan duration, InputClock clock)
 
     private sealed class Holder(Progress member)
     {
-        // An earlier end of the leader's log, and the time of the latest such end that the member has reached.
+        // An earlier end of the leader's log, and the time that the member took to reach the mark before it.
         private (LogIndex Index, MonotonicTime? At) _mark;
-        private MonotonicTime? _reached;
+        private TimeSpan? _lastLag;
 
         public Progress Member => member;
 
         public MonotonicTime? End { get; set; }
 
-        /// <summary>Returns a bound on the age of the first entry that the member lacks.</summary>
-        public TimeSpan MeasureLag(LogIndex lastIndex, MonotonicTime now)
+        /// <summary>Returns whether the member acknowledges entries well within a lease. It is sampled only at requests, which overstates a past lag.</summary>
+        public bool KeepsUp(LogIndex lastIndex, MonotonicTime now, TimeSpan lease)
         {
             if (member.Match >= _mark.Index)
             {
-                (_reached, _mark) = (member.Match == lastIndex ? now : _mark.At, (lastIndex, now));
+                (_lastLag, _mark) = (member.Match == lastIndex ? TimeSpan.Zero : now - _mark.At, (lastIndex, now));
             }
 
-            return now - _reached ?? TimeSpan.MaxValue;
+            return _lastLag <= lease * 0.75 && now - _mark.At <= lease / 2;
         }
     }
 }
