@@ -39,9 +39,9 @@ internal sealed class Hibernator(
     private MonotonicTime _handshakeStart;
     private int _handshakeTicks;
 
-    public bool IsIdleLeader => transfer.Postponed is null &&
+    public bool IsIdleLeader =>
         self.IsLeader && self.IsAwake && !tracker.Config.IsJoint && !transfer.IsInProgress && !reads.HasPendingRequests && reads.HasCommittedInTerm
-        && log.Commit == log.LastIndex && log.Applied == log.LastIndex && log.Durable == log.LastIndex;
+        && log.Commit == log.LastIndex && log.Applied == log.LastIndex && log.Durable == log.LastIndex && transfer.Postponed is null;
 
     /// <inheritdoc cref="RaftCore.TryHibernate" path="/summary"/>
     public bool TryBeginHandshake(IReadOnlyCollection<ReplicaId> unreachable)

@@ -134,6 +134,11 @@ internal sealed class Leader(
             return;
         }
 
+        if (transfer.Postponed == peer)
+        {
+            transfer.Postponed = null;
+        }
+
         if (transfer.Target == peer)
         {
             // An unreachable replica cannot take over, and proposals are refused until the transfer ends.
