@@ -5,7 +5,7 @@ using OrleansStore.Consensus.Reads;
 
 namespace OrleansStore.Consensus.Tests;
 
-/// <summary>A few cores with synchronous storage and one clock; the test decides what is delivered and when time passes.</summary>
+/// <summary>A few cores with instant storage and one clock; the test decides what is delivered and when time passes.</summary>
 internal sealed class TestGroup
 {
     private static readonly RaftOptions Defaults = new() { Id = new ReplicaId(1) };
@@ -37,6 +37,11 @@ internal sealed class TestGroup
 
     /// <summary>Messages that were sent and neither delivered nor dropped.</summary>
     public List<RaftMessage> Sent { get; } = [];
+
+    /// <summary>Selects the messages that do not arrive until <see cref="DeliverDelayed"/>.</summary>
+    public Predicate<RaftMessage>? Delays { get; set; }
+
+    public List<RaftMessage> Delayed { get; } = [];
 
     public TestReplica Leader => _replicas.Single(replica => replica.Core.Role == RaftRole.Leader);
 
@@ -102,10 +107,22 @@ internal sealed class TestGroup
         }
     }
 
+    public void DeliverDelayed()
+    {
+        Delays = null;
+        Sent.AddRange(Delayed);
+        Delayed.Clear();
+        Settle();
+    }
+
     public void Deliver(RaftMessage message)
     {
         var to = this[(int)message.To.Value];
-        if (!to.IsCut && !this[(int)message.From.Value].IsCut)
+        if (Delays?.Invoke(message) == true)
+        {
+            Delayed.Add(message);
+        }
+        else if (!to.IsCut && !this[(int)message.From.Value].IsCut)
         {
             to.Core.Step(Now, message);
         }
@@ -123,7 +140,8 @@ internal sealed class TestGroup
 /// <summary>A core with its storage and what came out of it.</summary>
 internal sealed class TestReplica(RaftOptions options, RaftStartState state, MonotonicTime now) : ISnapshotSource
 {
-    private readonly Ready _ready = new();
+    private readonly Queue<Ready> _writing = new();
+    private Ready _ready = new();
 
     public RaftCore Core { get; private set; } = null!;
 
@@ -140,6 +158,9 @@ internal sealed class TestReplica(RaftOptions options, RaftStartState state, Mon
     /// <summary>Nothing reaches it and nothing of it arrives.</summary>
     public bool IsCut { get; set; }
 
+    /// <summary>Whether asynchronous writes stay incomplete.</summary>
+    public bool HoldsWrites { get; set; }
+
     public TestReplica Init()
     {
         Core = new RaftCore(options, state, this, new SplitMix64(options.Id.Value), now);
@@ -154,13 +175,14 @@ internal sealed class TestReplica(RaftOptions options, RaftStartState state, Mon
             options,
             new RaftStartState { HardState = HardState, Entries = Log.ToArray(), Config = state.Config, PromisedUntil = promisedUntil },
             this,
-            new SplitMix64(options.Id.Value),
+            new SplitMix64(options.Id.Value ^ (ulong)at.Ticks),
             at);
     }
 
     public IEnumerable<RaftMessage> Process(MonotonicTime at)
     {
         var messages = new List<RaftMessage>();
+        CompleteWrites(at, messages);
         while (Core.HasReady)
         {
             Core.TakeReady(_ready);
@@ -185,9 +207,36 @@ internal sealed class TestReplica(RaftOptions options, RaftStartState state, Mon
                 }
             }
 
-            Core.Advance(at, _ready);
+            Finish(at);
+            CompleteWrites(at, messages);
         }
 
         return messages;
+    }
+
+    private void Finish(MonotonicTime at)
+    {
+        if (!options.AsyncStorageWrites)
+        {
+            Core.Advance(at, _ready);
+            return;
+        }
+
+        if (!_ready.CommittedEntries.IsEmpty)
+        {
+            Core.AcknowledgeApply(at, _ready.CommittedEntries);
+        }
+
+        _writing.Enqueue(_ready);
+        _ready = new Ready();
+    }
+
+    private void CompleteWrites(MonotonicTime at, List<RaftMessage> messages)
+    {
+        while (!HoldsWrites && _writing.TryDequeue(out var written))
+        {
+            messages.AddRange(written.MessagesAfterAppend.Where(message => message.To != Core.Id));
+            Core.AcknowledgeAppend(at, written);
+        }
     }
 }

@@ -17,14 +17,17 @@ internal sealed class ReplicaGroup
 
     private readonly List<Member> _members = [];
     private readonly Queue<Action> _onTheWay = new();
+    private readonly Queue<(Member From, RaftMessage Message)> _delayed = new();
+    private readonly ReplicaId[] _ids;
     private ulong _lastToken;
 
-    public ReplicaGroup(Func<BucketReplicaOptions, BucketReplicaOptions>? change = null, ushort featureLevel = FeatureLevels.Initial)
+    public ReplicaGroup(Func<BucketReplicaOptions, BucketReplicaOptions>? change = null, ushort featureLevel = FeatureLevels.Initial, ReplicaId[]? ids = null)
     {
-        var config = GroupConfig.Create([new ReplicaId(1), new ReplicaId(2), new ReplicaId(3)]);
+        _ids = ids ?? [new ReplicaId(1), new ReplicaId(2), new ReplicaId(3)];
+        var config = GroupConfig.Create(_ids);
         for (var id = 1; id <= 3; id++)
         {
-            var options = new BucketReplicaOptions { Raft = new RaftOptions { Id = new ReplicaId((ulong)id), Priority = id - 1 },
+            var options = new BucketReplicaOptions { Raft = new RaftOptions { Id = _ids[id - 1], Priority = id - 1 },
                 HibernateAfter = TimeSpan.FromSeconds(5) };
             _members.Add(new Member(change?.Invoke(options) ?? options, config, Time, featureLevel));
         }
@@ -47,6 +50,9 @@ internal sealed class ReplicaGroup
             ArriveUnlessHeld();
         }
     }
+
+    /// <summary>Selects the messages that do not arrive until <see cref="DeliverDelayed"/>.</summary>
+    public Predicate<RaftMessage>? Delays { get; set; }
 
     public Member this[int id] => _members[id - 1];
 
@@ -124,6 +130,17 @@ internal sealed class ReplicaGroup
         }
     }
 
+    public void DeliverDelayed()
+    {
+        Delays = null;
+        while (_delayed.TryDequeue(out var each))
+        {
+            Deliver(each.From, each.Message);
+        }
+
+        Settle();
+    }
+
     private void ArriveUnlessHeld()
     {
         while (!HoldsSnapshots && _onTheWay.TryDequeue(out var arrive))
@@ -135,12 +152,16 @@ internal sealed class ReplicaGroup
     private void Deliver(Member from, RaftMessage message)
     {
         // A member that was added and has not come is as good as cut off.
-        if (from.IsCut || message.To.Value > (ulong)_members.Count || this[(int)message.To.Value] is not { IsCut: false } to)
+        if (from.IsCut || _members.ElementAtOrDefault(Array.IndexOf(_ids, message.To)) is not { IsCut: false } to)
         {
             return;
         }
 
-        if (message.Type == RaftMessageType.InstallSnapshot)
+        if (Delays?.Invoke(message) == true)
+        {
+            _delayed.Enqueue((from, message));
+        }
+        else if (message.Type == RaftMessageType.InstallSnapshot)
         {
             SnapshotsSent++;
             var state = from.DecodeSnapshot();
