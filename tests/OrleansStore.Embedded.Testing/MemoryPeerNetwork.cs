@@ -23,6 +23,9 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
 
     internal TimeSpan Latency => latency;
 
+    /// <summary>The bytes that a connection may have on their way. They count for half a round trip.</summary>
+    public int WindowBytes { get; set; } = 64 << 10;
+
     /// <summary>Bytes that have arrived anywhere.</summary>
     public long DeliveredBytes { get; internal set; }
 

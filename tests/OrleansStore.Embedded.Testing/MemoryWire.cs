@@ -10,7 +10,6 @@ namespace OrleansStore.Embedded.Testing;
 internal sealed class MemoryWire
 {
     private const int BufferBytes = 64 << 10;
-    private const int WindowBytes = 64 << 10;
 
     private readonly MemoryPeerNetwork _network;
     private readonly (DatacenterId From, DatacenterId To, LinkClass LinkClass) _line;
@@ -76,7 +75,7 @@ internal sealed class MemoryWire
 
             isLast = read.IsCompleted;
             Transmit(read.Buffer.ToArray(), isLast);
-            if (_bytesInFlight >= WindowBytes)
+            if (_bytesInFlight >= _network.WindowBytes)
             {
                 _windowOpened = new TaskCompletionSource();
                 await _windowOpened.Task;
@@ -123,7 +122,7 @@ internal sealed class MemoryWire
         World.Observe((ulong)bytes.Length);
         _network.DeliveredBytes += bytes.Length;
         _bytesInFlight -= bytes.Length;
-        if (_bytesInFlight < WindowBytes)
+        if (_bytesInFlight < _network.WindowBytes)
         {
             _windowOpened?.TrySetResult();
         }

@@ -7,7 +7,7 @@ namespace OrleansStore.Files.Channels;
 
 /// <summary>One request on a <see cref="BlockChannel"/>, with its frames and results. No method waits. Safe for concurrent use.</summary>
 /// <remarks>
-/// A frame is sent only after the receiver has offered a buffer for it. So the channel can always deliver what arrives, and a slow stream never holds up
+/// A frame is accepted only if the receiver has offered a buffer for it. So the channel can always deliver what arrives, and a slow stream never holds up
 /// another.
 /// </remarks>
 internal sealed class BlockStream(BlockChannel channel, uint id, Lock gate, TimeProvider time) : IDisposable
@@ -58,6 +58,16 @@ internal sealed class BlockStream(BlockChannel channel, uint id, Lock gate, Time
 
     /// <summary>Queues a frame, of which the stream is an owner until it is sent.</summary>
     public void Send(Frame frame) => Enqueue(new Message(MessageKind.Frame, frame.Bytes, frame.Retain()));
+
+    /// <summary>Lets frames be sent before their credit arrives. The request must announce them, so that the receiver offers buffers or refuses.</summary>
+    public void AssumeCredit(int frames)
+    {
+        lock (gate)
+        {
+            _credit += frames;
+            Schedule();
+        }
+    }
 
     /// <summary>Lets the other side fill empty frames. The stream is an owner of each until <see cref="TryTakeFrame"/> returns it.</summary>
     public void Offer(ReadOnlySpan<Frame> frames)

@@ -6,14 +6,15 @@ namespace OrleansStore.Files.Contents;
 /// Splits a body into blocks, stores them, and names all but the last under the upload of their content. The last block is left to the caller's commit, so a
 /// file of one block needs no upload.
 /// </summary>
-/// <remarks>It holds at most three blocks: one is filled while two are stored.</remarks>
+/// <remarks>It fills one block while two are stored, or up to eight if the disks are distant and memory is free.</remarks>
 /// <param name="scope">The request.</param>
 /// <param name="content">The content.</param>
 /// <param name="part">The part that the blocks belong to.</param>
 /// <param name="openUploadAsync">Creates the upload before the first block is named; null if it exists.</param>
 internal sealed class ContentWriter(FileScope scope, ContentId content, ulong part, Func<CancellationToken, Task>? openUploadAsync = null) : IDisposable
 {
-    private const int MaxBlocksInFlight = 2;
+    private const int UsualBlocksInFlight = 2;
+    private const int MaxBlocksInFlight = 8;
 
     private NewBlock? _last;
     private Task? _upload;
@@ -52,7 +53,7 @@ internal sealed class ContentWriter(FileScope scope, ContentId content, ulong pa
             while (await FillNextAsync(body, cancellationToken) is { } full)
             {
                 inFlight.Enqueue(StoreAndNameAsync(full, _length, failure.Token));
-                while (inFlight.Count > MaxBlocksInFlight || (inFlight.TryPeek(out var oldest) && oldest.IsCompleted))
+                while (IsTooMany(inFlight.Count) || (inFlight.TryPeek(out var oldest) && oldest.IsCompleted))
                 {
                     _durability = Math.Min(_durability, await inFlight.Dequeue());
                 }
@@ -86,6 +87,8 @@ internal sealed class ContentWriter(FileScope scope, ContentId content, ulong pa
 
     public void Dispose() => _last?.Dispose();
 
+    private bool IsTooMany(int blocks) => blocks > MaxBlocksInFlight || (blocks > UsualBlocksInFlight && !scope.Runtime.Blocks.WantsMoreBlocks);
+
     /// <summary>Returns the next block, which the caller then owns, or null if the body has ended.</summary>
     private async ValueTask<NewBlock?> FillNextAsync(BodyReader body, CancellationToken cancellationToken)
     {
@@ -112,8 +115,8 @@ internal sealed class ContentWriter(FileScope scope, ContentId content, ulong pa
     {
         using (block)
         {
-            await (_upload ??= openUploadAsync?.Invoke(cancellationToken) ?? Task.CompletedTask);
-            await block.StoreAsync(content, cancellationToken);
+            _upload ??= openUploadAsync?.Invoke(cancellationToken) ?? Task.CompletedTask;
+            await Task.WhenAll(_upload, block.StoreAsync(content, cancellationToken).AsTask());
             try
             {
                 await FilePlan.RunAsync(scope, Plan, cancellationToken);

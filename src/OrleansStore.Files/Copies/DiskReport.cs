@@ -42,6 +42,9 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
     /// <summary>Whether the disk has space for new copies and is not being drained.</summary>
     public bool AcceptsCopies { get; init; }
 
+    /// <summary>Whether a write to the disk may send eager frames. Release 0.3 drops this field from the reports that it passes on.</summary>
+    public bool AcceptsEagerFrames { get; init; }
+
     /// <summary>Whether the volume has no inodes left above its reserve.</summary>
     public bool LacksInodes { get; init; }
 

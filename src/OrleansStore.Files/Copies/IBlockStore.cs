@@ -3,6 +3,9 @@ namespace OrleansStore.Files.Copies;
 /// <summary>Stores blocks on the disks of the store and reads them back. It knows nothing of records. Safe for concurrent use.</summary>
 internal interface IBlockStore
 {
+    /// <summary>Whether an upload should store more blocks at once than usual, because round trips limit it and memory is free.</summary>
+    bool WantsMoreBlocks { get; }
+
     /// <summary>Begins a block. It takes memory only as bytes arrive. The caller disposes of it.</summary>
     /// <param name="keyspace">The keyspace, whose policy decides on compression and placement.</param>
     /// <param name="maxBytes">The length at which the block is full, at most <see cref="FileLimits.MaxBlockBytes"/>.</param>

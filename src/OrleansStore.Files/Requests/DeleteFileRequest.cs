@@ -8,10 +8,26 @@ internal sealed class DeleteFileRequest(string path, FileTerms terms) : NameRequ
 {
     public override string OperationName => "file-delete";
 
+    /// <summary>Whether the answer waits until no datacenter can take the file for one of the <see cref="RecentMarkers"/>.</summary>
+    public bool AwaitsRecentMarkers { get; init; }
+
     protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) => new(path);
 
-    protected override ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken) =>
-        new NameCommit(scope, Name, Terms).RunAsync("delete", plan => new(Plan(plan, scope)), cancellationToken);
+    protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var result = await new NameCommit(scope, Name, Terms).RunAsync("delete", plan => new(Plan(plan, scope)), cancellationToken);
+            await (AwaitsRecentMarkers ? RecentMarkers.AwaitExpiryAsync(scope, cancellationToken) : Task.CompletedTask);
+            return result;
+        }
+        catch (StoreException missing) when (AwaitsRecentMarkers && missing.Code == ErrorCode.NotFound)
+        {
+            // An earlier attempt of the caller may have deleted it just now.
+            await RecentMarkers.AwaitExpiryAsync(scope, cancellationToken);
+            throw;
+        }
+    }
 
     private NameChange Plan(FilePlan plan, FileScope scope)
     {

@@ -13,6 +13,9 @@ internal sealed class DirectoryExistsRequest(string directory, string entry) : P
 
     public override string OperationName => "directory-exists";
 
+    /// <summary>Whether the answer may miss a deletion of the last second, unless that used <see cref="DeleteFileRequest.AwaitsRecentMarkers"/>.</summary>
+    public bool AcceptsRecentMarker { get; init; }
+
     protected override void RequireRead(AccessCheck access) => access.File(StoreAction.Read, _entry);
 
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
@@ -25,7 +28,8 @@ internal sealed class DirectoryExistsRequest(string directory, string entry) : P
     {
         // The marker is one read, and a list asks every bucket.
         var marker = FileLimits.KeyOf(directory);
-        if (await scope.Records.GetAsync(marker, cancellationToken) is not null)
+        if ((AcceptsRecentMarker && await RecentMarkers.TryFindAsync(scope, marker, cancellationToken))
+            || await scope.Records.GetAsync(marker, cancellationToken) is not null)
         {
             return true;
         }

@@ -9,7 +9,7 @@ namespace OrleansStore.Files.Transfer;
 /// <summary>Stores one block on enough disks, from the silo that has it in memory.</summary>
 /// <remarks>
 /// The silo writes its own disks, and sends the block once to a chain of the others. If a copy fails, or the write takes too long, it sends the block directly
-/// under a new copy id. A copy that broke off is never continued.
+/// under a new copy id. A copy that broke off is never continued. A small block goes to each distant datacenter directly, without waiting for credit.
 /// </remarks>
 internal sealed class BlockReplication
 {
@@ -125,7 +125,7 @@ internal sealed class BlockReplication
         }
 
         _began = isFirst ? _context.Time.GetTimestamp() : _began;
-        Start(added, isChain: isFirst);
+        Start(added, isFirst);
 
         bool Plan()
         {
@@ -143,7 +143,8 @@ internal sealed class BlockReplication
         var stalled = attempts.Where(static each => each is { IsPending: true, IsDirect: true }).Select(static each => each.Disk.Id).ToList();
         var added = _placer.Choose(SyncedDisks(attempts), ListCandidates(attempts).FindAll(disk => !stalled.Contains(disk.Id)), wantsAll: false);
         stalled.ForEach(_context.Pace.NoteLate);
-        Start(added, isChain: false);
+        _context.Pace.NoteCongestion();
+        Start(added, isFirst: false);
     }
 
     private async ValueTask WaitForRestAsync(TimeSpan graceEnd, CancellationToken cancellationToken)
@@ -153,7 +154,7 @@ internal sealed class BlockReplication
             var (next, attempts) = (_attempts.Changed.Next, _attempts.All);
             if (attempts.Any(static each => each.Failure is not null))
             {
-                Start(_placer.Choose(LiveDisks(attempts), ListCandidates(attempts), wantsAll: true), isChain: false);
+                Start(_placer.Choose(LiveDisks(attempts), ListCandidates(attempts), wantsAll: true), isFirst: false);
             }
 
             if (UnfinishedDisks(_attempts.All).TrueForAll(_context.Pace.IsSlow))
@@ -173,14 +174,18 @@ internal sealed class BlockReplication
             && !attempts.Any(each => each.Disk.Id == disk.Id && each.Failure?.Code == ErrorCode.DiskFull)),
     ];
 
-    private void Start(List<DiskReport> disks, bool isChain)
+    private void Start(List<DiskReport> disks, bool isFirst)
     {
-        _context.Metrics.Resent.Add(isChain ? 0 : disks.Count);
+        _context.Metrics.Resent.Add(isFirst ? 0 : disks.Count);
         var local = disks.FindAll(disk => _context.Directory.Find(disk.Id)?.Local is not null);
         var remote = disks.Except(local).OrderBy(disk => _context.Pace.IsSlow(disk.Id)).ThenBy(BlurredDistanceOf).ToArray();
-        foreach (var chain in remote.Chunk(isChain ? DiskRequest.MaxCopies : 1).Concat(local.Chunk(1)))
+        var isEager = isFirst && _block.Shape.FrameCount - 1 <= DiskRequest.MaxEagerFrames && _context.IsLimitedByDistance(remote);
+        var chains = isEager
+            ? remote.GroupBy(static disk => disk.Datacenter).Select(static datacenter => datacenter.ToArray())
+            : remote.Chunk(isFirst ? DiskRequest.MaxCopies : 1);
+        foreach (var chain in chains.Concat(local.Chunk(1)))
         {
-            StartChain(chain);
+            StartChain(chain, isEager);
         }
     }
 
@@ -189,7 +194,7 @@ internal sealed class BlockReplication
         ? 0
         : (_context.Environment.Network.RoundTripTo(disk.Owner).TotalMilliseconds + 5) * (100 + _context.Environment.Random.Next(50));
 
-    private void StartChain(DiskReport[] disks)
+    private void StartChain(DiskReport[] disks, bool isEager)
     {
         ImmutableArray<BlockCopy> copies =
             [.. disks.Select(disk => new BlockCopy(disk.Datacenter, disk.Id, new CopyId(_context.Environment.Random.NextUInt64(), _deadline)))];
@@ -207,7 +212,12 @@ internal sealed class BlockReplication
         else if (route is { Channel: { } channel })
         {
             var frames = _block.Frames.Span;
-            var chain = new ChainWriter(channel, new DiskRequest(DiskRequestKind.Write, _home, _block.Shape, copies) { Rest = frames[0].Bytes }, _attempts.End);
+            var request = new DiskRequest(DiskRequestKind.Write, _home, _block.Shape, copies)
+            {
+                Rest = frames[0].Bytes,
+                FrameCount = isEager && route.Report.AcceptsEagerFrames ? frames.Length - 1 : 0,
+            };
+            var chain = new ChainWriter(channel, request, OnRemoteCopyEnded);
             foreach (var frame in frames[1..])
             {
                 chain.Send(frame);
@@ -221,6 +231,16 @@ internal sealed class BlockReplication
             var failure = new StoreException(ErrorCode.Unavailable, $"Disk {disks[0].Id} cannot be reached.", isTransient: true);
             copies.ToList().ForEach(copy => _attempts.End(copy, failure));
         }
+    }
+
+    private void OnRemoteCopyEnded(BlockCopy copy, StoreException? failure)
+    {
+        if (failure?.Code == ErrorCode.Throttled)
+        {
+            _context.Pace.NoteCongestion();
+        }
+
+        _attempts.End(copy, failure);
     }
 
     private async Task StoreLocallyAsync(IDisk disk, BlockCopy copy)

@@ -8,6 +8,9 @@ namespace OrleansStore.Files.Transfer;
 /// <summary>Stores and reads blocks for the callers of this process.</summary>
 internal sealed class BlockStore(TransferContext context) : IBlockStore
 {
+    public bool WantsMoreBlocks => context.Pool.UsedBytesOf(PoolShare.Upload) < context.Pool.CapacityBytesOf(PoolShare.Upload) / 2
+        && context.IsLimitedByDistance(context.Directory.Routes.Select(static route => route.Report));
+
     public IBlockDraft Begin(KeyspaceId keyspace, int maxBytes, bool isFirst)
     {
         if (isFirst)

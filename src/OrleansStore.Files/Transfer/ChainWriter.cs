@@ -28,6 +28,7 @@ internal sealed class ChainWriter
     {
         (_remote, _open, _report) = (channel.Remote, [.. request.Copies], report);
         _stream = channel.Open(request.Encode());
+        _stream.AssumeCredit(request.FrameCount);
     }
 
     /// <summary>Whether frames wait for the chain.</summary>

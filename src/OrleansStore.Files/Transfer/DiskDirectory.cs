@@ -134,6 +134,7 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
     {
         Owner = environment.Local.Id,
         IsReachable = true,
+        AcceptsEagerFrames = true,
         IsShared = disk.IsShared,
         OpenedAt = openedAt,
         AllottedBytes = (long?)(environment.CapacityBytes * ((double)disk.State.CapacityBytes / Math.Max(1, VolumeBytes))),

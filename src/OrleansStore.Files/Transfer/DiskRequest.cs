@@ -22,6 +22,9 @@ internal sealed record DiskRequest(DiskRequestKind Kind, BlockHome Home, BlockSh
     /// <summary>The most frames of one read: 1 MiB.</summary>
     public const int MaxReadFrames = 16;
 
+    /// <summary>The most eager frames of a write. With the first frame, they make 1 MiB.</summary>
+    public const int MaxEagerFrames = 15;
+
     private const int FixedBytes = 37;
     private const int CopyBytes = 27;
 
@@ -32,6 +35,7 @@ internal sealed record DiskRequest(DiskRequestKind Kind, BlockHome Home, BlockSh
 
     public int FirstFrame { get; init; }
 
+    /// <summary>The number of frames to read. In a write, it counts the eager frames, which follow without credit: none, or all but the first.</summary>
     public int FrameCount { get; init; }
 
     /// <summary>The first frame of a write. It needs no credit, so a small block is stored in one round trip.</summary>
@@ -105,7 +109,8 @@ internal sealed record DiskRequest(DiskRequestKind Kind, BlockHome Home, BlockSh
         DiskRequestKind.Reports or DiskRequestKind.Status or DiskRequestKind.SiloReports => true,
         DiskRequestKind.Drop or DiskRequestKind.Scrub => !Copies.IsEmpty,
         DiskRequestKind.Verify or DiskRequestKind.Fetch or DiskRequestKind.FetchAsIs => !Copies.IsEmpty && Block.IsValid,
-        DiskRequestKind.Write => !Copies.IsEmpty && Block.IsValid && Rest.Length <= FrameFormat.MaxBytes,
+        DiskRequestKind.Write => !Copies.IsEmpty && Block.IsValid && Rest.Length <= FrameFormat.MaxBytes
+            && (FrameCount == 0 || (FrameCount == Block.FrameCount - 1 && FrameCount <= MaxEagerFrames)),
         DiskRequestKind.Read => !Copies.IsEmpty && Block.IsValid && FrameCount is > 0 and <= MaxReadFrames && FirstFrame + FrameCount <= Block.FrameCount,
         _ => false,
     };

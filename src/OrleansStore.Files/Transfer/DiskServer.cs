@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Channels;
 
@@ -13,14 +14,48 @@ internal sealed class DiskServer(TransferContext context, DiskControl control, b
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Takes over a stream.</summary>
-    public void Serve(BlockStream stream, byte[] request) => context.Tasks.Run("block-request", async () =>
+    public void Serve(BlockStream stream, byte[] bytes)
+    {
+        try
+        {
+            var request = DiskRequest.Decode(bytes);
+            if (request is { Kind: DiskRequestKind.Write, FrameCount: > 0 })
+            {
+                OfferEagerFrames(stream, request.FrameCount);
+            }
+
+            context.Tasks.Run("block-request", () => RunAsync(stream, request));
+        }
+        catch (StoreException refusal)
+        {
+            stream.End(refusal);
+            stream.Dispose();
+        }
+    }
+
+    // The frames may be the next messages of the channel, so this cannot wait for memory. A stream that has ended discards them.
+    private void OfferEagerFrames(BlockStream stream, int count)
+    {
+        List<Frame> frames = [];
+        context.RentAhead(frames, count, PoolShare.Hop, held: 0);
+        if (frames.Count < count)
+        {
+            frames.Release();
+            throw new StoreException(ErrorCode.Throttled, $"{context.Environment.Local.Name} has no memory to spare for a whole block.", isTransient: true);
+        }
+
+        stream.Offer(CollectionsMarshal.AsSpan(frames));
+        frames.Release();
+    }
+
+    private async Task RunAsync(BlockStream stream, DiskRequest request)
     {
         using (stream)
         {
             try
             {
                 // The stream also ends when this process stops, because that closes its channel.
-                await ServeAsync(stream, DiskRequest.Decode(request), stream.Ended);
+                await ServeAsync(stream, request, stream.Ended);
                 stream.End(failure: null);
             }
             catch (StoreException failure)
@@ -32,7 +67,7 @@ internal sealed class DiskServer(TransferContext context, DiskControl control, b
                 // The neighbor no longer waits for an answer.
             }
         }
-    });
+    }
 
     private async Task ServeAsync(BlockStream stream, DiskRequest request, CancellationToken cancellationToken)
     {

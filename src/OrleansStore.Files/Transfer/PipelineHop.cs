@@ -19,7 +19,7 @@ internal sealed class PipelineHop(TransferContext context, BlockStream upstream,
     private readonly List<Frame> _empty = [];
     private ChainWriter? _successor;
     private int _received;
-    private int _offered = 1;
+    private int _offered = 1 + request.FrameCount;
 
     /// <summary>Returns when all copies were reported upstream.</summary>
     /// <exception cref="StoreException">The block did not arrive whole.</exception>
@@ -61,7 +61,7 @@ internal sealed class PipelineHop(TransferContext context, BlockStream upstream,
     private void BeginCopies()
     {
         List<BlockCopy> onward = [];
-        BlockChannel? channel = null;
+        DiskRoute? next = null;
         foreach (var copy in request.Copies)
         {
             var route = context.Directory.Find(copy.Disk);
@@ -69,7 +69,7 @@ internal sealed class PipelineHop(TransferContext context, BlockStream upstream,
             {
                 Begin(disk, copy);
             }
-            else if ((channel ??= route?.Channel) is not null)
+            else if ((next ??= route) is not null)
             {
                 onward.Add(copy);
             }
@@ -79,9 +79,10 @@ internal sealed class PipelineHop(TransferContext context, BlockStream upstream,
             }
         }
 
-        if (channel is not null)
+        if (next is { Channel: { } channel })
         {
-            _successor = new ChainWriter(channel, request with { Copies = [.. onward] }, Report);
+            var eagerFrames = next.Report.AcceptsEagerFrames ? request.FrameCount : 0;
+            _successor = new ChainWriter(channel, request with { Copies = [.. onward], FrameCount = eagerFrames }, Report);
 
             // A silo that only passes the block on leaves the decision to the sender, which may have no other way to the disk.
             if (_writers.Count > 0)

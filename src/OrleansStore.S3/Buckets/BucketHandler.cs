@@ -80,7 +80,7 @@ internal static class BucketHandler
         await AbortUploadsAsync(exchange);
         try
         {
-            await exchange.ExecuteAsync(new DeleteFileRequest(name.Directory, FileTerms.None));
+            await exchange.ExecuteAsync(new DeleteFileRequest(name.Directory, FileTerms.None) { AwaitsRecentMarkers = true });
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.NotFound)
         {

@@ -10,9 +10,11 @@ internal static class BucketLookup
 {
     /// <param name="exchange">The request.</param>
     /// <param name="name">The bucket, and a key or prefix in it that the caller may read.</param>
-    public static async Task RequireBucketAsync(this S3Exchange exchange, ObjectName name)
+    /// <param name="acceptsRecentMarker">Whether a nearby replica may answer. It still sees every DeleteBucket that was acknowledged.</param>
+    public static async Task RequireBucketAsync(this S3Exchange exchange, ObjectName name, bool acceptsRecentMarker = false)
     {
-        if (!await exchange.ExecuteAsync(new DirectoryExistsRequest(name.Directory, name.Key) { IsPublic = exchange.IsPublic }))
+        var request = new DirectoryExistsRequest(name.Directory, name.Key) { IsPublic = exchange.IsPublic, AcceptsRecentMarker = acceptsRecentMarker };
+        if (!await exchange.ExecuteAsync(request))
         {
             throw Missing(name);
         }

@@ -14,7 +14,7 @@ internal static class PutHandler
     public static async Task WriteAsync(S3Exchange exchange, ObjectName name, VerifiedBody body)
     {
         var (path, description) = (name.Path, ObjectHeaders.Read(exchange.Headers));
-        body.Precondition = exchange.RequireBucketAsync(name);
+        body.Precondition = exchange.RequireBucketAsync(name, acceptsRecentMarker: true);
         var request = new PutFileRequest(path, body.ToFileBody(description.Attributes), description, Conditions.Of(exchange.Headers).ToTerms());
         var file = (await exchange.ExecuteAsync(request)).File;
         exchange.Response.Headers.ETag = ObjectAttributes.Quote(ObjectAttributes.TagOf(file));
