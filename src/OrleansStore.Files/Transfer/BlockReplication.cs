@@ -16,6 +16,9 @@ internal sealed class BlockReplication
     private const int MaxAttemptsPerDisk = 5;
     private const long MaxBacklogBytes = 16 << 20;
 
+    // The blocks of an upload queue for credit, so on a long line even a healthy copy can be several round trips behind another.
+    private const int GraceRoundTrips = 4;
+
     // The write waits a moment for the copies that it does not need, because naming them later costs a second command.
     private static readonly TimeSpan MinGrace = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxGrace = TimeSpan.FromMilliseconds(500);
@@ -51,7 +54,7 @@ internal sealed class BlockReplication
         {
             _began = _context.Time.GetTimestamp();
             await WaitForEnoughAsync(cancellationToken);
-            var graceEnd = Elapsed + TimeSpan.FromTicks(Math.Clamp(Elapsed.Ticks * 3 / 2, MinGrace.Ticks, MaxGrace.Ticks));
+            var graceEnd = Elapsed + TimeSpan.FromTicks(Math.Clamp(Elapsed.Ticks * 3 / 2, MinGrace.Ticks, FindMaxGrace().Ticks));
             await WaitForRestAsync(graceEnd, cancellationToken);
             return Complete(graceEnd);
         }
@@ -146,6 +149,11 @@ internal sealed class BlockReplication
         _context.Pace.NoteCongestion();
         Start(added, isFirst: false);
     }
+
+    private TimeSpan FindMaxGrace() => SyncedDisks(_attempts.All)
+        .Select(disk => GraceRoundTrips * _context.Environment.Network.RoundTripTo(disk.Owner))
+        .Append(MaxGrace)
+        .Max();
 
     private async ValueTask WaitForRestAsync(TimeSpan graceEnd, CancellationToken cancellationToken)
     {

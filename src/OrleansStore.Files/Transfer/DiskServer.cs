@@ -37,7 +37,7 @@ internal sealed class DiskServer(TransferContext context, DiskControl control, b
     private void OfferEagerFrames(BlockStream stream, int count)
     {
         List<Frame> frames = [];
-        context.RentAhead(frames, count, PoolShare.Hop, held: 0);
+        context.RentBriefly(frames, count);
         if (frames.Count < count)
         {
             frames.Release();

@@ -119,6 +119,12 @@ internal sealed class PipelineHop(TransferContext context, BlockStream upstream,
     private void OfferAhead()
     {
         context.RentAhead(_empty, _block.FrameCount - _offered, PoolShare.Hop, held: _offered - _received);
+        if (_successor is null)
+        {
+            // Otherwise two silos could fill their spare frames with blocks for each other, and then give each other almost no credit.
+            context.RentBriefly(_empty, _block.FrameCount - _offered);
+        }
+
         upstream.Offer(CollectionsMarshal.AsSpan(_empty));
         _offered += _empty.Count;
         _empty.Release();

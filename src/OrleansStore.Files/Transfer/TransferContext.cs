@@ -62,6 +62,16 @@ internal sealed class TransferContext
         }
     }
 
+    /// <summary>Rents frames for a write that will free them soon. It may exceed the limit of spare frames, but leaves some basic ones.</summary>
+    public void RentBriefly(List<Frame> frames, int count)
+    {
+        var limit = Pool.CapacityBytesOf(PoolShare.Hop) / 16 * 11;
+        while (frames.Count < count && Pool.UsedBytesOf(PoolShare.Hop) < limit && Pool.TryRent(PoolShare.Hop) is { } frame)
+        {
+            frames.Add(frame);
+        }
+    }
+
     /// <summary>Admits one more write that sends its block a second time. The limit keeps a congested line from getting twice the traffic.</summary>
     public bool TryBeginHedge()
     {

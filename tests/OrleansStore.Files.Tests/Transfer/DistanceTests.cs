@@ -16,12 +16,12 @@ public sealed class DistanceTests
     [Theory]
     [InlineData(5000)]
     [InlineData(MiB)]
-    public void SmallBlock_AddsOneRoundTripToTheCommit(int size)
+    public void SmallFile_TakesTwoRoundTrips_FromEachDatacenter(int size)
     {
         using var cluster = Start();
         var bytes = RandomBytes(size);
 
-        Assert.All(cluster.Numbers, through => Assert.InRange(TripsBeforeCommit(cluster, through, bytes), 0.9, 1.1));
+        Assert.All(cluster.Numbers, through => Assert.InRange(TripsOfPut(cluster, through, bytes), 1.9, 2.1));
 
         Assert.All(cluster.Numbers, through => Assert.Equal(bytes, cluster.Read(through, "f")));
         cluster.AssertClean();
@@ -29,12 +29,12 @@ public sealed class DistanceTests
 
     // The file, the blocks, the pool and the window have a quarter of the sizes that they have in a put of 64 MiB.
     [Fact]
-    public void EightBlocks_AddAtMostEightRoundTripsToTheCommit()
+    public void EightBlocks_TakeFewerThanNineRoundTrips()
     {
         using var cluster = Start();
         var bytes = RandomBytes(16 * MiB);
 
-        Assert.InRange(TripsBeforeCommit(cluster, 1, bytes), 1, 8.1);
+        Assert.InRange(TripsOfPut(cluster, 1, bytes), 2, 8.9);
 
         Assert.True(bytes.AsSpan().SequenceEqual(cluster.Read(2, "f")));
         cluster.AssertClean();
@@ -45,8 +45,8 @@ public sealed class DistanceTests
     {
         using var cluster = Start();
         List<Frame> held = [];
-        cluster.TransfersOf(2).RentAhead(held, int.MaxValue, PoolShare.Hop, held: 0);
-        cluster.TransfersOf(3).RentAhead(held, int.MaxValue, PoolShare.Hop, held: 0);
+        cluster.TransfersOf(2).RentBriefly(held, int.MaxValue);
+        cluster.TransfersOf(3).RentBriefly(held, int.MaxValue);
         var bytes = RandomBytes(MiB);
 
         Assert.Equal(3, cluster.Put(1, "refused", bytes).Durability);
@@ -58,7 +58,7 @@ public sealed class DistanceTests
         Assert.Equal(bytes, cluster.Read(2, "refused"));
         cluster.AssertClean();
         cluster.World.RunFor(TimeSpan.FromMinutes(1));
-        Assert.InRange(TripsBeforeCommit(cluster, 1, bytes), 0.9, 1.1);
+        Assert.InRange(TripsOfPut(cluster, 1, bytes), 1.9, 2.1);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class DistanceTests
     }
 
     [Fact]
-    public void SmallBlock_AddsOneRoundTrip_WhenADatacenterIsDead()
+    public void SmallBlock_IsStoredInOneRoundTrip_WhenADatacenterIsDead()
     {
         using var cluster = Start();
         cluster.Kill(3);
@@ -141,12 +141,12 @@ public sealed class DistanceTests
     private static bool FindsMarker(VirtualCluster cluster, int through) =>
         cluster.Execute(through, new DirectoryExistsRequest("bucket/", "key") { AcceptsRecentMarker = true });
 
-    /// <summary>Returns how many more round trips a file takes than an inline one, which is a single command.</summary>
-    private static double TripsBeforeCommit(VirtualCluster cluster, int through, byte[] bytes)
+    /// <summary>Returns the round trips of a put into a bucket that is awake, in which an inline file takes one.</summary>
+    private static double TripsOfPut(VirtualCluster cluster, int through, byte[] bytes)
     {
         cluster.Put(through, "f", [1]);
-        var commit = Trips(cluster, () => cluster.Put(through, "f", [2]));
-        return Trips(cluster, () => Assert.Equal(3, cluster.Put(through, "f", bytes).Durability)) - commit;
+        Assert.InRange(Trips(cluster, () => cluster.Put(through, "f", [2])), 0.9, 1.1);
+        return Trips(cluster, () => Assert.Equal(3, cluster.Put(through, "f", bytes).Durability));
     }
 
     private static double Trips(VirtualCluster cluster, Action action)
