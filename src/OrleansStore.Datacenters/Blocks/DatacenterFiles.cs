@@ -41,6 +41,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             CapacityBytes = options.Buckets.CapacityBytes,
             Topology = topology,
             Network = Network,
+            IsDistant = router.Environment.Client.IsDistant,
             Pool = new BlockPool(poolBytes, environment.Time),
             Work = new WorkGroup(silo.Supervisor, environment.Time, environment.TurnScheduler),
             Time = environment.Time,

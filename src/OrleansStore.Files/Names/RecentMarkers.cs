@@ -1,6 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
-using OrleansStore.Files.Copies;
 using OrleansStore.Files.Records;
 
 namespace OrleansStore.Files.Names;
@@ -18,9 +17,10 @@ internal static class RecentMarkers
     public static async ValueTask<bool> TryFindAsync(FileScope scope, StoreKey marker, CancellationToken cancellationToken)
     {
         // Below level 4, a silo of an older release may run, whose deletions do not wait.
-        if (scope.Router.Environment.Client.FeatureFloor < FeatureLevels.Trimming
+        var client = scope.Router.Environment.Client;
+        if (client.FeatureFloor < FeatureLevels.Trimming
             || !HasSeveralDatacenters(scope)
-            || !scope.Router.Status.Links().Any(static link => Distance.IsLong(link.RoundTrip)))
+            || !scope.Router.Map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)))
         {
             return false;
         }

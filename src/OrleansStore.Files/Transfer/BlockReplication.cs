@@ -151,6 +151,7 @@ internal sealed class BlockReplication
     }
 
     private TimeSpan FindMaxGrace() => SyncedDisks(_attempts.All)
+        .Where(disk => _context.Environment.IsDistant(disk.Owner))
         .Select(disk => GraceRoundTrips * _context.Environment.Network.RoundTripTo(disk.Owner))
         .Append(MaxGrace)
         .Max();

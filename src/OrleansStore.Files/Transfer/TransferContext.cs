@@ -40,8 +40,7 @@ internal sealed class TransferContext
     public TimeProvider Time => Environment.Time;
 
     /// <summary>Returns whether writes to some disks wait for round trips rather than for bandwidth or memory.</summary>
-    public bool IsLimitedByDistance(IEnumerable<DiskReport> disks) => !Pace.IsCongested
-        && disks.Any(disk => disk.Datacenter != Environment.Local.Datacenter && Distance.IsLong(Environment.Network.RoundTripTo(disk.Owner)));
+    public bool IsLimitedByDistance(IEnumerable<DiskReport> disks) => !Pace.IsCongested && disks.Any(disk => Environment.IsDistant(disk.Owner));
 
     /// <summary>Rents frames that a transfer can do without. The fuller the share is, the fewer it gets.</summary>
     /// <param name="frames">Receives the frames.</param>

@@ -19,6 +19,9 @@ internal sealed record TransferEnvironment
 
     public required IBlockNetwork Network { get; init; }
 
+    /// <summary>Returns whether a silo is so far away that saving a round trip to it is worth more traffic and memory.</summary>
+    public required Func<SiloId, bool> IsDistant { get; init; }
+
     public required BlockPool Pool { get; init; }
 
     /// <summary>Runs the work that no caller waits for. It stops with the transfers.</summary>

@@ -84,6 +84,21 @@ public sealed class DistanceTests
         Assert.InRange(Trips(cluster, () => Assert.Equal(2, cluster.StoreBlock(RandomBytes(MiB)).Block.Copies.Length)), 0.9, 1.1);
     }
 
+    // A follower answers a put half a round trip before the leader applies it.
+    [Fact]
+    public void File_IsReadAndListedInEachDatacenter_AsSoonAsItsPutWasAnswered()
+    {
+        using var cluster = Start();
+        var size = 5000;
+        foreach (var (writer, reader) in cluster.Numbers.SelectMany(_ => cluster.Numbers, static (writer, reader) => (writer, reader)))
+        {
+            cluster.Put(writer, "f", RandomBytes(++size));
+            Assert.Equal(RandomBytes(size), cluster.Read(reader, "f"));
+            cluster.Put(writer, "f", RandomBytes(++size));
+            Assert.Equal(size, Assert.Single(cluster.Execute(reader, new ListFilesRequest("")).Items).Size);
+        }
+    }
+
     [Fact]
     public void RecentMarker_CostsNoRoundTrip_WhileChecksKeepComing()
     {
