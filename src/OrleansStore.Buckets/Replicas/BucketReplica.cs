@@ -329,6 +329,7 @@ public sealed class BucketReplica : ISnapshotSource
             _parts.Dropper.DropIfDue();
         }
 
+        _parts.Sleep.UpdateReadLease();
         _parts.OwnRepair.SendIfDue();
         _parts.PeerRepairs.ForgetSilent();
         _parts.Snapshots.AfterFlush();

@@ -31,11 +31,7 @@ internal sealed class SleepPolicy(
     private bool IsUnused => clock.Now - _lastUsed >= options.HibernateAfter;
 
     /// <summary>Restarts the idle time.</summary>
-    public void MarkUsed()
-    {
-        _lastUsed = clock.Now;
-        UpdateReadLease();
-    }
+    public void MarkUsed() => _lastUsed = clock.Now;
 
     /// <summary>Notes that other members are reachable than before.</summary>
     public void OnReachabilityChanged() => _mayHaveMissedWrites |= core.Hibernation == HibernationPhase.Asleep;
@@ -75,8 +71,8 @@ internal sealed class SleepPolicy(
         core.IsIdle = backlog.IsEmpty && !conditions.IsChangingMembers && clock.Now - _lastUsed >= options.Raft.TickInterval * options.Raft.HeartbeatTicks;
     }
 
-    // The leader does not see local reads. It stays awake for as long as any follower renews its lease.
-    private void UpdateReadLease() => core.ReadLease.IsWanted =
+    /// <summary>Decides whether a follower keeps a read lease. The leader does not see local reads, and stays awake while any lease runs.</summary>
+    public void UpdateReadLease() => core.ReadLease.IsWanted =
         conditions is { ReadsLocally: true, RefusesWritesWith: null } && !applied.State.IsHollow && (conditions.StaysAwake || !IsUnused);
 
     private void TryHibernate()
