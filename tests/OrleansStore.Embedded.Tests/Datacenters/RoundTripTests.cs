@@ -43,6 +43,20 @@ public sealed class RoundTripTests : IDisposable
     }
 
     [Fact]
+    public void Scan_TakesOneMoreRoundTrip_WhileItsBucketsAreWritten()
+    {
+        Start();
+        Assert.Equal((1, 1), Count(at => Apply(at, new([], [PutOf(KeyIn(0), "1"), PutOf(KeyIn(1), "1")]))));
+        Array.ForEach([0, 1], bucket => _ = _store.Begin(1, async () =>
+        {
+            var keyspace = await _store[1].Store.OpenKeyspaceAsync(Name, default);
+            return await keyspace.WriteAsync(Transaction.Of(PutOf(KeyIn(bucket), "1")), default, VirtualCluster.Context(RoundTrip * 50), default);
+        }));
+
+        Assert.InRange(TimeOf(_store, () => Scan(2)) / RoundTrip, 1.9, 2.2);
+    }
+
+    [Fact]
     public void Bucket_SleepsIfOthersAreMoreRecent_AndAFollowerThenConfirmsItsLeader()
     {
         _store.Configure(own => own with { Buckets = new() { MaxAwakeBuckets = 1 } });
@@ -81,6 +95,16 @@ public sealed class RoundTripTests : IDisposable
 
         KeyspaceCalls.Put(_store, 1, new KeyspaceWish(Name) { Policy = new() { Reads = ReadPolicy.Leader } });
         Assert.Equal(((1, 1), (0, 1)), (Count(Put), Count(Get)));
+    }
+
+    [Fact]
+    public void Follower_AsksForItsLease_WhenOnlyItsLeaderHasWokenIt()
+    {
+        _store.Configure(own => own with { Buckets = new() { MaxAwakeBuckets = 0 } });
+        Start(new() { Reads = ReadPolicy.Local });
+        Put(1);
+
+        Assert.Equal((0, 0), Count(Get));
     }
 
     [Fact]

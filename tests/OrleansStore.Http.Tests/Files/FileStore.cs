@@ -55,6 +55,8 @@ public sealed class FileStore : AccessFixture, IBlockStore
         return await client.ReadAsync();
     }
 
+    bool IBlockStore.WantsMoreBlocks => _blocks.WantsMoreBlocks;
+
     IBlockDraft IBlockStore.Begin(KeyspaceId keyspace, int maxBytes, bool isFirst) => _blocks.Begin(keyspace, maxBytes, isFirst);
 
     IBlockDraft IBlockStore.BeginEncrypted(KeyspaceId keyspace, int maxBytes) => _blocks.BeginEncrypted(keyspace, maxBytes);

@@ -85,7 +85,7 @@ internal sealed class ScanRun(
             return await CountAsync(new Queue<BucketId>(buckets));
         }
 
-        var selection = new ScanSelection(request, buckets, bound);
+        var selection = new ScanSelection(request, buckets, bound) { SavesRounds = Silos?.AreNearWithDistantLeaders(buckets) == true };
         if (!await TryReadAsync(selection.TryTakeWork, selection.Add))
         {
             return Failed();

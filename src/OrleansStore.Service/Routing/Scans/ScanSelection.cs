@@ -32,6 +32,9 @@ internal sealed class ScanSelection
         _bucketLimit = Math.Min(request.Limit, Math.Max(least, 2 * request.Limit / buckets.Length));
     }
 
+    /// <summary>Whether to spend bytes to save rounds: values come with the keys, and a bucket that has more is asked for the whole page.</summary>
+    public bool SavesRounds { get; init; }
+
     /// <inheritdoc cref="PageMerge.Bound"/>
     public ReadOnlyMemory<byte>? Bound => _merge.Bound;
 
@@ -39,7 +42,7 @@ internal sealed class ScanSelection
     public bool NeedsValues => _request.IncludeValues && !SelectsValues;
 
     // The listed values of names are short, so they do not justify a second round. That round also cannot tell groups.
-    private bool SelectsValues => _request.IncludeValues && (_request.Namespace == NamespaceId.Files || !_request.Delimiter.IsEmpty);
+    private bool SelectsValues => _request.IncludeValues && (SavesRounds || _request.Namespace == NamespaceId.Files || !_request.Delimiter.IsEmpty);
 
     /// <summary>Returns the next read. The caller passes the resulting page to <see cref="Add"/> and then calls this again.</summary>
     /// <param name="bucket">The bucket to ask.</param>
@@ -49,7 +52,7 @@ internal sealed class ScanSelection
         if (_begun < _buckets.Length)
         {
             bucket = _buckets[_begun++];
-            page = PageFrom(_request.Start, _bucketLimit);
+            page = PageFrom(_request.Start, _bucketLimit, SavesRounds ? Math.Max(1, _request.MaxBytes / _buckets.Length * 2) : _request.MaxBytes);
             return true;
         }
 
@@ -60,7 +63,7 @@ internal sealed class ScanSelection
                 bucket = work.Bucket;
 
                 // Each group may be in every bucket, so a bucket's share of a page with groups can be the whole page.
-                page = PageFrom(work.Start, _request.Delimiter.IsEmpty ? _bucketLimit : _request.Limit);
+                page = PageFrom(work.Start, _request.Delimiter.IsEmpty && !SavesRounds ? _bucketLimit : _request.Limit, _request.MaxBytes);
                 return true;
             }
         }
@@ -90,7 +93,7 @@ internal sealed class ScanSelection
     /// <summary>The selected records in key order, each with its bucket. Ends the selection.</summary>
     public (BucketId Bucket, StoreRecord Record)[] Take() => _merge.Take();
 
-    private ScanRequest PageFrom(ReadOnlyMemory<byte> start, int limit) => new(
-        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, limit, SelectsValues ? _request.MaxBytes : ScanRequest.MaxPageBytes, SelectsValues,
+    private ScanRequest PageFrom(ReadOnlyMemory<byte> start, int limit, int maxBytes) => new(
+        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, limit, SelectsValues ? maxBytes : ScanRequest.MaxPageBytes, SelectsValues,
         _request.Consistency) { Moment = _request.Moment, Delimiter = _request.Delimiter };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Paging;
@@ -31,6 +32,10 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
             return new SiloPage(new ScanPage(ReadStatus.Unavailable, [], null, Revision.None, LogIndex.None), []);
         }
     }
+
+    /// <summary>Whether each read of these buckets costs a round trip to a distant leader, while their values come from this datacenter.</summary>
+    public bool AreNearWithDistantLeaders(ImmutableArray<BucketId> buckets) => client.FeatureFloor >= FeatureLevels.Trimming
+        && map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)) && buckets.All(bucket => SourceOf(bucket) == map.SiloOf(bucket, client.Home));
 
     private SiloId SourceOf(BucketId bucket)
     {
