@@ -154,7 +154,7 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
             Assert.True(++seconds < 270, "the keyspace is not led where it is called");
         }
 
-        output.WriteLine($"after {seconds} s a write takes {Use(2).TotalMilliseconds} ms instead of {before.TotalMilliseconds}");
+        output.WriteLine($"after {seconds} s a read takes {Use(2).TotalMilliseconds} ms instead of {before.TotalMilliseconds}");
         var moved = Put(_store, 1, new KeyspaceWish(Orders));
         Assert.Equal(("dc2", true), (moved.Primary, moved.FollowsCallers));
         var pinned = Put(_store, 3, new KeyspaceWish(Orders) { Primary = KeyspaceWish.Here });
@@ -163,7 +163,8 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
         TimeSpan Use(int through)
         {
             _store.World.RunFor(TimeSpan.FromSeconds(1));
-            return TimeOf(_store, () => Write(_store, through, Orders, "a", "1"));
+            Write(_store, through, Orders, "a", "1");
+            return TimeOf(_store, () => Read(_store, through, Orders, "a"));
         }
     }
 

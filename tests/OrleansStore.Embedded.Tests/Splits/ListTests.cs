@@ -56,7 +56,7 @@ public sealed class ListTests
     [Fact]
     public void Page_TakesOneRoundTrip_WhenADatacenterIsSilent()
     {
-        using var store = new VirtualCluster(new() { Latency = TimeSpan.FromMilliseconds(20) });
+        using var store = new VirtualCluster(new() { Latency = TimeSpan.FromMilliseconds(20), Buckets = new() { MaxAwakeBuckets = 0 } });
         Fill(store);
         Sleep(store);
         store.Cut(2);
