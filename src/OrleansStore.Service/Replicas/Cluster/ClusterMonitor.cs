@@ -29,7 +29,7 @@ internal sealed class ClusterMonitor
         SiloTopology topology, IPeerLinks links, SiloStorage storage, MemoryMonitor memory, TableBudget tables, Func<bool> isMachineMemoryShort, ILogger logger)
     {
         (_topology, _links, _storage, _memory, _isMachineMemoryShort, _logger) = (topology, links, storage, memory, isMachineMemoryShort, logger);
-        (_tables, Distances) = (tables, new Distances(links));
+        (_tables, Distances) = (tables, new Distances(links.Status));
         _view = ClusterView.Refresh(null, topology, links, MayLead, refusesWritesWith: null, DatacenterCondition.None, isMachineMemoryShort());
     }
 

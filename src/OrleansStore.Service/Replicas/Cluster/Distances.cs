@@ -4,15 +4,19 @@ using OrleansStore.Service.Peers;
 namespace OrleansStore.Service.Replicas.Cluster;
 
 /// <summary>Finds the silos that are so far away that saving a round trip is worth extra messages. Ticks update it, and any thread may read it.</summary>
-/// <remarks>It uses the shortest round trip since the start of the process, because the others also contain the delays of busy machines.</remarks>
-internal sealed class Distances(IPeerLinks links)
+/// <remarks>
+/// The length of a line sets a floor that many samples come close to, while the delays of a busy machine scatter widely. So a silo is distant once several
+/// samples have confirmed the shortest one since the start of the process.
+/// </remarks>
+internal sealed class Distances(Func<IReadOnlyList<LinkStatus>> readLinks)
 {
     private const int MinSamples = 8;
+    private const double Tolerance = 1.25;
 
     private static readonly TimeSpan MinRoundTrip = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private readonly Dictionary<SiloId, (int Samples, bool IsNear)> _seen = [];
+    private readonly Dictionary<SiloId, (int Samples, TimeSpan Shortest)> _seen = [];
     private volatile FrozenSet<SiloId> _distant = [];
     private MonotonicTime? _nextSample;
 
@@ -29,13 +33,17 @@ internal sealed class Distances(IPeerLinks links)
 
         _nextSample = now + Interval;
         var hasChanged = false;
-        foreach (var link in links.Status().Where(static link => link is { State: LinkState.Up, RoundTrip: not null }))
+        foreach (var link in readLinks().Where(static link => link is { State: LinkState.Up, RoundTrip: not null }))
         {
-            var last = _seen.GetValueOrDefault(link.Peer);
-            _seen[link.Peer] = (Math.Min(last.Samples + 1, MinSamples), last.IsNear || link.RoundTrip < MinRoundTrip);
+            var sample = link.RoundTrip!.Value;
+            var (samples, shortest) = _seen.TryGetValue(link.Peer, out var last) && last.Shortest <= sample * Tolerance ? last : (0, sample);
+            _seen[link.Peer] = (Math.Min(samples + (sample <= shortest * Tolerance ? 1 : 0), MinSamples), sample < shortest ? sample : shortest);
             hasChanged |= _seen[link.Peer] != last;
         }
 
-        _distant = hasChanged ? [.. _seen.Where(static each => each.Value is (MinSamples, false)).Select(static each => each.Key)] : _distant;
+        if (hasChanged)
+        {
+            _distant = [.. from each in _seen where each.Value.Samples == MinSamples && each.Value.Shortest >= MinRoundTrip select each.Key];
+        }
     }
 }
