@@ -19,7 +19,14 @@ public sealed class GrowthTests(ITestOutputHelper output)
     {
         var numbers = size.Split('x').Select(int.Parse).ToArray();
         var (datacenters, buckets) = (numbers[0], numbers[1]);
-        using var store = new VirtualCluster(new() { Datacenters = datacenters, Latency = TimeSpan.FromMilliseconds(5), BucketCount = buckets, Spares = 1 });
+        using var store = new VirtualCluster(new()
+        {
+            Datacenters = datacenters,
+            Latency = TimeSpan.FromMilliseconds(5),
+            BucketCount = buckets,
+            Spares = 1,
+            Buckets = new() { MaxAwakeBuckets = 0 },
+        });
         store.World.RunFor(TimeSpan.FromSeconds(5));
         var rest = Measure(store, () => store.World.RunFor(TimeSpan.FromSeconds(RestSeconds))).Bytes / RestSeconds;
         Write(store, 1, "default", "a", "");

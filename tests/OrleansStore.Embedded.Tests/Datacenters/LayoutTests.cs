@@ -242,7 +242,7 @@ public sealed class LayoutTests(ITestOutputHelper output)
 
     private static VirtualCluster Create(KeyspacePolicy policy, string primary = "dc1", int buckets = 1)
     {
-        var store = new VirtualCluster(new() { Latency = Latency, BucketCount = 2, Spares = 1 });
+        var store = new VirtualCluster(new() { Latency = Latency, BucketCount = 2, Spares = 1, Buckets = new() { MaxAwakeBuckets = 0 } });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = buckets, Primary = primary, Policy = policy });
         AwaitMoves(store, 1);
         return store;
