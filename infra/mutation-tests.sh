@@ -31,7 +31,7 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 project=tests/OrleansStore.Simulation
 patches=()
 if [ ${#only[@]} -eq 0 ]; then
-  patches=("$root/$project"/Mutations/[0-9][0-9]-*.patch)
+  patches=("$root/$project"/Mutations/[0-9]*-*.patch)
 else
   for number in "${only[@]}"; do
     found=("$root/$project/Mutations/$number"-*.patch)

@@ -37,6 +37,14 @@ internal static class RareStates
         "caller allowed", "caller Forbidden", "caller Unauthenticated", "revocation obeyed",
         "HTTP answer lost", "HTTP request late", "HTTP clients cut off", "HTTP write repeated", "HTTP request Unknown", "HTTP request Failed", "watch resumed",
 
+        // Distant datacenters.
+        "follower commit", "follower commit after a membership change", "follower commit after a snapshot", "follower commit after a split",
+        "follower commit in a transaction over buckets", "follower commit of an expiring record", "follower commit with a witness",
+        "follower commit with several silos",
+        "local read", "local read after a membership change", "local read after a snapshot", "local read after a split",
+        "local read in a transaction over buckets", "local read of a list", "local read of an expiring record", "local read with a witness",
+        "local read with several silos", "read policy switched", "unused bucket kept awake",
+
         // Each of these is the setting of a bug that the simulation has found.
         "newer snapshot offered soon after an older one", // It was installed under the index of the older one.
         "crash soon after joining", // The datacenter had reported its join before the new configuration was durable.
@@ -60,6 +68,6 @@ internal static class RareStates
     public static readonly string[] InLongRuns =
     [
         "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "flipped bit", "misdirected write", "outcome Expired",
-        "joint configuration during a crash", "snapshot resumed", "silo absent",
+        "joint configuration during a crash", "snapshot resumed", "silo absent", "local read with five voters",
     ];
 }

@@ -19,10 +19,14 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     // Free space is looked at every second.
     private static readonly TimeSpan NoticePatience = TimeSpan.FromSeconds(3);
 
+    // A parked leader notices only after this time that a more recent bucket has taken its place among the awake ones.
+    private static readonly TimeSpan MaxParking = TimeSpan.FromSeconds(30);
+
     // For how long all buckets must sleep at the end.
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
 
     private readonly List<PackedRecord> _records = [];
+    private readonly Dictionary<BucketId, (LogIndex? Index, TimeSpan Since)> _logEnds = [];
     private readonly SimTransactor? _transactor = users.OfType<SimTransactor>().FirstOrDefault();
 
     /// <summary>
@@ -81,6 +85,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     }
 
     /// <summary>Every bucket falls asleep, answers through every datacenter, and falls asleep again.</summary>
+    /// <remarks>Each silo may keep <see cref="SimFaults.MaxAwakeBuckets"/> buckets awake. These must become idle instead.</remarks>
     public void CheckRest()
     {
         // Processes that were lost last come back, and nobody asks for anything any more: what stays awake then costs its processes for ever.
@@ -116,6 +121,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             throw NotAlive($"{DescribeUnrest()}, although nobody asks for anything");
         }
 
+        cluster.Reached("unused bucket kept awake", MustSleep && cluster.Buckets.Any(IsAwake));
         CheckMembers();
     }
 
@@ -192,7 +198,8 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     /// <summary>Waits until every bucket sleeps, and nothing is due that would wake one soon.</summary>
     private void RunUntilQuiet()
     {
-        if (!cluster.World.Poll(() => IsAtRest() && DescribeDue() is null, Patience) && MustSleep)
+        var patience = MustSleep && cluster.Faults.MaxAwakeBuckets > 0 ? Patience + MaxParking : Patience;
+        if (!cluster.World.Poll(() => IsAtRest() && DescribeDue() is null, patience) && MustSleep)
         {
             throw NotAlive($"{DescribeUnrest() ?? DescribeDue()}, although nobody asks for anything");
         }
@@ -237,7 +244,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
 
     private bool IsAtRest() => DescribeUnrest() is null;
 
-    /// <summary>Who is not up, or which bucket is awake; null if all is quiet.</summary>
+    /// <summary>Who is not up, or which buckets are awake without a reason; null if all is quiet.</summary>
     private string? DescribeUnrest()
     {
         foreach (var datacenter in cluster.Datacenters)
@@ -252,17 +259,28 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             {
                 return $"dc{datacenter.Number} does not hear dc{unheard.Number}";
             }
-
-            foreach (var bucket in cluster.Buckets)
-            {
-                if (silo.FailureOf(bucket) is null && silo.IsAwake(bucket))
-                {
-                    return $"bucket {bucket} of dc{datacenter.Number} does not fall asleep";
-                }
-            }
         }
 
-        return null;
+        var awake = cluster.Buckets.Where(IsAwake).ToList();
+        var busy = awake.FindAll(bucket => !IsIdle(bucket));
+        return awake.Count > cluster.Faults.MaxAwakeBuckets * cluster.Datacenters.Count ? $"the buckets {string.Join(", ", awake)} do not fall asleep"
+            : busy.Count > 0 ? $"the buckets {string.Join(", ", busy)} stay busy" : null;
+    }
+
+    private bool IsAwake(BucketId bucket) => cluster.Datacenters.Any(each => each.Silo is { } silo && silo.FailureOf(bucket) is null && silo.IsAwake(bucket));
+
+    /// <summary>Whether a bucket that is kept awake has had no new entry for a while, and all its awake replicas have applied the whole log.</summary>
+    private bool IsIdle(BucketId bucket)
+    {
+        var replicas = cluster.Datacenters.Where(each => each.Silo!.IsAwake(bucket)).Select(each => each.Silo!.StatusOf(bucket)).ToList();
+        var end = replicas.Max(static status => status?.LastIndex);
+        if (!_logEnds.TryGetValue(bucket, out var last) || last.Index != end)
+        {
+            _logEnds[bucket] = last = (end, cluster.World.Time);
+        }
+
+        return cluster.World.Time - last.Since >= Quiet + TimeSpan.FromMilliseconds(cluster.Faults.HibernateAfterMs)
+            && replicas.TrueForAll(status => status?.Applied == end);
     }
 
     /// <summary>A bucket in which something is due, or has been for long; null if there is none.</summary>

@@ -51,6 +51,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         output.WriteLine(
             $"{covered} seeds from {seeds.First}: {runs.Sum(static run => run.Duration.TotalSeconds):0} simulated seconds, "
             + $"{runs.Sum(static run => run.Operations)} operations, {watch.Elapsed.TotalSeconds:0.0} s on {Environment.ProcessorCount} cores");
+        output.WriteLine($"{Total(FollowerObserver.Commit)} follower commits, {Total(FollowerObserver.LocalRead)} local reads");
         foreach (var state in reached.Keys.Union(RareStates.Required).Union(RareStates.InLongRuns).Order(StringComparer.Ordinal))
         {
             output.WriteLine(reached.TryGetValue(state, out var count) ? $"  {state}: {count}" : $"  '{state}' was never reached");
@@ -58,5 +59,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
         Assert.True(failures.Count == 0, string.Join("\n\n", failures));
         return reached.Keys;
+
+        int Total(string state) => runs.Sum(run => run.States.GetValueOrDefault(state));
     }
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Service.Engine;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Histories;
 using OrleansStore.Verification.Invariants;
@@ -11,14 +12,26 @@ internal sealed partial class SimChecks
     // Enough where next to nothing is uncertain.
     private static readonly LinearizabilityOptions Glimpse = new() { MaxStepsPerComponent = 100_000, MaxShrinkSearches = 100 };
 
+    // A process that starts behind a congested link also takes its peers for distant, for a while.
+    private bool _wasAnyDistant;
+
     public void CheckHistory()
     {
         var history = _cluster.Faults.DriftIsBeyondBound ? [.. History.Operations.Where(RestsOnNoLease)] : History.Operations;
-        RevisionOrderChecker.Check(history, _cluster.BucketOf, Report);
+        RevisionOrderChecker.Check(RelaxReads(history, static read => read with { Begin = TimeSpan.Zero }), _cluster.BucketOf, Report);
         ThrowIfViolated();
-        CheckOrder(history, tellsRevisions: true);
+        CheckOrder(RelaxReads(history, static read => read with { Result = read.Result! with { Revision = Revision.None } }), tellsRevisions: true);
         CheckOrder(_cluster.Faults.DriftIsBeyondBound ? [.. WideHistory.Operations.Where(RestsOnNoLease)] : WideHistory.Operations, tellsRevisions: false);
     }
+
+    /// <summary>
+    /// Between distant datacenters, a get does not wait for the writes of other keys. Its bucket revision may then be old, but later writes must exceed it.
+    /// </summary>
+    private IReadOnlyList<ClientOperation> RelaxReads(IReadOnlyList<ClientOperation> history, Func<ReadOperation, ReadOperation> relax) =>
+        _wasAnyDistant ? [.. history.Select(each => each is ReadOperation { Result: not null } read ? relax(read) : each)] : history;
+
+    private void WatchDistances(SimDatacenter datacenter) =>
+        _wasAnyDistant = _wasAnyDistant || (datacenter.Silo is IBucketClient silo && _cluster.Datacenters.Any(other => silo.IsDistant(other.Id)));
 
     private void CheckOrder(IReadOnlyList<ClientOperation> history, bool tellsRevisions)
     {

@@ -73,9 +73,12 @@ internal sealed partial class SimChecks
         Transfers = new TransferChecks(Report);
         NearbyReads = new NearbyReadChecker(Report);
         States = new StateObserver(cluster);
+        Followers = new FollowerObserver(cluster);
     }
 
     public StateObserver States { get; }
+
+    public FollowerObserver Followers { get; }
 
     /// <summary>What clients asked for and were told.</summary>
     public History History { get; } = new();
@@ -175,6 +178,7 @@ internal sealed partial class SimChecks
                 NoteFailure($"a worker of dc{datacenter.Number} has failed unexpectedly", defect);
             }
 
+            WatchDistances(datacenter);
             foreach (var bucket in datacenter.Silo is null ? [] : _cluster.Placement.AllBuckets)
             {
                 Watch(datacenter, bucket);

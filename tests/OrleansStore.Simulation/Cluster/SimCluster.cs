@@ -29,7 +29,7 @@ internal sealed class SimCluster : IDisposable
         Faults = faults;
 
         // Files and access control keep buckets of the default keyspace awake, and that keyspace can have no policy.
-        var isApart = faults.Uses(SimFeatures.Policies | SimFeatures.Abandonment | SimFeatures.Files | SimFeatures.Access);
+        var isApart = faults.Uses(SimFeatures.Policies | SimFeatures.LocalReads | SimFeatures.Abandonment | SimFeatures.Files | SimFeatures.Access);
         WorkKeyspace = isApart ? "work" : Keyspace.DefaultName;
         Machines = new VirtualCluster(CreateSettings(isApart ? 2 : FoundingBuckets), starts: false);
         Checks = new SimChecks(this);
@@ -167,7 +167,7 @@ internal sealed class SimCluster : IDisposable
 
     /// <summary>Describes all datacenters and their replicas, for a failure report.</summary>
     public string Describe() => string.Join('\n', [
-        $"features: {Faults.Features}",
+        $"features: {Faults.Features}; latency {Faults.Latency.TotalMilliseconds} ms; {Faults.MaxAwakeBuckets} buckets stay awake",
         $"faults: {string.Join("; ", Nemesis.Log)}",
         .. Datacenters.SelectMany(static each => each.Describe()),
     ]);
@@ -192,6 +192,7 @@ internal sealed class SimCluster : IDisposable
             Raft = new RaftOptions { Id = new ReplicaId(1), MaxAppendBytes = Faults.MaxAppendBytes },
             Limits = Faults.Limits,
             HibernateAfter = TimeSpan.FromMilliseconds(Faults.HibernateAfterMs),
+            MaxAwakeBuckets = Faults.MaxAwakeBuckets,
             UnloadAfter = Faults.UnloadAfter,
             MinSnapshotLogBytes = Faults.SnapshotLogBytes,
             TrailingLogBytes = Faults.SnapshotLogBytes / 4,

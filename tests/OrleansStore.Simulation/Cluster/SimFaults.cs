@@ -6,6 +6,8 @@ namespace OrleansStore.Simulation.Cluster;
 /// <summary>How hostile one run is; drawn from its seed.</summary>
 internal sealed class SimFaults
 {
+    private static readonly int[] AwakeLimits = [0, 0, 1, 1024];
+
     private int[] _weights = [];
 
     public required ulong Seed { get; init; }
@@ -20,6 +22,12 @@ internal sealed class SimFaults
 
     /// <summary>The time that bytes take from one datacenter to another.</summary>
     public required TimeSpan Latency { get; init; }
+
+    /// <summary>Whether the round trip is so long that followers commit and read for the callers of their datacenter.</summary>
+    public required bool IsDistant { get; init; }
+
+    /// <summary>How many unused buckets a silo keeps awake.</summary>
+    public int MaxAwakeBuckets { get; private set; }
 
     public required int Datacenters { get; init; }
 
@@ -111,10 +119,12 @@ internal sealed class SimFaults
         var isLarge = random.Next(4) == 0;
         var moves = seed % 4 == 1;
         var grows = seed % 7 == 0 && seed % 8 != 6;
+        var isDistant = seed % 11 < 6;
         var faults = new SimFaults
         {
             Seed = seed,
-            Latency = TimeSpan.FromMilliseconds(0.5 + (random.Next(3) * random.Next(3) * 5)),
+            Latency = TimeSpan.FromMilliseconds((isDistant ? 8 : 0.5) * (1 + (random.Next(3) * random.Next(3)))),
+            IsDistant = isDistant,
             AddedSilos = grows ? 2 : 0,
             Datacenters = grows ? (moves ? 4 : 3) : isLarge || moves ? 5 : 3,
             ReplicationFactor = isLarge && !moves && !grows ? 5 : 3,
@@ -159,6 +169,7 @@ internal sealed class SimFaults
         faults._weights[(int)SimFaultKind.ClockJump] += seed % 4 == 3 ? 8 : 0;
 
         faults.Features = faults.DrawFeatures(random);
+        faults.MaxAwakeBuckets = isDistant ? AwakeLimits[random.Next(AwakeLimits.Length)] : 0;
         if (faults.Uses(SimFeatures.Backup))
         {
             // A backup needs all buckets at once. In a harsher run, hardly any would succeed and be checked.
@@ -187,6 +198,7 @@ internal sealed class SimFaults
             | If(TopologyChanges || Seed % 8 == 4, SimFeatures.Tenants)
             | If(Seed % 8 == 0, SimFeatures.Abandonment)
             | If(Seed % 5 == 1, SimFeatures.Splits)
+            | If(Seed % 11 < 3 && !DriftIsBeyondBound, SimFeatures.LocalReads)
             | tables;
 
         static SimFeatures If(bool condition, SimFeatures feature) => condition ? feature : SimFeatures.None;

@@ -27,4 +27,7 @@ internal enum SimFeatures
 
     /// <summary>The work keyspace doubles twice, and other keyspaces once.</summary>
     Splits = 512,
+
+    /// <summary>The work keyspace has the policy of local reads, so its followers hold read leases.</summary>
+    LocalReads = 1024,
 }

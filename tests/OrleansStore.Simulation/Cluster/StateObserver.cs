@@ -23,6 +23,8 @@ internal sealed class StateObserver(SimCluster cluster)
 
     private TimeSpan Now => cluster.World.Time;
 
+    public bool WasOfferedSnapshot(DatacenterId silo, BucketId bucket) => _offers.ContainsKey((silo, bucket));
+
     public void ObserveLockEnd(BucketId bucket) => _lockEnds[bucket] = Now;
 
     public void ObserveMessage(SimDatacenter from, DatacenterId to, ReadOnlySpan<byte> payload, bool isLost)

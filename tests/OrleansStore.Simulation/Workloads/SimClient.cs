@@ -37,7 +37,8 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
     /// <summary>Reads a key through a store, and notes it in the history.</summary>
     public async Task<ReadStatus?> ReadAsync(StoreRouter store, StoreKey key, TimeSpan timeout)
     {
-        var operation = Cluster.Checks.History.BeginRead(number, key, World.Time);
+        var begun = World.Time;
+        var operation = Cluster.Checks.History.BeginRead(number, key, begun);
         var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
         if (!await IsAnsweredAsync(call, timeout + Grace))
         {
@@ -50,6 +51,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
         {
             _lastSeen[key] = result.Record;
             _revisions[key] = result.Revision;
+            Cluster.Checks.Followers.ObserveRead(store, [key], begun);
         }
 
         Cluster.Reached($"get {result.Status}");
@@ -251,7 +253,13 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
         }
 
         Cluster.Reached($"{kind} {status}");
-        if (status == WriteStatus.OutcomeUnknown && id != RequestId.None && Next(2) == 0 && AnyStore() is { } other)
+        if (status == WriteStatus.Applied)
+        {
+            var key = transaction.Operations[^1].Key;
+            Cluster.Checks.Followers.ObserveWrite(store, [key]);
+            await ReadElsewhereAsync(store, reader => ReadAsync(reader, key, timeout));
+        }
+        else if (status == WriteStatus.OutcomeUnknown && id != RequestId.None && Next(2) == 0 && AnyStore() is { } other)
         {
             await AskForOutcomeAsync(other, transaction.Operations[0].Key, id, mark, operation);
         }

@@ -81,6 +81,22 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
             }
 
             Keep(context);
+            await ReadElsewhereAsync(store, other => ListLatestAsync(other, timeout));
+        }
+    }
+
+    /// <summary>A linearizable list must show every number that any client was told before it began.</summary>
+    private async Task ListLatestAsync(StoreRouter store, TimeSpan timeout)
+    {
+        var (begun, scan) = (World.Time, new ScanRequest(NamespaceId.Default, "{seen-"u8.ToArray(), consistency: ReadConsistency.Linearizable));
+        var call = store.ScanAsync(scan, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
+        if (await IsAnsweredAsync(call, timeout) && await call is { Status: ReadStatus.Found, Next: null } reply && !Cluster.Faults.DriftIsBeyondBound)
+        {
+            Cluster.Checks.Followers.ObserveRead(store, Keys, begun, "of a list");
+            foreach (var key in Keys)
+            {
+                Cluster.Checks.NearbyReads.ObserveBounded(key, NumberOf(reply.Records.FirstOrDefault(record => record.Key == key)), begun, TimeSpan.Zero);
+            }
         }
     }
 

@@ -80,7 +80,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
                     await CountAsync(store, timeout);
                     break;
                 case 4:
-                    await ReadSharedAsync(store, timeout);
+                    await ReadSharedAsync(store, StoreKey.FromText($"shared-{Next(SharedKeyCount)}"), timeout);
                     break;
                 case 5 when Next(2) == 0:
                     await SwapInOrderAsync(store, timeout);
@@ -143,6 +143,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         if (status == WriteStatus.Applied)
         {
             Cluster.Checks.Transfers.ObserveTold();
+            await ReadElsewhereAsync(store, other => ReadAsync(other, timeout));
         }
 
         Cluster.Reached($"wide count {status}");
@@ -180,6 +181,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         }
 
         Cluster.Reached($"wide transaction {status}");
+        await ReadElsewhereAsync(store, other => ReadSharedAsync(other, keys[Next(2)], timeout));
     }
 
     /// <summary>Replaces a shared value with an ordered transaction, which must respect the locks of transactions over several buckets.</summary>
@@ -203,9 +205,8 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         Cluster.Reached($"ordered transaction {status}");
     }
 
-    private async Task ReadSharedAsync(StoreRouter store, TimeSpan timeout)
+    private async Task ReadSharedAsync(StoreRouter store, StoreKey key, TimeSpan timeout)
     {
-        var key = StoreKey.FromText($"shared-{Next(SharedKeyCount)}");
         var operation = Cluster.Checks.WideHistory.BeginRead(number, key, World.Time);
         var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
         if (await Task.WhenAny(call, World.Delay(timeout + Grace)) == call
@@ -283,8 +284,27 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     private async Task<StoreReply<WriteResult>?> CallAsync(
         StoreRouter store, Transaction transaction, RequestIdentity identity, TimeSpan timeout, TimeSpan? patience = null, SimOrderedSwap? swap = null)
     {
-        var context = new RequestContext(timeout, Principal);
+        var (begun, context) = (World.Time, new RequestContext(timeout, Principal));
         var call = swap?.SendAsync(store, identity, context) ?? store.WriteAsync(transaction, identity, context, CancellationToken.None).AsTask();
-        return await Task.WhenAny(call, World.Delay((patience ?? timeout) + Grace)) == call ? await call : null;
+        if (await Task.WhenAny(call, World.Delay((patience ?? timeout) + Grace)) != call)
+        {
+            return null;
+        }
+
+        var reply = await call;
+        if (reply.Result.Status == WriteStatus.Applied)
+        {
+            var keys = transaction.Operations.Select(static step => step.Key);
+            if (ReferenceEquals(transaction, ReadAll))
+            {
+                Cluster.Checks.Followers.ObserveRead(store, keys, begun);
+            }
+            else
+            {
+                Cluster.Checks.Followers.ObserveWrite(store, keys);
+            }
+        }
+
+        return reply;
     }
 }

@@ -62,6 +62,20 @@ internal abstract class SimUser(SimCluster cluster)
     /// <summary>The work keyspace in a random datacenter; null if that one does not serve.</summary>
     protected StoreRouter? AnyStore() => cluster.Any() is { Store: { } store, IsPaused: false } ? store : null;
 
+    /// <summary>Between distant datacenters, often reads in another one right after a reply, when a stale answer is likeliest.</summary>
+    protected async Task ReadElsewhereAsync(StoreRouter last, Func<StoreRouter, Task> read)
+    {
+        if (cluster.Faults.IsDistant)
+        {
+            // The checkers take operations that meet at one instant for concurrent.
+            await World.Delay(TimeSpan.FromMicroseconds(1));
+            if (AnyStore() is { } store && store != last)
+            {
+                await read(store);
+            }
+        }
+    }
+
     /// <summary>Repeats a step until the workload is stopped, with a random pause before each.</summary>
     protected async Task RepeatAsync(int maxPauseMs, Func<Task> step)
     {
