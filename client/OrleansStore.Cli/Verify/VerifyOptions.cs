@@ -15,6 +15,9 @@ namespace OrleansStore.Cli.Verify;
 /// <summary>The options of a verification.</summary>
 internal sealed class VerifyOptions
 {
+    // The repair of each block takes several round trips, so a distant datacenter needs longer to be replaced.
+    private const int RecoveryDelays = 3000;
+
     // The default keyspace cannot have a read policy.
     private const string LocalReadsKeyspace = "verify-local-reads";
 
@@ -93,7 +96,7 @@ internal sealed class VerifyOptions
             Faults = faults,
             RequiresAllFaults = !FaultList.IsAll(faults),
             CallTimeout = session.Timeout,
-            RecoveryBound = _recovery.Read(arguments),
+            RecoveryBound = _recovery.Read(arguments) + (arguments.Has(_recovery) ? TimeSpan.Zero : RecoveryDelays * _delay.Read(arguments)),
             Keyspace = session.Keyspace is null or StoreKeyspace.DefaultName || isAttached
                 ? session.Keyspace ?? StoreKeyspace.DefaultName
                 : throw new UsageException("--keyspace can only be used with --endpoints. The temporary store has only the default keyspace."),
