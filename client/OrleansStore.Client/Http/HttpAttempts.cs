@@ -193,6 +193,13 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
     private HttpRequestMessage CreateMessage(Endpoint endpoint, TimeSpan serverTimeout)
     {
         var message = call.CreateMessage(endpoint.In(environment.Keyspace));
+        if (message.Method != HttpMethod.Get && message.Method != HttpMethod.Head)
+        {
+            // If a connection ends before the response, .NET silently repeats a request that has no content. A refused second connection would then
+            // look as if the request had never been sent.
+            message.Content ??= new RequestBody(default, "") { HasLeft = true };
+        }
+
         message.Headers.TryAddWithoutValidation(HeaderNames.Timeout, ((int)serverTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
         if (environment.AsksForHints && call.IsMultiplexed)
         {
