@@ -27,7 +27,7 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
             : throw new MalformedJsonException("The value must be quorum or all-sync.");
     }
 
-    /// <summary>Where linearizable reads are served: <c>leader</c>, or <c>local</c> for every full replica, which makes writes wait for all of them.</summary>
+    /// <summary>The replicas that serve linearizable reads: <c>leader</c>, or <c>local</c> for all full replicas, for which writes then wait.</summary>
     public string? Reads
     {
         get;

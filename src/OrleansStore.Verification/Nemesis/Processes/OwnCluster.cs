@@ -30,9 +30,6 @@ public sealed class OwnCluster : IStartedCluster
     private const double HeapShare = 1.6;
     private const long SpareHeapBytes = 160 << 20;
 
-    // The timeout of each step of the memory-full fault. A start takes seconds on a busy machine.
-    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(60);
-
     private readonly OwnClusterOptions _options;
     private readonly TimeProvider _time;
     private readonly SplitMix64 _random;
@@ -75,6 +72,9 @@ public sealed class OwnCluster : IStartedCluster
 
     /// <summary>Whether the servers remove abandoned copies within minutes instead of a day.</summary>
     internal bool CollectsQuickly { get; private set; }
+
+    // The timeout of each step of the memory-full fault. A start takes seconds on a busy machine, and catching up takes many round trips.
+    private TimeSpan StepTimeout => TimeSpan.FromSeconds(60) + (1500 * _options.Links.Delay);
 
     /// <summary>Starts the processes on empty folders. It does not wait for them to be ready.</summary>
     /// <param name="options">The cluster settings.</param>
