@@ -22,6 +22,13 @@ public sealed class ManySilosTests(ITestOutputHelper output)
         var added = store.Numbers.Skip(3).ToList();
         added.ForEach(number => store.Register(number, seed: 1 + (number % 3)));
         added.ForEach(number => store.Join(number, store.MachineOf(store.Count).Settings.Join!));
+
+        // AwaitReady asks every silo after every task, which is too slow for this many silos.
+        for (var seconds = 0; seconds < 120 && store.Numbers.Any(number => store.MachineOf(number).Datacenter is not { Store.NotReadyReason: null }); seconds++)
+        {
+            store.World.RunFor(TimeSpan.FromSeconds(1));
+        }
+
         store.AwaitBalance();
 
         Array.Clear(messages);
