@@ -216,6 +216,23 @@ public sealed class AdministrationTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task Keyspace_GetsLocalReads_AndLosesThemAgain()
+    {
+        await console.ChangeAsync("PUT", "/v1/keyspaces/nearby", """{"buckets":1}""");
+        await using var tab = await console.OpenAsync("keyspaces");
+        await tab.ClickAsync("Edit nearby");
+        await tab.Field("Linearizable reads").SelectOptionAsync("local");
+        await tab.AnswerAsync("Save");
+        await Expect(tab.Main).ToContainTextAsync("Linearizable reads: local");
+
+        await tab.ClickAsync("Edit nearby");
+        await tab.Field("Linearizable reads").SelectOptionAsync("");
+        await tab.AnswerAsync("Save");
+        await Expect(tab.Main).Not.ToContainTextAsync("Linearizable reads: local");
+        Assert.DoesNotContain("local", (await console.SendAsync("GET", "/v1/keyspaces/nearby")).Body, StringComparison.Ordinal);
+    }
+
+    [BrowserFact]
     public async Task Keyspace_IsSplit_AndShowsItsProgress()
     {
         await console.ChangeAsync("PUT", "/v1/keyspaces/growing", """{"buckets":2}""");
