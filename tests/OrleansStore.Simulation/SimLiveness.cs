@@ -244,7 +244,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
 
     private bool IsAtRest() => DescribeUnrest() is null;
 
-    /// <summary>Who is not up, or which buckets are awake without a reason; null if all is quiet.</summary>
+    /// <summary>Names the datacenters that are down, or the buckets that are awake without a reason. Null if there are none.</summary>
     private string? DescribeUnrest()
     {
         foreach (var datacenter in cluster.Datacenters)

@@ -85,7 +85,7 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
         }
     }
 
-    /// <summary>A linearizable list must show every number that any client was told before it began.</summary>
+    /// <summary>A linearizable list must show every number that any client received before it began.</summary>
     private async Task ListLatestAsync(StoreRouter store, TimeSpan timeout)
     {
         var (begun, scan) = (World.Time, new ScanRequest(NamespaceId.Default, "{seen-"u8.ToArray(), consistency: ReadConsistency.Linearizable));
