@@ -1,6 +1,7 @@
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping;
+using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Files.Keeping.Requests;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
@@ -120,7 +121,10 @@ public sealed class DrainTests
         cluster.Await(12, () => cluster.CopiesOf("f").Count);
         var others = cluster.Disks().Disks.SkipLast(1).Select(static each => each.Disk.Id).ToList();
         others.ForEach(disk => cluster.Execute(1, new ChangeDiskRequest(disk, DiskAction.Drain)));
-        cluster.Await(1, () => cluster.Disks().Disks.Count(static disk => disk.Disk.TakesCopies));
+
+        // A keeper that has not yet read the new states would still move its blocks to those disks.
+        cluster.Await(1, () => cluster.Numbers.Max(number =>
+            KeepingService.Of(cluster[number].Files.Router).Registry.View.Disks.Count(static disk => disk.TakesCopies)));
 
         cluster.Execute(1, new ChangeDatacenterRequest(new DatacenterChange(DatacenterChangeKind.Drain, "dc4")));
         cluster.Await(true, () => cluster.Execute(1, new TopologyRequest()) is var moves && moves.SettledBuckets == moves.Buckets);
