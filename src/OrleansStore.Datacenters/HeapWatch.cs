@@ -14,6 +14,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
 {
     private readonly Lock _gate = new();
     private readonly MemoryGauge _gauge = new();
+    private readonly HeapCompaction _compaction = new();
     private long _available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     // The number of full collections started, whether the last one is still running, and the GC index of the last one that finished.
@@ -27,9 +28,15 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
         lock (_gate)
         {
             var now = new MonotonicTime(time.GetElapsedTime(0).Ticks);
-            var isCollected = HasCollected();
+            var collection = TakeEndedCollection();
+            var isCollected = collection is not null;
             var reading = _gauge.Look(now, GC.GetTotalMemory(forceFullCollection: false), Math.Min(limitBytes ?? _available, _available), isCollected);
-            if (_gauge.IsCollectionDue && !_isUnderWay)
+            if (collection is { } ended
+                && _compaction.TryStart(now, reading.Usage, ended.HeapSizeBytes, ended.GenerationInfo[GC.MaxGeneration].FragmentationAfterBytes))
+            {
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true, compacting: true);
+            }
+            else if (_gauge.IsCollectionDue && !_isUnderWay)
             {
                 _gauge.OnCollectionStarted(now);
 
@@ -41,7 +48,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
         }
     }
 
-    private bool HasCollected()
+    private GCMemoryInfo? TakeEndedCollection()
     {
         // The count increases when a collection starts. Query the details only after that, because the query allocates.
         var begun = GC.CollectionCount(GC.MaxGeneration);
@@ -49,17 +56,18 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
         _begun = begun;
         if (!_isUnderWay)
         {
-            return false;
+            return null;
         }
 
-        var ended = Math.Max(GC.GetGCMemoryInfo(GCKind.FullBlocking).Index, GC.GetGCMemoryInfo(GCKind.Background).Index);
-        if (ended == _ended)
+        var (blocking, background) = (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
+        var ended = blocking.Index > background.Index ? blocking : background;
+        if (ended.Index == _ended)
         {
-            return false;
+            return null;
         }
 
-        (_isUnderWay, _ended) = (false, ended);
+        (_isUnderWay, _ended) = (false, ended.Index);
         _available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        return true;
+        return ended;
     }
 }
