@@ -4,12 +4,12 @@ namespace OrleansStore.Datacenters;
 
 /// <summary>Decides after each full garbage collection whether to compact the heap. Does no IO.</summary>
 /// <remarks>
-/// Background collections leave gaps that are too small for the blocks of tables. Under steady writes, the heap therefore grows to more than twice its live
-/// size before the runtime compacts it. The runtime does not know the store's limit, so that can be far beyond it.
+/// Background collections leave gaps. Under steady writes, the heap grows to more than twice its live size before the runtime compacts it. The runtime does
+/// not know the store's memory limit, so the heap can exceed that limit.
 /// </remarks>
 internal sealed class HeapCompaction
 {
-    // A compaction stops the process for a time that grows with the live bytes. With more of them, the pause could cause elections.
+    // A compaction pauses the process for a time that grows with the live bytes. With more of them, the pause could cause elections.
     private const long MaxLiveBytes = 256L << 20;
     private const double MinGapShare = 0.3;
     private static readonly TimeSpan MinRest = TimeSpan.FromSeconds(10);

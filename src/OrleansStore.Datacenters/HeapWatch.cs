@@ -3,8 +3,8 @@ using OrleansStore.Service.Memory;
 namespace OrleansStore.Datacenters;
 
 /// <summary>
-/// Measures the heap of this process, and starts a collection when <see cref="MemoryGauge"/> says that one is due. Each datacenter in a process has its own
-/// instance, but they measure the same heap and therefore share the limit.
+/// Measures the heap of this process, and starts a collection when <see cref="MemoryGauge"/> or <see cref="HeapCompaction"/> says that one is due.
+/// Each datacenter in a process has its own instance, but they measure the same heap and therefore share the limit.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="limitBytes">
