@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Consul.Dns;
 using OrleansStore.Discovery;
 using OrleansStore.Http;
+using OrleansStore.Http.Listening;
 using OrleansStore.Service;
 
 namespace OrleansStore.Consul;
@@ -21,6 +22,7 @@ internal static class ConsulServer
         var log = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory);
         var front = new ConsulFront(new FacadeContext(store, limits, time, log), registry, app.Lifetime.ApplicationStopping);
         app.Lifetime.ApplicationStopped.Register(front.Dispose);
+        app.Use(Http2StreamRepair.ServeAsync);
         app.Run(front.HandleAsync);
     }
 

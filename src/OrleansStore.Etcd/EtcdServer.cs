@@ -68,6 +68,7 @@ internal static class EtcdServer
     /// <summary>Serves the front at all paths of an application that has not been started.</summary>
     public static void MapEtcd(this WebApplication app)
     {
+        app.Use(Http2StreamRepair.ServeAsync);
         app.MapWhen(
             static http => http.Request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) != true,
             json => json.Run(app.Services.GetRequiredService<JsonGateway>().HandleAsync));
