@@ -50,6 +50,8 @@ internal sealed class DatacenterStatus(
 
     ISplitControl? IStoreStatusSource.Splits => Splits;
 
+    bool IStoreStatusSource.IsUpgradeFinal => uplink.PendingUpgrade is null;
+
     public StoreId StoreId => uplink.StoreId;
 
     public string? NotReadyReason => Readiness.NotReadyReason;

@@ -5,8 +5,9 @@ namespace OrleansStore.Service.Routing;
 /// <summary>Refuses newer features in a store whose upgrade is not finalized.</summary>
 internal static class LevelGate
 {
-    // A new store reaches its feature level a moment after it begins to serve.
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    /// <summary>How long a request waits for a level. A new store reaches it a moment after it begins to serve.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Completes when the data are at level 3.</summary>

@@ -12,7 +12,8 @@ namespace OrleansStore.Service.Routing.Calls;
 /// At most one attempt is awaited at a time. The timeout bounds the number of attempts, because there is a pause between rounds over the replicas. The async
 /// methods on the request path, here and in the router, pool their state machines, which otherwise account for a quarter of a write's allocations.
 /// </remarks>
-internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
+internal sealed class BucketCaller(
+    IBucketClient client, IStoreStatusSource status, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
 {
     private readonly CommitRace _race = new(client, metrics);
     private volatile StrongBox<MonotonicTime>? _abandonedUntil;
@@ -61,6 +62,14 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
                     call = new CallResult(CallStatus.Lost);
                 }
 
+                if (IsLevelOnItsWay(call, clock) && await TryPauseAsync(plan, tracker, verdict, clock))
+                {
+                    span?.Report(call, verdict);
+                    plan.Note(hop, AttemptVerdict.Settled, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: false);
+                    metrics.CountRetry(verdict);
+                    continue;
+                }
+
                 verdict = tracker.Judge(call);
                 span?.Report(call, verdict);
                 plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= deadline);
@@ -101,6 +110,11 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             ? request with { IsOverQuota = isOverQuota, IsOverFileQuota = isOverFileQuota, Splits = plan.Splits }
             : request;
     }
+
+    /// <summary>Whether a leader refused the attempt, without proposing it, only because it has not yet learned of a new or finalized level.</summary>
+    private bool IsLevelOnItsWay(in CallResult call, RequestClock clock) =>
+        (call.Reply.Write ?? call.Reply.Query ?? call.Reply.Vote?.Result) is { Status: WriteStatus.NotUpgraded }
+        && status.IsUpgradeFinal && client.Now - clock.Started < LevelGate.Timeout;
 
     private ValueTask<CallResult> SendAsync(RouteHop hop, RoutePlan plan, BucketRequest request, in RequestContext context, CancellationToken token)
     {

@@ -23,7 +23,7 @@ internal sealed class RouterEnvironment : IDisposable
         RequestSlots = new InFlightLimit(options.MaxInFlight);
         ScanSlots = new InFlightLimit(options.MaxScans);
         Metrics = new RouterMetrics(datacenter, () => RequestSlots.Count, () => status.Readiness);
-        Caller = new BucketCaller(client, time, Random, options, Metrics);
+        Caller = new BucketCaller(client, status, time, Random, options, Metrics);
     }
 
     public string Datacenter { get; }
