@@ -81,6 +81,16 @@ public sealed class FateTests
         Assert.InRange((fixture.Client.Now - started).TotalSeconds, 0, 4);
     }
 
+    [Fact]
+    public void Write_StaysWithTheLeader_WhileItWaitsForALevel()
+    {
+        using var fixture = new RouterFixture { IsUpgradeFinal = true };
+        Script(fixture, "NotUpgraded NotUpgraded Applied");
+
+        Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(fixture.KeyWith(1)));
+        Assert.Equal("1 1 1", fixture.Route());
+    }
+
     // Deleting is how a full store is emptied: room returns soon.
     [Theory]
     [InlineData("DiskFull DiskFull DiskFull Applied", WriteStatus.Applied)]

@@ -62,8 +62,9 @@ internal sealed class BucketCaller(
                     call = new CallResult(CallStatus.Lost);
                 }
 
-                if (IsLevelOnItsWay(call, clock) && await TryPauseAsync(plan, tracker, verdict, clock))
+                if (IsLeaderLevelOutdated(call, clock) && await TryPauseAsync(plan, tracker, verdict, clock))
                 {
+                    // The leader has answered, so the next attempt goes to it again.
                     span?.Report(call, verdict);
                     plan.Note(hop, AttemptVerdict.Settled, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: false);
                     metrics.CountRetry(verdict);
@@ -112,7 +113,7 @@ internal sealed class BucketCaller(
     }
 
     /// <summary>Whether a leader refused the attempt, without proposing it, only because it has not yet learned of a new or finalized level.</summary>
-    private bool IsLevelOnItsWay(in CallResult call, RequestClock clock) =>
+    private bool IsLeaderLevelOutdated(in CallResult call, RequestClock clock) =>
         (call.Reply.Write ?? call.Reply.Query ?? call.Reply.Vote?.Result) is { Status: WriteStatus.NotUpgraded }
         && status.IsUpgradeFinal && client.Now - clock.Started < LevelGate.Timeout;
 
