@@ -22,6 +22,9 @@ public static class FeatureLevels
     /// <summary>The level from which a replica may keep its state in tables. No earlier release reads those.</summary>
     internal const ushort Tables = Trimming;
 
+    /// <summary>The level of release 0.5. The manual's page on upgrades lists the changes that wait for it.</summary>
+    internal const ushort Growth = 5;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = Trimming;
+    public const ushort Supported = Growth;
 }

@@ -37,6 +37,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
         : new PeerRelease(
             linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination
                 : linkLevel == PeerIdentity.RestoreLevel ? FeatureLevels.Restore
+                : linkLevel < PeerIdentity.GrowthLevel ? FeatureLevels.Trimming
                 : FeatureLevels.Supported,
             levels.Store, levels.Store, 0, string.Empty);
 

@@ -27,6 +27,9 @@ internal sealed class PeerFeatures(DatacenterId local, IPeerLinks links)
     // The first link level that supports ranges in any transaction, and a second branch over several buckets.
     private const uint CombinedStepsLevel = 5;
 
+    // The link level of release 0.5.
+    private const uint GrowthLevel = 6;
+
     public static bool NeedsCoordination(BucketRequest request) =>
         request is WriteRequest { Transaction.NeedsCoordination: true } or PartRequest or QueryRequest;
 
@@ -40,6 +43,8 @@ internal sealed class PeerFeatures(DatacenterId local, IPeerLinks links)
     public bool SupportsBackups(DatacenterId peer) => links.FeatureLevelOf(peer) >= FilesLevel;
 
     public bool SupportsSiloCalls(SiloId peer) => links.FeatureLevelOf(peer) >= CombinedStepsLevel;
+
+    public bool SupportsGrowth(SiloId peer) => peer == local || links.FeatureLevelOf(peer) >= GrowthLevel;
 
     public bool CanRead(DatacenterId to, BucketRequest request) => to == local || links.FeatureLevelOf(to) >= request switch
     {
