@@ -31,12 +31,9 @@ internal interface ITableSet
     /// <summary>Sums the weights of the entries that are in the section of a key, and below that key.</summary>
     long CountBelow(ReadOnlySpan<byte> key);
 
-    /// <summary>Adds a pin, which keeps the tables on disk. Returns false if the last pin has been released.</summary>
-    bool TryPin();
-
-    /// <summary>Releases one pin. It does no IO.</summary>
-    void Release();
+    /// <summary>Returns another pin, or null if the last one has been released.</summary>
+    TablePin? TryPin();
 
     /// <summary>Returns a pinned set with the same content in newer tables, or null if no table of this one has been replaced. It does no IO.</summary>
-    ITableSet? PinMerged();
+    TablePin? PinMerged();
 }

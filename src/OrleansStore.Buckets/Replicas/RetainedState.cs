@@ -16,7 +16,7 @@ internal sealed class RetainedState(LogIndex index)
 
     // A copy of _state in which the backup's prepared parts are committed. Votes are always read from the original.
     private volatile BucketState? _decided;
-    private ITableSet? _pinned;
+    private TablePin? _pinned;
     private volatile bool _isLost;
     private volatile bool _isOutdated;
 
@@ -60,7 +60,7 @@ internal sealed class RetainedState(LogIndex index)
     public void Discard()
     {
         (_isLost, _state, _decided) = (true, null, null);
-        Interlocked.Exchange(ref _pinned, null)?.Release();
+        Interlocked.Exchange(ref _pinned, null)?.Dispose();
     }
 
     public CutAnswer Answer(CutRequest request)
@@ -76,19 +76,8 @@ internal sealed class RetainedState(LogIndex index)
         }
 
         // Another thread may discard the state while it is read.
-        if (state.Tables.Current?.TryPin() == false)
-        {
-            return CutAnswer.Lost;
-        }
-
-        try
-        {
-            return Answer(request, state);
-        }
-        finally
-        {
-            state.Tables.Current?.Release();
-        }
+        using var pin = state.Tables.Current?.TryPin();
+        return pin is null && state.HasTables ? CutAnswer.Lost : Answer(request, state);
     }
 
     private CutAnswer Answer(CutRequest request, BucketState state)

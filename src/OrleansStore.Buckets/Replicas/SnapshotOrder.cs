@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Replicas;
 
@@ -14,6 +15,9 @@ public sealed record SnapshotOrder(BucketView View, SnapshotMetadata Metadata)
     /// <summary>The estimated size of the snapshot, or 0 if unknown.</summary>
     public long ExpectedBytes { get; init; }
 
-    /// <summary>The changes to write to a table first, or null if the snapshot holds the whole state. The driver releases the pin of their basis.</summary>
+    /// <summary>The changes to write to a table first, or null if the snapshot holds the whole state.</summary>
     internal StateFlush? Flush { get; init; }
+
+    /// <summary>The pin of the tables that <see cref="Flush"/> changes, which the driver releases.</summary>
+    internal TablePin? Basis { get; init; }
 }

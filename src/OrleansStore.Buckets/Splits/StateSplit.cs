@@ -58,7 +58,7 @@ internal sealed class StateSplit
     {
         if (stored is not null)
         {
-            half.Tables.AttachHalf(stored.Tables!, stored.Totals);
+            half.Tables.AttachHalf(stored.Pin!.Tables, stored.Totals);
         }
 
         half.Journal.BeginCommand(half.Journal.Time);

@@ -16,7 +16,7 @@ internal sealed class TableHalf(HashRange child, bool isChild)
     public RecordTotals Totals { get; private set; }
 
     /// <summary>The pinned result. The caller sets it when it has written the table, and releases it.</summary>
-    public ITableSet? Tables { get; set; }
+    public TablePin? Pin { get; set; }
 
     /// <param name="source">The pinned tables.</param>
     /// <param name="whole">The totals of the state that has them.</param>

@@ -11,6 +11,8 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <remarks>A state owns one pin of its tables. Views and forks own none: whoever keeps one beyond the turn calls <see cref="Pin"/>.</remarks>
 internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJournal journal, ITableSet? initial)
 {
+    private TablePin? _pin;
+
     /// <summary>The tables; null if the whole state is in memory, or has been released.</summary>
     public ITableSet? Current { get; private set; } = initial;
 
@@ -24,21 +26,22 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
 
     private HistoryLog History => journal.History;
 
-    /// <summary>Returns the tables with a pin that the caller must release, or null if there are none.</summary>
-    public ITableSet? Pin()
+    /// <summary>Returns a new pin of the tables, or null if there are none.</summary>
+    public TablePin? Pin()
     {
-        var isPinned = Current?.TryPin() ?? true;
-        Invariant.Check(isPinned, "the tables of a state in use are pinned");
-        return Current;
+        var pin = Current?.TryPin();
+        Invariant.Check(pin is not null || Current is null, "the tables of a state in use are pinned");
+        return pin;
     }
 
     /// <summary>Completes a state that was decoded from the resident part of a snapshot, and takes over the caller's pin.</summary>
-    public void Attach(ITableSet tables, StoredTotals totals)
+    public void Attach(TablePin pin, StoredTotals totals)
     {
+        var tables = pin.Tables;
         records.Attach(tables, totals.Records);
         keys.Attach(tables, totals.Keys, totals.KeyBytes);
         History.Attach(new StoredEvents(tables, totals.Events, journal.Revision), totals.Compacted, totals.EventBytes);
-        Current = tables;
+        SwitchTo(pin);
     }
 
     /// <summary>Completes a copy without records with its half of the tables, and adds a pin to them.</summary>
@@ -48,12 +51,13 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
         keys.Use(tables);
         History.Use(tables);
         Current = tables;
-        Pin();
+        _pin = Pin();
     }
 
     /// <summary>Frees the memory of the changes that a flush has written, and takes over the caller's pin.</summary>
-    public void Complete(StateFlush flush, ITableSet tables)
+    public void Complete(StateFlush flush, TablePin pin)
     {
+        var tables = pin.Tables;
         Invariant.Check(flush.Source == this && flush.Basis?.Mark == Current?.Mark, "a state has one flush at a time");
         records.Rebase(flush.View.RecordTrees, tables);
         keys.Rebase(flush.View.Keys, tables);
@@ -61,28 +65,28 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
 
         // The events of the last command would keep its records in memory until the next one.
         journal.ClearEvents();
-        SwitchTo(tables);
+        SwitchTo(pin);
         FollowMerges();
     }
 
     /// <summary>Switches to the results of merges, so that their inputs can be deleted.</summary>
     public void FollowMerges()
     {
-        if (Current?.PinMerged() is { } merged)
+        if (Current?.PinMerged() is { Tables: var merged } pin)
         {
             records.Use(merged);
             keys.Use(merged);
             History.Use(merged);
-            SwitchTo(merged);
+            SwitchTo(pin);
         }
     }
 
     /// <summary>Releases the pin of a state that is no longer used. Further calls do nothing.</summary>
     public void Release() => SwitchTo(null);
 
-    private void SwitchTo(ITableSet? tables)
+    private void SwitchTo(TablePin? pin)
     {
-        Current?.Release();
-        Current = tables;
+        _pin?.Dispose();
+        (_pin, Current) = (pin, pin?.Tables);
     }
 }

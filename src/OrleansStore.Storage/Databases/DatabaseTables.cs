@@ -76,7 +76,7 @@ internal sealed class DatabaseTables : ITableMedium
     {
         // Pins do not reach other silos. If one had the bucket since the set was pinned, it may have deleted the tables.
         var writer = WriterOf(bucket);
-        (Store.Catalog.TryPin(bucket, mark) ?? throw Fenced(bucket)).Release();
+        (Store.Catalog.TryPin(bucket, mark) ?? throw Fenced(bucket)).Dispose();
         return _snapshots.CreateAsync(writer, revision, metadata, mark, CancellationToken.None);
     }
 

@@ -33,11 +33,11 @@ internal interface ITableStore
     /// <summary>Returns the pinned set of a snapshot that has a <see cref="SnapshotDescriptor.TableMark"/>.</summary>
     /// <exception cref="StoreException">A transient <see cref="ErrorCode.NotFound"/> if the snapshot has been replaced.</exception>
     /// <exception cref="CorruptionException">A table is damaged or missing.</exception>
-    ValueTask<ITableSet> OpenAsync(SnapshotDescriptor snapshot);
+    ValueTask<TablePin> OpenAsync(SnapshotDescriptor snapshot);
 
     /// <summary>Writes one durable table, and returns the pinned set that ends with it.</summary>
     /// <exception cref="StoreException">The table was discarded, for example because the disk is full.</exception>
-    ValueTask<ITableSet> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken);
+    ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken);
 
     /// <summary>Starts a snapshot that refers to a set. The caller keeps the set pinned until the snapshot is committed or discarded.</summary>
     /// <remarks>Unlike other snapshots, it also replaces one with the same index, if that one has no tables.</remarks>

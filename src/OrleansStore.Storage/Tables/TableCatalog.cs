@@ -1,6 +1,7 @@
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Tables.Format;
 using OrleansStore.Storage.Tables.Reading;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Storage.Tables;
 
@@ -57,6 +58,9 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
 
     public List<BucketId> ListBuckets() => Locked(_buckets.Keys.ToList);
 
+    /// <summary>Lists the bucket of each pinned set, so that tests can find a pin that has lost its owner.</summary>
+    public List<BucketId> ListPinned() => Locked(() => _buckets.SelectMany(static bucket => bucket.Value.Sets.Select(_ => bucket.Key)).ToList());
+
     public List<Table> ListTables() => Locked(() => _buckets.Values.SelectMany(static bucket => bucket.Tables.Concat(bucket.Garbage)).ToList());
 
     /// <summary>Returns the size of the largest committed chain, or null if no bucket has had tables.</summary>
@@ -85,7 +89,7 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
     }
 
     /// <summary>Pins the shortest chain to a mark. Returns null if there is none.</summary>
-    public TableSet? TryPin(BucketId id, ulong mark)
+    public TablePin? TryPin(BucketId id, ulong mark)
     {
         lock (_gate)
         {
@@ -95,7 +99,7 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
             }
 
             bucket.Sets.Add(new TableSet(this, context.Meter, chain));
-            return bucket.Sets[^1];
+            return bucket.Sets[^1].TakeFirstPin();
         }
     }
 
@@ -156,9 +160,9 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
 
     /// <summary>Ends a job. Its table is durable, or null if the job has failed.</summary>
     /// <returns>The pinned set of a flush. It is pinned in the same step, because the table would otherwise be garbage.</returns>
-    public TableSet? Finish(TableJob job, Table? table)
+    public TablePin? Finish(TableJob job, Table? table)
     {
-        TableSet? flushed = null;
+        TablePin? flushed = null;
 
         // A failed merge must not wake its own worker, or it would be repeated without a pause.
         Change(job.Name.Bucket, isWorkDue: table is not null, change: bucket =>

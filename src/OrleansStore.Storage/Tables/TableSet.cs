@@ -1,10 +1,9 @@
-using OrleansStore.Diagnostics;
 using OrleansStore.Storage.Tables.Reading;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Storage.Tables;
 
-/// <summary>A chain of tables and the number of its pins. It starts with one pin.</summary>
+/// <summary>A chain of tables and the number of its pins.</summary>
 internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] chain) : ITableSet
 {
     private int _pins = 1;
@@ -27,30 +26,30 @@ internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] ch
 
     public long CountBelow(ReadOnlySpan<byte> key) => TableLookup.CountBelow(chain, key);
 
-    public bool TryPin()
+    /// <summary>Returns the pin with which the set starts. Only its creator calls this.</summary>
+    public TablePin TakeFirstPin() => new(this, Release);
+
+    public TablePin? TryPin()
     {
         while (Volatile.Read(ref _pins) is > 0 and var pins)
         {
             if (Interlocked.CompareExchange(ref _pins, pins + 1, pins) == pins)
             {
-                return true;
+                return new TablePin(this, Release);
             }
         }
 
-        return false;
+        return null;
     }
 
-    public void Release()
+    public TablePin? PinMerged() => _isReplaced ? catalog.TryPin(Bucket, Mark) : null;
+
+    public void NoteReplaced() => _isReplaced = true;
+
+    private void Release()
     {
-        var pins = Interlocked.Decrement(ref _pins);
-        Invariant.Check(pins >= 0, "a set of tables cannot be released more often than it was pinned");
-        if (pins == 0)
+        if (Interlocked.Decrement(ref _pins) == 0)
         {
             catalog.Release(this);
         }
-    }
-
-    public ITableSet? PinMerged() => _isReplaced ? catalog.TryPin(Bucket, Mark) : null;
-
-    public void NoteReplaced() => _isReplaced = true;
-}
+    }}

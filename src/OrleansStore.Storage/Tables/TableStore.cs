@@ -79,19 +79,20 @@ internal sealed class TableStore : ITableStore
         await ReserveAsync();
     }
 
-    public ValueTask<ITableSet> OpenAsync(SnapshotDescriptor snapshot)
+    public ValueTask<TablePin> OpenAsync(SnapshotDescriptor snapshot)
     {
         var (bucket, mark) = (snapshot.Bucket, snapshot.TableMark);
-        var set = Catalog.TryPin(bucket, mark) ?? throw (Catalog.CommittedOf(bucket).Mark == mark ? (Exception)ReportGap(bucket, mark) : Gone(bucket));
+        var pin = Catalog.TryPin(bucket, mark) ?? throw (Catalog.CommittedOf(bucket).Mark == mark ? (Exception)ReportGap(bucket, mark) : Gone(bucket));
         try
         {
+            var set = (TableSet)pin.Tables;
             Array.ForEach(set.Chain, static table => table.Load());
             Catalog.Review(set.Chain[^1]);
-            return new(set);
+            return new(pin);
         }
         catch (Exception failure)
         {
-            set.Release();
+            pin.Dispose();
             if (failure is CorruptionException && Catalog.CommittedOf(bucket).Mark != mark)
             {
                 throw Gone(bucket);
@@ -101,7 +102,7 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    public async ValueTask<ITableSet> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken)
+    public async ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken)
     {
         var job = Catalog.StartFlush(bucket, flush.Basis is null ? 0 : MarkOf(flush.Basis, bucket), flush.ExpectedBytes);
         return await RunAsync(job, writer => writer.FlushAsync(flush), cancellationToken) ?? throw Gone(bucket);
@@ -279,7 +280,7 @@ internal sealed class TableStore : ITableStore
         Replaced?.Invoke(job.Name.Bucket);
     }
 
-    private async ValueTask<TableSet?> RunAsync(TableJob job, Func<TableWriter, ValueTask<TableRoot>> write, CancellationToken cancellationToken)
+    private async ValueTask<TablePin?> RunAsync(TableJob job, Func<TableWriter, ValueTask<TableRoot>> write, CancellationToken cancellationToken)
     {
         var table = CreateTable(job.Name);
         try

@@ -84,18 +84,20 @@ internal sealed class TableEngine(DataFolder folder, FileReplicaStorage storage)
 
     private sealed class Bucket(BucketId id)
     {
+        private TablePin? _pin;
+
         public BucketId Id => id;
 
         public SortedDictionary<byte[], TableChange> Changes { get; } = new(Order);
 
-        public ITableSet? Tables { get; private set; }
+        public ITableSet? Tables => _pin?.Tables;
 
         public long LiveBytes { get; set; }
 
-        public void MoveTo(ITableSet tables)
+        public void MoveTo(TablePin pin)
         {
-            Tables?.Release();
-            Tables = tables;
+            _pin?.Dispose();
+            _pin = pin;
         }
     }
 

@@ -125,7 +125,7 @@ public sealed class FlushTests
     private static ListTables Complete(StateFlush flush)
     {
         var tables = new ListTables(flush.ToTableFlush());
-        flush.Source.Complete(flush, tables);
+        flush.Source.Complete(flush, tables.TakeFirstPin());
         Assert.Equal(0, (flush.Basis as ListTables)?.Pins ?? 0);
         return tables;
     }
@@ -134,7 +134,7 @@ public sealed class FlushTests
     {
         var (flush, decoder) = (state.BeginFlush(), new StateDecoder());
         decoder.Append(Encode(flush.View, isResidentOnly: true));
-        decoder.Complete().Tables.Attach(Complete(flush), StoredTotals.Decode(flush.View.Totals.Encode()));
+        decoder.Complete().Tables.Attach(Complete(flush).TakeFirstPin(), StoredTotals.Decode(flush.View.Totals.Encode()));
         return decoder.Complete();
     }
 

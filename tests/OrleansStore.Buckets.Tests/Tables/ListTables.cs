@@ -50,11 +50,11 @@ internal sealed class ListTables : ITableSet
 
     public long CountBelow(ReadOnlySpan<byte> key) => Entries.Values.Take(IndexOf([key[0]])..IndexOf(key.ToArray())).Sum(static entry => entry.Weight);
 
-    public bool TryPin() => Pins > 0 && ++Pins > 0;
+    public TablePin TakeFirstPin() => new(this, () => Pins--);
 
-    public void Release() => Assert.True(Pins-- > 0, "A pin was released twice.");
+    public TablePin? TryPin() => Pins > 0 && ++Pins > 0 ? new(this, () => Pins--) : null;
 
-    public ITableSet? PinMerged() => null;
+    public TablePin? PinMerged() => null;
 
     private int IndexOf(byte[] key) => Entries.Keys.TakeWhile(each => Order.Compare(each, key) < 0).Count();
 

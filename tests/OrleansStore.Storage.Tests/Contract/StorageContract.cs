@@ -145,7 +145,7 @@ public abstract class StorageContract
         var (log, tables) = ((await process.OpenAsync(Bucket)).Log, process.Storage.Tables!);
         await process.AppendAsync(log, Entries(1, 4));
         await process.AppendAsync(log, Entries(5, 4));
-        var set = await tables.FlushAsync(Bucket, new(null, [], 0, 0, []), CancellationToken.None);
+        var set = (await tables.FlushAsync(Bucket, new(null, [], 0, 0, []), CancellationToken.None)).Tables;
         await using (var writer = await tables.CreateSnapshotAsync(Bucket, default, new SnapshotMetadata(new LogIndex(index), new Term(term), Config), set, 0))
         {
             await writer.CommitAsync();

@@ -18,11 +18,11 @@ internal sealed class ModelBucket(ulong seed)
 
     private readonly Prng _random = new(seed);
     private readonly List<Content> _contentByIndex = [ImmutableSortedDictionary.Create<string, byte[]>(StringComparer.Ordinal)];
-    private ITableSet? _set;
+    private TablePin? _set;
 
     public ITableStore Store { get; private set; } = null!;
 
-    public ITableSet Set => _set!;
+    public ITableSet Set => _set?.Tables!;
 
     public Content Content { get; private set; } = null!;
 
@@ -31,7 +31,7 @@ internal sealed class ModelBucket(ulong seed)
 
     public List<CorruptionException> Damage { get; } = [];
 
-    public int ChainLength => ((TableSet?)_set)?.Chain.Length ?? 0;
+    public int ChainLength => ((TableSet?)_set?.Tables)?.Chain.Length ?? 0;
 
     public static string KeyOf(int number) => $"r{number:D6}";
 
@@ -86,7 +86,7 @@ internal sealed class ModelBucket(ulong seed)
         }
 
         var (bytes, live) = (entries.Sum(entry => entry.Key.Length + entry.Value.Length), content.Sum(pair => pair.Key.Length + pair.Value.Length));
-        MoveTo(await Store.FlushAsync(Id, new TableFlush(_set, entries, bytes, live, []), CancellationToken.None));
+        MoveTo(await Store.FlushAsync(Id, new TableFlush(_set?.Tables, entries, bytes, live, []), CancellationToken.None));
         Content = content.ToImmutable();
     }
 
@@ -110,7 +110,7 @@ internal sealed class ModelBucket(ulong seed)
         do
         {
             Assert.True(steps++ < 100, "the maintenance does not end");
-            if (_set?.PinMerged() is { } merged)
+            if (_set?.Tables.PinMerged() is { } merged)
             {
                 MoveTo(merged);
             }
@@ -118,9 +118,9 @@ internal sealed class ModelBucket(ulong seed)
         while (await Store.MaintainAsync(CancellationToken.None));
     }
 
-    public void MoveTo(ITableSet? set)
+    public void MoveTo(TablePin? set)
     {
-        _set?.Release();
+        _set?.Dispose();
         _set = set;
     }
 

@@ -19,7 +19,7 @@ public sealed class TableModelTests
         {
             bucket.Store.CacheBytes = cacheBytes;
             var (old, oldContent) = (bucket.Set, bucket.Content);
-            Assert.True(old.TryPin());
+            var pin = old.TryPin()!;
             for (var step = 0; step < 8; step++)
             {
                 rig.Run(() => bucket.FlushAsync(bucket.RandomChanges(random.Next(60))));
@@ -39,7 +39,7 @@ public sealed class TableModelTests
             }
 
             bucket.Verify(old, oldContent);
-            old.Release();
+            pin.Dispose();
             Assert.InRange(bucket.Store.Statistics.CachedBytes, 0, cacheBytes);
             if (random.Chance(50))
             {

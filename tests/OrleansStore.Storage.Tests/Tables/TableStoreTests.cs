@@ -84,11 +84,16 @@ public sealed class TableStoreTests
         {
             rig.Save(round == 0 ? 600 : 60);
             var (set, content) = (rig.Bucket.Set, rig.Bucket.Content);
-            Assert.True(set.TryPin());
+            var pin = set.TryPin()!;
+
+            // Another owner releases its pin twice, which must not affect this one.
+            var other = set.TryPin()!;
+            other.Dispose();
+            other.Dispose();
             readers.Add(Task.Run(() =>
             {
                 Assert.All(content, pair => Assert.True(Find(set, pair.Key)?.SequenceEqual(pair.Value)));
-                set.Release();
+                pin.Dispose();
             }));
             rig.Maintain();
         }
@@ -156,7 +161,7 @@ public sealed class TableStoreTests
         rig.Maintain();
 
         Assert.Empty(rig.Files);
-        Assert.False(set.TryPin());
+        Assert.Null(set.TryPin());
         Assert.Equal(ErrorCode.NotFound, Assert.Throws<StoreException>(() => rig.Host.Pump.Run(() => rig.Bucket.Store.OpenAsync(snapshot))).Code);
         rig.Save(0);
         Assert.True(rig.Bucket.Set.Mark > set.Mark);

@@ -214,10 +214,10 @@ internal sealed class SnapshotKeeper(
         _logBytesSinceSnapshot = 0;
         var flush = state.HasTables || _wantsTables ? state.BeginFlush() : null;
         _wantsTables = false;
-        state.Tables.Pin();
         effects.Snapshot = new SnapshotOrder(flush?.View ?? state.TakeView(), new SnapshotMetadata(applied.Index, applied.Term, core.Config))
         {
             Flush = flush,
+            Basis = state.Tables.Pin(),
             ExpectedBytes = state.RecordBytes + (flush is null ? state.HistoryBytes : -flush.View.Totals.Records.Bytes) + OverheadBytes,
         };
     }

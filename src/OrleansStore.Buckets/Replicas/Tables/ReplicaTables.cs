@@ -35,12 +35,12 @@ internal sealed class ReplicaTables(
     }
 
     /// <summary>Takes over the pin of the tables that a flush has led to. Call this before <see cref="BucketReplica.CompleteSnapshot"/>.</summary>
-    public void CompleteFlush(StateFlush flush, ITableSet tables)
+    public void CompleteFlush(StateFlush flush, TablePin tables)
     {
         if (flush.Source != applied.State.Tables)
         {
             // A snapshot from the leader has replaced the state.
-            tables.Release();
+            tables.Dispose();
             return;
         }
 
@@ -58,9 +58,9 @@ internal sealed class ReplicaTables(
     /// <summary>Releases all pins of a replica that is dropped, including those of the effects that will not be performed.</summary>
     public void Release()
     {
-        effects.TableReads.ForEach(static read => read.Tables.Release());
+        effects.TableReads.ForEach(static read => read.Tables.Dispose());
         effects.TableReads.Clear();
-        effects.Snapshot?.Flush?.Basis?.Release();
+        effects.Snapshot?.Basis?.Dispose();
         effects.Snapshot = null;
         snapshots.ReleaseReceived();
         splits.Release();

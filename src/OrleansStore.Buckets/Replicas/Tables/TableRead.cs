@@ -6,4 +6,4 @@ namespace OrleansStore.Buckets.Replicas.Tables;
 /// <param name="Tables">The tables that it reads. The driver releases this pin afterwards.</param>
 /// <param name="Run">The work, which touches only its own copy of the state.</param>
 /// <param name="Complete">Must be called in a later turn, even if the work has failed.</param>
-internal sealed record TableRead(ITableSet Tables, Action Run, Action Complete);
+internal sealed record TableRead(TablePin Tables, Action Run, Action Complete);

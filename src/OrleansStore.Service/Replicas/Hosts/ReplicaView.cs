@@ -10,4 +10,4 @@ namespace OrleansStore.Service.Replicas.Hosts;
 /// <param name="Index">The last entry of the log.</param>
 /// <param name="Config">The members at that entry.</param>
 /// <param name="HasLease">Whether the replica had a leader lease or a read lease, which proves that it had missed nothing.</param>
-internal readonly record struct ReplicaView(RecordReader Records, ITableSet? Tables, LogIndex Index, GroupConfig Config, bool HasLease);
+internal readonly record struct ReplicaView(RecordReader Records, TablePin? Tables, LogIndex Index, GroupConfig Config, bool HasLease);

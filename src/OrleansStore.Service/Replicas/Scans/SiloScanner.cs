@@ -94,7 +94,7 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
         }
         finally
         {
-            views.ForEach(static view => view.Tables?.Release());
+            views.ForEach(static view => view.Tables?.Dispose());
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
             }
             else
             {
-                taken?.Tables?.Release();
+                taken?.Tables?.Dispose();
                 unread.Add(bucket);
             }
         }
@@ -122,7 +122,7 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
 
     private async Task<ScanPage> ReadTablesAsync(ScanRequest request, List<ReplicaView> views)
     {
-        var readers = views.Exists(static view => view.Tables is { IsSlow: true }) ? SlowReaders : 1;
+        var readers = views.Exists(static view => view.Tables is { Tables.IsSlow: true }) ? SlowReaders : 1;
         var reads = views.Chunk((views.Count + readers - 1) / readers)
             .Select(share => threads.Work.CallBlockingAsync(() => Task.FromResult(Read(request, share))));
         return PageMerge.Join(request, await Task.WhenAll(reads));

@@ -39,7 +39,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
 
     private void Start(Job job) => work.RunBlocking("snapshot-save", async () =>
     {
-        (SnapshotDescriptor? Snapshot, ITableSet? Tables) saved = default;
+        (SnapshotDescriptor? Snapshot, TablePin? Tables) saved = default;
         try
         {
             // A bucket can order a snapshot after the shutdown has waited for all work. The storage is being closed by then.
@@ -47,7 +47,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
         }
         finally
         {
-            job.Order.Flush?.Basis?.Release();
+            job.Order.Basis?.Dispose();
             job.Source.Mailbox.Post(new HostInput.Snapshotted(job.Writer, job.Order.Metadata, saved.Snapshot, job.Order.View.IsHollow)
             {
                 Flushed = saved.Tables is { } tables ? (job.Order.Flush!, tables) : null,
@@ -74,7 +74,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
     }
 
     /// <remarks>A failed write leaves the bucket as it was, and a failed sync stops the whole storage by itself.</remarks>
-    public async Task<(SnapshotDescriptor Snapshot, ITableSet? Tables)> SaveAsync(BucketId bucket, SnapshotOrder order)
+    public async Task<(SnapshotDescriptor Snapshot, TablePin? Tables)> SaveAsync(BucketId bucket, SnapshotOrder order)
     {
         try
         {
@@ -101,18 +101,18 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
     }
 
     /// <summary>Writes a table, and then the snapshot that commits it. The tables are returned with their pin.</summary>
-    private async Task<(SnapshotDescriptor, ITableSet?)> FlushAsync(BucketId bucket, SnapshotOrder order, TableFlush flush)
+    private async Task<(SnapshotDescriptor, TablePin?)> FlushAsync(BucketId bucket, SnapshotOrder order, TableFlush flush)
     {
         var store = storage.Opened.Tables!;
         var tables = await store.FlushAsync(bucket, flush, work.Stopping);
         try
         {
-            await using var writer = await store.CreateSnapshotAsync(bucket, order.View.Revision, order.Metadata, tables, order.ExpectedBytes);
+            await using var writer = await store.CreateSnapshotAsync(bucket, order.View.Revision, order.Metadata, tables.Tables, order.ExpectedBytes);
             return (await SnapshotContent.WriteAsync(writer, order.View, hasTables: true), tables);
         }
         catch
         {
-            tables.Release();
+            tables.Dispose();
             throw;
         }
     }

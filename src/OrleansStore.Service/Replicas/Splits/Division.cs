@@ -84,14 +84,14 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
         {
             try
             {
-                if (!step.IsFlushing && step.Tables?.Mark != _halves.Mark)
+                if (!step.IsFlushing && step.Tables?.Tables.Mark != _halves.Mark)
                 {
                     await DivideTablesAsync(step, needsChild);
                 }
             }
             finally
             {
-                step.Tables?.Release();
+                step.Tables?.Dispose();
             }
 
             if (step.Order is { } order)
@@ -130,14 +130,14 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
         if (step.Tables is { } source)
         {
             // The parent's result depends on the leases in the other half. If the child exists, that half is only a temporary table of the parent.
-            _halves = (source.Mark, await WriteAsync(bucket, isChild: false), null);
+            _halves = (source.Tables.Mark, await WriteAsync(bucket, isChild: false), null);
             _halves.Moved = await WriteAsync(needsChild ? _child : bucket, isChild: true);
         }
 
         Task<TableHalf> WriteAsync(BucketId owner, bool isChild) => services.Threads.Work.CallBlockingAsync(async () =>
         {
             var half = new TableHalf(range.Child, isChild);
-            half.Tables = await services.Storage.Opened.Tables!.FlushAsync(owner, half.ToTableFlush(step.Tables!, step.Totals), services.Work.Stopping);
+            half.Pin = await services.Storage.Opened.Tables!.FlushAsync(owner, half.ToTableFlush(step.Tables!.Tables, step.Totals), services.Work.Stopping);
             return half;
         });
     }
@@ -153,7 +153,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
                 var flush = child.HasTables ? child.BeginFlush() : null;
                 var bytes = child.ResidentRecordBytes + (flush is null ? child.HistoryBytes : 0) + SnapshotOverheadBytes;
                 var snapshot = new SnapshotOrder(flush?.View ?? child.TakeView(), order.Position) { Flush = flush, ExpectedBytes = bytes };
-                (await services.Saver.SaveAsync(_child, snapshot)).Tables?.Release();
+                (await services.Saver.SaveAsync(_child, snapshot)).Tables?.Dispose();
                 services.Hosts.GetOrAddAsMember(_child)?.Post(new HostInput.Due());
             }
 
@@ -174,10 +174,10 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
 
     private void ReleaseHalves()
     {
-        _halves.Kept?.Tables?.Release();
-        _halves.Moved?.Tables?.Release();
+        _halves.Kept?.Pin?.Dispose();
+        _halves.Moved?.Pin?.Dispose();
         _halves = default;
     }
 
-    private sealed record Step(ITableSet? Tables, StoredTotals Totals, SplitOrder? Order, bool IsFlushing);
+    private sealed record Step(TablePin? Tables, StoredTotals Totals, SplitOrder? Order, bool IsFlushing);
 }

@@ -38,7 +38,7 @@ internal sealed class TableThreads(SiloEnvironment environment, Supervisor super
     private bool Run(TableRead read, Mailbox mailbox)
     {
         supervisor.RecordOf("table-read", isRepeated: false).Run(read.Run);
-        read.Tables.Release();
+        read.Tables.Dispose();
         mailbox.Post(new HostInput.IfLoaded(_ => read.Complete()));
         return true;
     }

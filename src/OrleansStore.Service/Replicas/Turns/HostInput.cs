@@ -125,9 +125,9 @@ internal abstract record HostInput
     public sealed record Snapshotted(WriterEpoch Writer, SnapshotMetadata Metadata, SnapshotDescriptor? Snapshot, bool IsHollow = false) : HostInput
     {
         /// <summary>The flush of a snapshot with tables, and the pinned tables that it has led to.</summary>
-        public (StateFlush Flush, ITableSet Tables)? Flushed { get; init; }
+        public (StateFlush Flush, TablePin Tables)? Flushed { get; init; }
 
-        public override void Discard() => Flushed?.Tables.Release();
+        public override void Discard() => Flushed?.Tables.Dispose();
     }
 
     public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered, LogIndex Index = default) : HostInput;
