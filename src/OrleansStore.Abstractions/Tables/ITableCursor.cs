@@ -8,5 +8,8 @@ internal interface ITableCursor : IDisposable
 
     ReadOnlySpan<byte> Value { get; }
 
+    /// <summary>The number of removed keys that the cursor has passed.</summary>
+    long Skipped { get; }
+
     bool MoveNext();
 }

@@ -19,6 +19,9 @@ internal interface ITableSet
     /// <summary>Whether reads that miss the cache have lately waited for a device, so that they are worth moving to another thread.</summary>
     bool IsSlow { get; }
 
+    /// <summary>How much of the tables one command keeps in memory before it refers to them instead. Other limits follow from it. Tests lower it.</summary>
+    int LoadBytes => 256 * 1024;
+
     /// <summary>Returns the decoded entry of a key, or null if there is none.</summary>
     byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode);
 

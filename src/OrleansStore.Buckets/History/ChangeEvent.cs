@@ -19,6 +19,12 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
     /// <summary>Whether the change took no revision and is not in the history. See <see cref="SilentRecords"/>.</summary>
     internal bool IsSilent { get; init; }
 
+    /// <summary>The events that this one stands for; null if it is an ordinary one. Cursors return those events instead.</summary>
+    internal ChangeRun? Run { get; init; }
+
+    /// <summary>The number of events that this one stands for.</summary>
+    internal int Count => Run?.Count ?? 1;
+
     /// <summary>Whether there was a record before and <see cref="Previous"/> does not have it.</summary>
     internal bool LacksPrevious => !Previous.IsValid && (Kind != ChangeKind.Put || Record.Version > 1);
 
@@ -29,5 +35,13 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
     public Revision Revision => Record.ModifyRevision;
 
     /// <summary>The bytes this event counts for against <see cref="StateMachine.BucketLimits.MaxHistoryBytes"/>.</summary>
-    public long SizeBytes => OverheadBytes + Record.Bytes.Length + Previous.Bytes.Length;
+    public long SizeBytes => Run?.Bytes ?? (OverheadBytes + Record.Bytes.Length + Previous.Bytes.Length);
+
+    /// <summary>Returns an event that stands for a run. Its key is a placeholder in the default namespace.</summary>
+    internal static ChangeEvent Of(ChangeRun run, Revision revision, WallTime time)
+    {
+        Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + 1];
+        PackedRecord.WriteMapKey(mapKey, NamespaceId.Default, [0]);
+        return new ChangeEvent(ChangeKind.Delete, PackedRecord.PackTombstone(mapKey, revision), time) { Run = run };
+    }
 }

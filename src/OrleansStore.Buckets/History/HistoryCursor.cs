@@ -9,20 +9,41 @@ internal struct HistoryCursor(HistoryChunk chunk, int offset, int count, StoredE
 
     // The first revision to read from the tables; null once they have nothing more.
     private Revision? _storedFrom = stored.Count > 0 ? compacted.Next : null;
-    private IEnumerator<ChangeEvent>? _storedEvents;
+    // The events of the tables or of a run, and how many to skip when the next of these begins.
+    private IEnumerator<ChangeEvent>? _loaded;
+    private int _skip;
 
     /// <summary>The event; valid after <see cref="MoveNext"/> returned true.</summary>
     public ChangeEvent Current { get; private set; }
 
     public bool MoveNext()
     {
-        if (_storedFrom is { } from && (_storedEvents ??= HistoryEntries.ReadEvents(stored.Tables!, from).GetEnumerator()).MoveNext())
+        if (_storedFrom is { } from)
         {
-            Current = _storedEvents.Current;
-            return true;
+            (_loaded, _storedFrom, _skip) = (HistoryEntries.ReadEvents(stored.Tables!, from, _skip).GetEnumerator(), null, 0);
         }
 
-        _storedFrom = null;
+        while (_loaded?.MoveNext() != true)
+        {
+            if (!MoveToNextSlot())
+            {
+                return false;
+            }
+
+            (_loaded, _skip) = (Current.Run?.Read(_skip).GetEnumerator(), 0);
+            if (_loaded is null)
+            {
+                return true;
+            }
+        }
+
+        Current = _loaded.Current;
+        return true;
+    }
+
+    /// <summary>Moves to the next event or run in memory. It reads no table.</summary>
+    public bool MoveToNextSlot()
+    {
         if (_left == 0)
         {
             return false;
@@ -39,8 +60,8 @@ internal struct HistoryCursor(HistoryChunk chunk, int offset, int count, StoredE
         return true;
     }
 
-    /// <summary>Passes over chunks whose events are all below a revision; to be called before the first <see cref="MoveNext"/>.</summary>
-    public void SkipChunksBelow(Revision revision)
+    /// <summary>Skips the events below a revision, and some of its own. Call this before the first <see cref="MoveNext"/>.</summary>
+    public void Seek(Revision revision, int skip = 0)
     {
         _storedFrom = revision > stored.Last ? null : revision > _storedFrom ? revision : _storedFrom;
         while (_left > HistoryChunk.Capacity - _offset && _chunk[HistoryChunk.Capacity - 1].Revision < revision)
@@ -48,6 +69,18 @@ internal struct HistoryCursor(HistoryChunk chunk, int offset, int count, StoredE
             _left -= HistoryChunk.Capacity - _offset;
             _chunk = _chunk.Next!;
             _offset = 0;
+        }
+
+        _skip = revision > compacted ? skip : 0;
+        for (var next = this; next.MoveToNextSlot() && next.Current is var slot && slot.Revision <= revision;)
+        {
+            if (slot.Revision == revision && slot.Count > _skip)
+            {
+                break;
+            }
+
+            _skip -= slot.Revision == revision ? slot.Count : 0;
+            MoveToNextSlot();
         }
     }
 }

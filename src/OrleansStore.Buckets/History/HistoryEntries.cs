@@ -31,25 +31,29 @@ internal static class HistoryEntries
     public static ImmutableArray<byte[]> FloorsOf(Revision compacted) =>
         [WriteKey(new byte[KeyBytes], TableSection.Events, compacted.Next), WriteKey(new byte[KeyBytes], TableSection.Revisions, compacted.Next)];
 
-    /// <summary>Encodes the events in memory, up to a revision.</summary>
-    public static IEnumerable<TableChange> ListChanges(HistoryView history, Revision through, ArrayBufferWriter<byte> buffer)
+    /// <summary>Encodes the events that have not been flushed.</summary>
+    /// <param name="history">The history.</param>
+    /// <param name="begun">The part of a revision that earlier flushes have written without its summary.</param>
+    /// <param name="isComplete">Whether the last revision has all its events.</param>
+    /// <param name="buffer">Holds each value.</param>
+    public static IEnumerable<TableChange> ListChanges(HistoryView history, RevisionSummary begun, bool isComplete, ArrayBufferWriter<byte> buffer)
     {
-        var (key, revision, number) = (new byte[KeyBytes], Revision.None, 0);
-        for (var cursor = history.Resident.Start(); cursor.MoveNext() && cursor.Current.Revision <= through;)
+        var (key, revision, number) = (new byte[KeyBytes], begun.Revision, begun.Count - 1);
+        for (var cursor = history.Resident.Start(); cursor.MoveNext();)
         {
             (revision, number) = (cursor.Current.Revision, cursor.Current.Revision == revision ? number + 1 : 0);
             yield return new TableChange(WriteKey(key, TableSection.Events, revision, number), Encode(cursor.Current, buffer), Weight: 0);
         }
 
-        foreach (var summaries in history.Resident.ListRevisions().TakeWhile(each => each.Revision <= through).Chunk(SummariesPerEntry))
+        foreach (var summaries in history.ListUnflushed(begun).SkipLast(isComplete ? 0 : 1).Chunk(SummariesPerEntry))
         {
             yield return new TableChange(WriteKey(key, TableSection.Revisions, summaries[^1].Revision), Encode(summaries, buffer), Weight: 0);
         }
     }
 
-    public static IEnumerable<ChangeEvent> ReadEvents(ITableSet tables, Revision from)
+    public static IEnumerable<ChangeEvent> ReadEvents(ITableSet tables, Revision from, int skip = 0)
     {
-        using var cursor = tables.Seek(WriteKey(new byte[KeyBytes], TableSection.Events, from));
+        using var cursor = tables.Seek(WriteKey(new byte[KeyBytes], TableSection.Events, from, skip));
         while (cursor.MoveNext())
         {
             yield return DecodeEvent(cursor.Value);

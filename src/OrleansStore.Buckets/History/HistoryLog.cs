@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Diagnostics;
 using OrleansStore.Tables;
 
@@ -18,11 +19,15 @@ internal sealed class HistoryLog
     private int _offset;
     private long _era = 1;
 
-    // The number of events in the first revision, or 0 if they have not been counted yet.
+    // The number of events and runs in the chunks.
+    private int _slots;
+
+    // The number of slots of the first revision, or 0 if they have not been counted yet.
     private int _firstLength;
 
-    // The part of Bytes that is previous records in memory.
+    // The memory of the previous records and runs, and that of the new records.
     private long _previousBytes;
+    private long _writtenBytes;
     private StoredEvents _stored;
 
     // The oldest stored revisions, which are read ahead. Nearly every command drops one.
@@ -37,14 +42,20 @@ internal sealed class HistoryLog
     /// <summary>Events up to this revision were dropped; those of all later ones are here.</summary>
     public Revision Compacted { get; private set; }
 
+    /// <summary>The last run of each set of tables that runs refer to.</summary>
+    public ImmutableArray<ChangeRun> LastRuns { get; private set; } = [];
+
+    /// <summary>The size of the events in runs.</summary>
+    public long RunBytes { get; private set; }
+
     /// <summary>Receives the events that are dropped; null if they are discarded.</summary>
     public EvictedChanges? Evicted { get; set; }
 
     /// <summary>The current history. Valid until the next change.</summary>
-    public HistoryView Current => new(_first, _offset, Count, Compacted, _stored);
+    public HistoryView Current => new(_first, _offset, _slots, Count, Compacted, _stored);
 
     /// <summary>An estimate of the memory that a flush would free. A new record is either live or the previous record of a later event.</summary>
-    public long FlushableBytes => _previousBytes + ((long)EventBytes * (Count - _stored.Count));
+    public long FlushableBytes => _previousBytes + ((long)EventBytes * _slots);
 
     private WallTime FirstTime => _stored.Count > 0 ? ReadOldest(1)[0].Time : _first[_offset].Time;
 
@@ -68,7 +79,7 @@ internal sealed class HistoryLog
     public HistoryLog Copy()
     {
         var copy = new HistoryLog();
-        for (var cursor = new HistoryCursor(_first, _offset, Count - _stored.Count); cursor.MoveNext();)
+        for (var cursor = new HistoryCursor(_first, _offset, _slots); cursor.MoveToNextSlot();)
         {
             copy.Append(cursor.Current);
         }
@@ -85,9 +96,13 @@ internal sealed class HistoryLog
         }
 
         _last.Add(change);
-        Count++;
+        Count += change.Count;
         Bytes += change.SizeBytes;
-        _previousBytes += change.Previous.Bytes.Length;
+        CountSlot(change, 1);
+        if (change.Run is { } run)
+        {
+            LastRuns = (LastRuns is [.., var last] && last.Tables == run.Tables ? LastRuns[..^1] : LastRuns).Add(run);
+        }
     }
 
     /// <summary>Drops the oldest revisions until the bounds hold.</summary>
@@ -119,10 +134,10 @@ internal sealed class HistoryLog
         }
     }
 
-    /// <summary>Drops the revisions before a time, and then the oldest ones until the bytes without previous records are within a limit.</summary>
-    public void TrimWritten(WallTime time, long maxBytes)
+    /// <summary>Drops the revisions before a time, and then the oldest ones until the new records, and all records in memory, are within limits.</summary>
+    public void TrimMemory(WallTime time, long maxWrittenBytes, long maxBytes)
     {
-        while (Count > 0 && (FirstTime < time || Bytes - _previousBytes > maxBytes))
+        while (Count > 0 && (FirstTime < time || _writtenBytes > maxWrittenBytes || _writtenBytes + _previousBytes > maxBytes))
         {
             DropRevision();
         }
@@ -166,8 +181,9 @@ internal sealed class HistoryLog
     public void Rebase(Revision through, ITableSet tables)
     {
         var stored = _stored.Count;
-        for (; stored < Count && _first[_offset].Revision <= through; stored++)
+        while (_slots > 0 && _first[_offset].Revision <= through)
         {
+            stored += _first[_offset].Count;
             FreeFirst();
         }
 
@@ -189,14 +205,14 @@ internal sealed class HistoryLog
 
         if (_firstLength == 0)
         {
-            var cursor = new HistoryCursor(_first, _offset, Count);
-            for (var first = _first[_offset].Revision; cursor.MoveNext() && cursor.Current.Revision == first;)
+            var cursor = new HistoryCursor(_first, _offset, _slots);
+            for (var first = _first[_offset].Revision; cursor.MoveToNextSlot() && cursor.Current.Revision == first;)
             {
                 _firstLength++;
             }
         }
 
-        if (_firstLength == Count)
+        if (_firstLength == _slots)
         {
             return null;
         }
@@ -226,16 +242,27 @@ internal sealed class HistoryLog
         _firstLength = 0;
         while (Count > 0 && _first[_offset].Revision == Compacted)
         {
-            Count--;
+            Count -= _first[_offset].Count;
             Bytes -= _first[_offset].SizeBytes;
             Evicted?.Add(_first[_offset]);
             FreeFirst();
         }
+
+        Evicted?.Trim();
+    }
+
+    private void CountSlot(in ChangeEvent change, int sign)
+    {
+        _slots += sign;
+        _previousBytes += sign * (change.Run is null ? change.Previous.Bytes.Length : ChangeRun.MemoryBytes);
+        _writtenBytes += sign * (ChangeEvent.OverheadBytes + change.Record.Bytes.Length);
+        RunBytes += sign * (change.Run?.Bytes ?? 0);
     }
 
     private void FreeFirst()
     {
-        _previousBytes -= _first[_offset].Previous.Bytes.Length;
+        CountSlot(_first[_offset], -1);
+        LastRuns = _first[_offset].Run is { } run ? LastRuns.Remove(run) : LastRuns;
 
         // Release the event's value now instead of with its chunk. A chunk of large values would otherwise hold several times the history limit.
         if (_first.Era == _era)

@@ -1,32 +1,46 @@
+using OrleansStore.Tables;
+
 namespace OrleansStore.Buckets.History;
 
 /// <summary>The events of a <see cref="HistoryLog"/> at one moment.</summary>
-internal readonly struct HistoryView(HistoryChunk first, int offset, int count, Revision compacted, StoredEvents stored = default)
+internal readonly struct HistoryView(HistoryChunk first, int offset, int slots, int count, Revision compacted, StoredEvents stored = default)
 {
     public int Count => count;
 
     public Revision Compacted => compacted;
 
-    /// <summary>The events that are in memory.</summary>
-    public HistoryView Resident => new(first, offset, count - stored.Count, stored.Count > 0 ? stored.Last : compacted);
+    /// <summary>The tables of the state; null if it has none.</summary>
+    public ITableSet? Tables => stored.Tables;
 
-    public HistoryCursor Start() => new(first, offset, count - stored.Count, stored, compacted);
+    /// <summary>The events that have not been flushed.</summary>
+    public HistoryView Resident => new(first, offset, slots, count - stored.Count, stored.Count > 0 ? stored.Last : compacted);
+
+    public HistoryCursor Start() => new(first, offset, slots, stored, compacted);
+
+    /// <summary>Returns the events from a revision on, except for a number of that revision's first ones.</summary>
+    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0)
+    {
+        var cursor = Start();
+        for (cursor.Seek(revision, skip); cursor.MoveNext();)
+        {
+            yield return cursor.Current;
+        }
+    }
 
     /// <summary>Lists the revisions from the oldest on, without reading the stored events.</summary>
-    public IEnumerable<RevisionSummary> ListRevisions()
-    {
-        foreach (var summary in stored.Count > 0 ? HistoryEntries.ReadRevisions(stored.Tables!, compacted.Next) : [])
-        {
-            yield return summary;
-        }
+    public IEnumerable<RevisionSummary> ListRevisions() =>
+        (stored.Count > 0 ? HistoryEntries.ReadRevisions(stored.Tables!, compacted.Next) : []).Concat(ListUnflushed(default));
 
-        var cursor = Resident.Start();
-        for (var hasMore = cursor.MoveNext(); hasMore;)
+    /// <summary>Lists the revisions that have not been flushed, starting with one whose first events have been.</summary>
+    public IEnumerable<RevisionSummary> ListUnflushed(RevisionSummary begun)
+    {
+        var cursor = Start();
+        for (var hasMore = cursor.MoveToNextSlot(); hasMore || begun.Count > 0; begun = default)
         {
-            var summary = new RevisionSummary(cursor.Current.Revision, cursor.Current.Time, Count: 0, Bytes: 0);
-            for (; hasMore && cursor.Current.Revision == summary.Revision; hasMore = cursor.MoveNext())
+            var summary = begun.Count > 0 ? begun : new RevisionSummary(cursor.Current.Revision, cursor.Current.Time, Count: 0, Bytes: 0);
+            for (; hasMore && cursor.Current.Revision == summary.Revision; hasMore = cursor.MoveToNextSlot())
             {
-                summary = summary with { Count = summary.Count + 1, Bytes = summary.Bytes + cursor.Current.SizeBytes };
+                summary = summary with { Count = summary.Count + cursor.Current.Count, Bytes = summary.Bytes + cursor.Current.SizeBytes };
             }
 
             yield return summary;
@@ -34,20 +48,8 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int count, 
     }
 
     /// <summary>Returns the time of a revision, or null if it has no event here.</summary>
-    public WallTime? FindTime(Revision revision)
-    {
-        var cursor = Start();
-        cursor.SkipChunksBelow(revision);
-        while (cursor.MoveNext() && cursor.Current.Revision <= revision)
-        {
-            if (cursor.Current.Revision == revision)
-            {
-                return cursor.Current.Time;
-            }
-        }
-
-        return null;
-    }
+    public WallTime? FindTime(Revision revision) =>
+        From(revision).FirstOrDefault() is { Record.IsValid: true } change && change.Revision == revision ? change.Time : null;
 
     /// <summary>Collects the events from a revision on, whole revisions only.</summary>
     public HistoryPage Read(Revision from, int maxEvents, List<ChangeEvent> page)
@@ -60,16 +62,8 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int count, 
 
         var next = from;
         var taken = 0;
-        var cursor = Start();
-        cursor.SkipChunksBelow(from);
-        while (cursor.MoveNext())
+        foreach (var change in From(from))
         {
-            var change = cursor.Current;
-            if (change.Revision < from)
-            {
-                continue;
-            }
-
             if (change.Revision >= next && taken >= maxEvents)
             {
                 break;

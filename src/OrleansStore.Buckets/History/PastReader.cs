@@ -17,8 +17,8 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
 
     /// <summary>Collects a page.</summary>
     /// <param name="request">The range, the moment, and the bounds of the page.</param>
-    /// <param name="page">Receives the records, after those that it already holds.</param>
-    public PageRead Read(ScanRequest request, List<PackedRecord> page)
+    /// <param name="add">Receives the records.</param>
+    public PageRead Read(ScanRequest request, Action<PackedRecord> add)
     {
         if (request.Moment.Revision > revision)
         {
@@ -28,7 +28,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         var range = KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
         if (request.Moment.IsNow)
         {
-            var next = records.Scan(request, page);
+            var next = PageCollector.Collect(records.Range(request), request, add);
             return new PageRead(ReadStatus.Found, revision, next) { Totals = request.IncludeTotals ? Totals(records.CountIn(range)) : null };
         }
 
@@ -40,8 +40,8 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
             return new PageRead(ReadStatus.Compacted, revision, null) { Oldest = oldest, Totals = request.IncludeTotals ? Totals(0) : null };
         }
 
-        var shown = request.Moment.ShowsDeleted ? past.Deleted() : past.Range(request);
-        return new PageRead(ReadStatus.Found, moment, PageCollector.Collect(shown, request, page))
+        var shown = request.Moment.ShowsDeleted ? past.Deleted(range) : past.Range(request, range);
+        return new PageRead(ReadStatus.Found, moment, PageCollector.Collect(shown, request, add))
         {
             Totals = request.IncludeTotals ? Totals(past.CountIn(range)) : null,
         };
@@ -70,20 +70,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     }
 
     /// <summary>Whether a restore skipped a revision. It then belongs to the exported store, whose past is not known here.</summary>
-    private bool WasSkipped(Revision wanted)
-    {
-        var cursor = history.Start();
-        cursor.SkipChunksBelow(wanted);
-        while (wanted > history.Compacted && cursor.MoveNext())
-        {
-            if (cursor.Current.Revision >= wanted)
-            {
-                return cursor.Current.Revision > wanted;
-            }
-        }
-
-        return false;
-    }
+    private bool WasSkipped(Revision wanted) => wanted > history.Compacted && history.From(wanted).Take(1).Any(change => change.Revision > wanted);
 
     /// <summary>The first moment since which all changes of a range are known, with the records before them.</summary>
     private (Revision Revision, WallTime Time) FindOldest(KeyRange range)

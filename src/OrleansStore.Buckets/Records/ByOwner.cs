@@ -11,6 +11,8 @@ internal readonly struct ByOwner : IStoredKey
 
     public static bool StaysInMemory(byte[] item) => new PackedRecord(item).Namespace == NamespaceId.System;
 
+    public static bool Includes(byte[] item) => new PackedRecord(item).Owner is not null;
+
     public static ReadOnlySpan<byte> Of(byte[] item) => item.AsSpan(
         PackedRecord.HeaderBytes,
         PackedRecord.NamespaceOffset(item) - PackedRecord.HeaderBytes + PackedRecord.NamespaceBytes + PackedRecord.KeyLength(item));

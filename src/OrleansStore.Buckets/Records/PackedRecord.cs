@@ -42,6 +42,9 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     internal const int NamespaceBytes = 4;
     internal const int HeaderBytes = 32;
     internal const int OwnerBytes = 17;
+
+    /// <summary>A value up to this size takes less memory than a reference to it.</summary>
+    internal const int SmallValueBytes = 256;
     private const byte ExpiryOption = 1;
     private const byte OwnerOption = 2;
     private const byte ExtensionOption = 4;
@@ -104,6 +107,9 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
 
     internal byte[] Item => _bytes;
 
+    /// <summary>The key, in memory that keeps no large value alive.</summary>
+    internal StoreKey DetachedKey => new(Namespace, ValueBytes > SmallValueBytes ? Key.ToArray() : Key);
+
     /// <summary>The lease that the record belongs to; null for none, and for the default value of the struct.</summary>
     internal LeaseId? Lease => IsValid && Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : null;
 
@@ -159,7 +165,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     /// <param name="includeValue">Whether the value is included; it is not copied.</param>
     public StoreRecord ToRecord(bool includeValue = true) => new()
     {
-        Key = new StoreKey(Namespace, Key),
+        Key = includeValue ? new StoreKey(Namespace, Key) : DetachedKey,
         Value = includeValue ? Value : default,
         ValueBytes = ValueBytes,
         ContentType = Encoding.ASCII.GetString(ContentType),
@@ -178,7 +184,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
 
     /// <summary>As <see cref="ToRecord"/>, with <see cref="ListedValue"/>.</summary>
     internal StoreRecord ToListedRecord(bool includeValue = true) => Namespace == NamespaceId.Files && ListedValue is var header
-        ? ToRecord() with { Value = includeValue ? header : default, ValueBytes = header.Length }
+        ? ToRecord(includeValue: false) with { Value = includeValue ? header.ToArray() : default, ValueBytes = header.Length }
         : ToRecord(includeValue);
 
     /// <summary>Whether both have the same bytes.</summary>

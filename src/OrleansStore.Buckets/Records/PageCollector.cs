@@ -6,9 +6,9 @@ internal static class PageCollector
     /// <summary>Adds records to a page until it is full. The first one is added however large it is, and of each group only the first.</summary>
     /// <param name="records">The records of the range, in key order.</param>
     /// <param name="request">The bounds of the page.</param>
-    /// <param name="page">Receives the records, after those that it already holds.</param>
+    /// <param name="add">Receives the records.</param>
     /// <returns>The start of the next page, or null if the range is exhausted.</returns>
-    public static ReadOnlyMemory<byte>? Collect(IEnumerable<PackedRecord> records, ScanRequest request, List<PackedRecord> page)
+    public static ReadOnlyMemory<byte>? Collect(IEnumerable<PackedRecord> records, ScanRequest request, Action<PackedRecord> add)
     {
         var (count, bytes, last) = (0, 0L, ReadOnlyMemory<byte>.Empty);
         foreach (var record in records)
@@ -22,10 +22,10 @@ internal static class PageCollector
             bytes += record.Key.Length + record.ContentType.Length + (request.IncludeValues ? record.ListedValue.Length : 0);
             if (count == request.Limit || (bytes > request.MaxBytes && count > 0))
             {
-                return start;
+                return start.ToArray();
             }
 
-            page.Add(record);
+            add(record);
             (count, last) = (count + 1, start);
         }
 

@@ -37,15 +37,16 @@ public readonly struct RecordReader
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        return PageCollector.Collect(Range(request), request, page);
+        return PageCollector.Collect(Range(request), request, page.Add);
     }
 
     /// <summary>Returns the records that a scan selects, in key order. After the first record of a group, it skips the others without reading them.</summary>
     /// <param name="request">The range and the delimiter.</param>
     /// <param name="isHidden">Tells records that count as missing.</param>
-    internal IEnumerable<PackedRecord> Range(ScanRequest request, Predicate<PackedRecord>? isHidden = null)
+    /// <param name="part">The part of the range to read; null for all of it.</param>
+    internal IEnumerable<PackedRecord> Range(ScanRequest request, Predicate<PackedRecord>? isHidden = null, KeyRange? part = null)
     {
-        var range = KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
+        var range = part ?? KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
         for (ReadOnlyMemory<byte>? start = range.Start; start is { } from;)
         {
             start = null;
@@ -70,7 +71,7 @@ public readonly struct RecordReader
     internal int CountIn(KeyRange range) =>
         range.IsEmpty ? 0
         : range.IsOneKey ? Range(range).Count()
-        : CountBelow(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End.Span) - CountBelow(range.Namespace, range.Start.Span);
+        : In(range.Namespace).CountIn(MapKeyOf(range.Namespace, range.Start), MapKeyOf(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End));
 
     /// <summary>Returns the records of all namespaces that follow a key, or all records for null.</summary>
     internal IEnumerable<PackedRecord> After(StoreKey? key)
@@ -131,17 +132,12 @@ public readonly struct RecordReader
     /// <summary>Returns the layers that can have records of a namespace.</summary>
     private LayeredView<ByKey> In(NamespaceId space) => space == NamespaceId.System ? new LayeredView<ByKey>(_records.Resident) : _records;
 
-    private int CountBelow(NamespaceId space, ReadOnlySpan<byte> key)
-    {
-        Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Length];
-        PackedRecord.WriteMapKey(mapKey, space, key);
-        return In(space).CountBelow(mapKey);
-    }
+    private static byte[] MapKeyOf(StoreKey key) => MapKeyOf(key.Namespace, key.Bytes);
 
-    private static byte[] MapKeyOf(StoreKey key)
+    private static byte[] MapKeyOf(NamespaceId space, ReadOnlyMemory<byte> key)
     {
-        var mapKey = new byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
-        PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
+        var mapKey = new byte[PackedRecord.NamespaceBytes + key.Length];
+        PackedRecord.WriteMapKey(mapKey, space, key.Span);
         return mapKey;
     }
 

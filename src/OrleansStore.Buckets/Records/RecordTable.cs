@@ -52,6 +52,8 @@ internal sealed class RecordTable
     /// <summary>A reader of the current records, valid until the next change.</summary>
     public RecordReader Reader => new(_records.Current);
 
+    public bool HasSweeps => _records.Stored is { Sweeps.IsEmpty: false };
+
     /// <summary>Returns a reader that later changes do not affect.</summary>
     public RecordReader FreezeReader() => new(_records.View());
 
@@ -61,6 +63,33 @@ internal sealed class RecordTable
     public RecordTable Fork() => new(this);
 
     public PackedRecord? Find(ReadOnlySpan<byte> mapKey) => _records.Current.Find(mapKey) is { } item ? new PackedRecord(item) : null;
+
+    /// <summary>Returns the stored items from which a present record can be read again, or null if it is in memory.</summary>
+    public StoredItems<ByKey>? SourceOf(PackedRecord record) =>
+        _records.Stored is { } stored && record.IsValid && _records.Current.Resident.Find(ByKey.Of(record.Item)) is null ? stored : null;
+
+    /// <inheritdoc cref="LayeredTree{TKey}.Add(Sweep{TKey})"/>
+    public void Add(RecordSweep sweep)
+    {
+        _records.Add(sweep.ByKey);
+        _expiring.Add(sweep.ByExpiry);
+        _owned.Add(sweep.ByOwner);
+        Bytes -= sweep.FreedBytes;
+    }
+
+    /// <summary>Repeats the sweeps of a state on a part of its tables. Call this after removing the hidden keys, and before any put.</summary>
+    public void RepeatSweeps(LayeredView<ByKey> source)
+    {
+        foreach (var sweep in source.Sweeps.Select(static each => new RecordSweep((RecordSelection)each.Rule)))
+        {
+            foreach (var record in sweep.Selection.Read(View()))
+            {
+                sweep.Count(record);
+            }
+
+            Add(sweep);
+        }
+    }
 
     public void Put(PackedRecord record)
     {
@@ -124,7 +153,7 @@ internal sealed class RecordTable
     public int CountOwnedBy(RecordOwner owner)
     {
         var keys = KeyRange.Of(NamespaceId.Default, PrefixOf(owner));
-        return _owned.Current.CountBelow(keys.End.Span) - _owned.Current.CountBelow(keys.Start.Span);
+        return _owned.Current.CountIn(keys.Start.ToArray(), keys.End.ToArray());
     }
 
     /// <summary>Returns the whole record for an entry of an index, which may end after its key.</summary>
@@ -160,7 +189,8 @@ internal sealed class RecordTable
         _owned.Rebase(flushed.ByOwner, tables);
     }
 
-    private static byte[] PrefixOf(RecordOwner owner)
+    /// <summary>Returns the common start of the keys of an owner in its index.</summary>
+    public static byte[] PrefixOf(RecordOwner owner)
     {
         var prefix = new byte[PackedRecord.OwnerBytes];
         prefix[0] = (byte)owner.Kind;

@@ -576,7 +576,7 @@ public sealed class BucketReplica : ISnapshotSource
     internal void RequestSnapshot(LogIndex index) => _parts.Snapshots.RequestCovering(index);
 
     /// <summary>Starts or continues keeping <see cref="EvictedChanges"/>, and drops those that have expired.</summary>
-    internal void KeepEvictedChanges(WallTime now) => (State.Evicted ??= new EvictedChanges(State.CompactedRevision)).Trim(now, Tables.MaxEvictedBytes);
+    internal void KeepEvictedChanges(WallTime now) => State.KeepEvicted(now, Tables.MaxEvictedBytes);
 
     /// <summary>Stops keeping <see cref="EvictedChanges"/>.</summary>
     internal void DiscardEvictedChanges() => State.Evicted = null;

@@ -83,9 +83,7 @@ public sealed class StateDecoder
     public BucketState Complete() => IsCompleted ? _state! : throw new CorruptionException($"{Subject} is truncated in section {_section}.");
 
     /// <summary>Takes what has been decoded so far for a table. Returns null if the state must stay in memory, or has not begun.</summary>
-    internal StateFlush? BeginFlush() =>
-        // More events of the last revision may follow.
-        _builder?.BeginFlush(_state?.Revision ?? new Revision(Math.Max(_previousRevision.Value, 1) - 1));
+    internal StateFlush? BeginFlush() => _builder?.BeginFlush(_previousRevision, isComplete: _state is not null);
 
     private void Take()
     {

@@ -101,6 +101,8 @@ internal sealed class StateSplit
             Invariant.Check(isRemoved, "a stored record is in one of the halves");
         }
 
+        _parent.Records.RepeatSweeps(records);
+        _child.Records.RepeatSweeps(records);
         var inheritance = new Inheritance(_view.Records, _range.Child);
         for (var cursor = records.Resident.Seek([]); cursor.MoveNext();)
         {

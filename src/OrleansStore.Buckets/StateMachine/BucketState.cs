@@ -104,7 +104,11 @@ public sealed class BucketState
     internal EvictedChanges? Evicted
     {
         get => _state.Journal.History.Evicted;
-        set => _state.Journal.History.Evicted = value;
+        set
+        {
+            _state.Journal.History.Evicted = value;
+            Tables.PinRuns();
+        }
     }
 
     /// <summary>The part of the state that is on disk. It differs between replicas.</summary>
@@ -218,8 +222,11 @@ public sealed class BucketState
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        return new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark, Range).Read(request, page);
+        return ReadPage(request, page.Add);
     }
+
+    internal PageRead ReadPage(ScanRequest request, Action<PackedRecord> add) =>
+        new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark, Range).Read(request, add);
 
     /// <summary>Looks up a request before it is proposed. Does not change the state.</summary>
     /// <param name="command">The command that would be proposed.</param>
@@ -282,6 +289,13 @@ public sealed class BucketState
 
     /// <summary>Returns the present records for any thread, without an allocation. The caller must pin the tables.</summary>
     internal RecordReader FreezeRecords() => _state.Records.FreezeReader();
+
+    /// <summary>Starts or continues keeping evicted changes, and releases the tables of those that have expired.</summary>
+    internal void KeepEvicted(WallTime now, long maxBytes)
+    {
+        (Evicted ??= new EvictedChanges(CompactedRevision)).Trim(now, maxBytes);
+        Tables.PinRuns();
+    }
 
     /// <summary>Passes the evicted changes to the half that replaces this state, with those that the split has pushed out of the history.</summary>
     internal void PassEvictedTo(BucketState half)
@@ -377,7 +391,7 @@ public sealed class BucketState
     private void ExpireDue()
     {
         // Records removed together with a lease also count towards the limit.
-        while (_state.Journal.Events.Length < Limits.MaxExpirationsPerCommand && _state.Locks.TryGetDue(AppliedTime, out var due))
+        while (_state.Journal.EventCount < Limits.MaxExpirationsPerCommand && _state.Locks.TryGetDue(AppliedTime, out var due))
         {
             _state.Writer.Expire(due);
         }

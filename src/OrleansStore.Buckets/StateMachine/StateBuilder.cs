@@ -17,6 +17,9 @@ internal sealed class StateBuilder
     // The record after the last change of each key in the history.
     private readonly Dictionary<StoreKey, PackedRecord> _latest = [];
 
+    // The flushed events of the last revision, which can be larger than memory.
+    private RevisionSummary _begun;
+
     public StateBuilder(BucketLimits limits, ushort featureLevel, WallTime appliedTime, Revision revision, bool isLogOnly)
     {
         var settings = new BucketSettings(limits, featureLevel) { IsLogOnly = isLogOnly };
@@ -116,7 +119,7 @@ internal sealed class StateBuilder
     }
 
     /// <summary>Takes the items so far, and the events up to a revision, for a table. Returns null if the state must stay in memory.</summary>
-    public StateFlush? BeginFlush(Revision through)
+    public StateFlush? BeginFlush(Revision through, bool isComplete)
     {
         if (FeatureLevel < FeatureLevels.Tables || _state.Settings.IsLogOnly)
         {
@@ -124,7 +127,9 @@ internal sealed class StateBuilder
         }
 
         _latest.Clear();
-        return new BucketState(_state).BeginFlush() with { Through = through };
+        var flush = new BucketState(_state).BeginFlush() with { Through = through, Begun = _begun, IsComplete = isComplete };
+        _begun = isComplete ? default : flush.View.History.ListUnflushed(_begun).LastOrDefault();
+        return flush;
     }
 
     /// <summary>Returns the state. Call this after the last event.</summary>

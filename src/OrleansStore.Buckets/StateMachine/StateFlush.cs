@@ -13,8 +13,15 @@ internal sealed record StateFlush(StateTables Source, BucketView View, Revision 
     /// <summary>The tables that the changes apply to; null if there are none. They must stay pinned until the new table is written.</summary>
     public ITableSet? Basis { get; } = Source.Current;
 
+    /// <summary>The part of a revision that earlier flushes of a snapshot have written.</summary>
+    public RevisionSummary Begun { get; init; }
+
+    /// <summary>Whether the last revision has all its events. A snapshot that is being converted may bring more.</summary>
+    public bool IsComplete { get; init; } = true;
+
     // A record and its event share their bytes only in memory.
-    private long ExpectedBytes { get; } = Source.FlushableBytes + Math.Min(Source.FlushableBytes, View.Totals.EventBytes);
+    private long ExpectedBytes { get; } =
+        Source.FlushableBytes + Math.Min(Source.FlushableBytes, View.Totals.EventBytes) + Source.RunBytes + View.RecordTrees.SweptBytes;
 
     public TableFlush ToTableFlush()
     {
@@ -24,7 +31,7 @@ internal sealed record StateFlush(StateTables Source, BucketView View, Revision 
             .Concat(View.RecordTrees.ByOwner.ListChanges(buffer))
             .Concat(View.Keys.ByText.ListChanges(buffer))
             .Concat(View.Keys.ByTime.ListChanges(buffer))
-            .Concat(HistoryEntries.ListChanges(View.History, Through, buffer));
+            .Concat(HistoryEntries.ListChanges(View.History, Begun, IsComplete, buffer));
         return new TableFlush(Basis, changes, ExpectedBytes, View.Totals.LiveBytes, HistoryEntries.FloorsOf(View.History.Compacted));
     }
 }

@@ -11,6 +11,8 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <remarks>A state owns one pin of its tables. Views and forks own none: whoever keeps one beyond the turn calls <see cref="Pin"/>.</remarks>
 internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJournal journal, ITableSet? initial)
 {
+    // The pins of the sets that runs of the history or of the evicted changes refer to.
+    private readonly List<TablePin> _runPins = [];
     private TablePin? _pin;
 
     /// <summary>The tables; null if the whole state is in memory, or has been released.</summary>
@@ -22,16 +24,44 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
     /// <summary>An estimate of the memory that a flush would free.</summary>
     public long FlushableBytes => records.FlushableBytes + keys.FlushableBytes + History.FlushableBytes;
 
+    /// <summary>Whether there are sweeps or runs. They take little memory, but slow down reads and keep replaced tables on disk.</summary>
+    public bool IsFlushDue => records.HasSweeps || !History.LastRuns.IsEmpty;
+
+    /// <inheritdoc cref="HistoryLog.RunBytes"/>
+    public long RunBytes => History.RunBytes;
+
     public StoredTotals Totals => new(records.Totals, keys.Count, keys.Bytes, History.Count, History.Bytes, History.Compacted);
 
     private HistoryLog History => journal.History;
 
-    /// <summary>Returns a new pin of the tables, or null if there are none.</summary>
+    /// <summary>Returns a new pin of the tables and of the earlier ones that the history refers to, or null if there are none.</summary>
     public TablePin? Pin()
     {
-        var pin = Current?.TryPin();
-        Invariant.Check(pin is not null || Current is null, "the tables of a state in use are pinned");
-        return pin;
+        if (Current is null || History.LastRuns.IsEmpty)
+        {
+            return Current is null ? null : PinInUse(Current);
+        }
+
+        List<TablePin> pins = [PinInUse(Current), .. History.LastRuns.Select(static run => PinInUse(run.Tables))];
+        return new TablePin(Current, () => pins.ForEach(static pin => pin.Dispose()));
+    }
+
+    /// <summary>Pins the sets that runs refer to, and releases those that none refers to any more. Only a state that owns a pin does so.</summary>
+    public void PinRuns()
+    {
+        var runs = _pin is null ? [] : History.LastRuns.AddRange(History.Evicted?.LastRuns ?? []);
+        var outdated = _runPins.Count;
+        foreach (var run in runs)
+        {
+            _runPins.Add(PinInUse(run.Tables));
+        }
+
+        for (var i = 0; i < outdated; i++)
+        {
+            _runPins[i].Dispose();
+        }
+
+        _runPins.RemoveRange(0, outdated);
     }
 
     /// <summary>Completes a state that was decoded from the resident part of a snapshot, and takes over the caller's pin.</summary>
@@ -50,8 +80,7 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
         records.Attach(tables, totals);
         keys.Use(tables);
         History.Use(tables);
-        Current = tables;
-        _pin = Pin();
+        SwitchTo(PinInUse(tables));
     }
 
     /// <summary>Frees the memory of the changes that a flush has written, and takes over the caller's pin.</summary>
@@ -84,9 +113,17 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
     /// <summary>Releases the pin of a state that is no longer used. Further calls do nothing.</summary>
     public void Release() => SwitchTo(null);
 
+    private static TablePin PinInUse(ITableSet tables)
+    {
+        var pin = tables.TryPin();
+        Invariant.Check(pin is not null, "the tables of a state in use are pinned");
+        return pin;
+    }
+
     private void SwitchTo(TablePin? pin)
     {
-        _pin?.Dispose();
+        using var previous = _pin;
         (_pin, Current) = (pin, pin?.Tables);
+        PinRuns();
     }
 }

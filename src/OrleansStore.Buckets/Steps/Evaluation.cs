@@ -13,6 +13,9 @@ namespace OrleansStore.Buckets.Steps;
 /// <param name="time">The applied time, from which expiries count.</param>
 internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf before, Revision next, WallTime time)
 {
+    /// <summary>The limit of <see cref="IEvaluatedBucket.MaxKeptBytes"/>. Such values become new records without having been in the command.</summary>
+    public const long MaxKeptBytes = 4 * StoreLimits.MaxValueBytes;
+
     // The content type that clients use for text. A counter is stored as text.
     private const string NumberContentType = "text/plain; charset=utf-8";
 
@@ -24,6 +27,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
     private List<LeaseId>? _endedLeases;
     private long _resultBytes;
     private long _visited;
+    private long _keptBytes;
 
     /// <summary>Whether the transaction has been applied before. Required conditions, leases and the compaction mark are then not checked.</summary>
     public bool IsReplay { get; init; }
@@ -76,7 +80,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
             ? new OrderedStepResult(StepOutcome.Then) { Steps = Run(branch.Then) }
             : new OrderedStepResult(StepOutcome.Otherwise) { Steps = Run(branch.Otherwise) },
         PlanStep.EndLease(var lease) => End([lease]),
-        PlanStep.EndLeasesOf(var range) => End([.. Visit(range).Select(static record => record.Lease).OfType<LeaseId>()]),
+        PlanStep.EndLeasesOf(var range) => End(Visit(range).Select(static record => record.Lease).OfType<LeaseId>()),
         PlanStep.Compact(var mark) when mark <= bucket.CompactionMark => new OrderedStepResult(StepOutcome.Compacted),
         PlanStep.Compact(var mark) when mark >= next => new OrderedStepResult(StepOutcome.FutureRevision),
         _ => new OrderedStepResult(StepOutcome.Done),
@@ -96,15 +100,20 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
             return new OrderedStepResult(obstacle == WriteStatus.LeaseEnded ? StepOutcome.LeaseNotFound : StepOutcome.TooLarge);
         }
 
+        if (previous.IsValid && Has(step, PutOptions.KeepValue) && (_keptBytes += previous.ValueBytes) > bucket.MaxKeptBytes)
+        {
+            return new OrderedStepResult(StepOutcome.TooLarge);
+        }
+
         var record = Pack(step, put, previous);
         var isSkipped = previous.IsValid && Has(step, PutOptions.SkipIfEqual) && AreEqual(record, previous);
         if (!isSkipped)
         {
-            _records.Put(new PendingChange(record, previous) { Source = put, Step = index });
+            _records.Put(new PendingChange(put.Key, record) { Source = put, Step = index }, replaces: previous.IsValid);
         }
 
         var result = isSkipped ? new OrderedStepResult(StepOutcome.Unchanged) : previous.IsValid ? Replaced : Created;
-        return previous.IsValid && Has(step, PutOptions.ReturnPrevious) ? result with { Records = Return([previous], withValues: true) } : result;
+        return previous.IsValid && Has(step, PutOptions.ReturnPrevious) ? result with { Records = Return([previous.ToRecord()]) } : result;
     }
 
     private PackedRecord Pack(PlanStep.Put step, Operation put, PackedRecord previous)
@@ -156,7 +165,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
         var requested = LockToken.OfKey(request.Key);
         var value = LockState.Encode(time, TimeSpan.FromMilliseconds(request.Expiry.Milliseconds), request.Value.Span);
         var entry = Operation.Put(new LockToken(requested.Name, next, requested.Nonce).Key, value, flags: (uint)request.Permits);
-        _records.Put(new PendingChange(PackedRecord.Pack(entry, create: next, modify: next, version: 1, expiresAt: null), default));
+        _records.Put(new PendingChange(entry.Key, PackedRecord.Pack(entry, create: next, modify: next, version: 1, expiresAt: null)), replaces: false);
         return new OrderedStepResult(bucket.IsLockFree(request) ? StepOutcome.Created : StepOutcome.Done);
     }
 
@@ -166,7 +175,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
         var record = _records.Find(delete.Key);
         if (record.IsValid || plan.HasSideEffects)
         {
-            _records.Delete(new PendingChange(default, record) { Source = delete, Step = index });
+            _records.Delete(new PendingChange(delete.Key) { Source = delete, Step = index });
         }
 
         return new OrderedStepResult(StepOutcome.Deleted) { Count = record.IsValid ? 1 : 0 };
@@ -174,9 +183,30 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
 
     private OrderedStepResult Delete(PlanStep.DeleteRange step)
     {
-        var found = Visit(step.Range).ToList();
-        found.ForEach(record => _records.Delete(new PendingChange(default, record)));
-        return new OrderedStepResult(StepOutcome.Deleted) { Count = found.Count, Records = step.ReturnsPrevious ? Return(found, withValues: true) : [] };
+        // Side effects can add records to the store's own ranges, so their keys are fixed here.
+        var namesKeys = step.Range.IsOneKey || !plan.MayOverlap || step.Range.Namespace == NamespaceId.System || step.Range.Namespace.BelongsToFiles;
+        var (count, keys, returned) = (0, new List<StoreKey>(), ImmutableArray.CreateBuilder<StoreRecord>(0));
+        foreach (var record in Visit(step.Range))
+        {
+            count++;
+            if (namesKeys)
+            {
+                keys.Add(record.DetachedKey);
+            }
+
+            if (step.ReturnsPrevious && !IsOverBudget)
+            {
+                returned.AddRange(Return([record.ToRecord()]));
+            }
+        }
+
+        keys.ForEach(key => _records.Delete(new PendingChange(key)));
+        if (count > keys.Count)
+        {
+            _records.Delete(step.Range, count);
+        }
+
+        return new OrderedStepResult(StepOutcome.Deleted) { Count = count, Records = returned.DrainToImmutable() };
     }
 
     private OrderedStepResult Delete(PlanStep.DeletePage step)
@@ -199,7 +229,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
         {
             // Records can be overdue if more expired than one command removes.
             var isDue = step.ExpiresOverdue && record.ExpiresAt <= time;
-            _records.Delete(new PendingChange(default, record) { IsExpiration = isDue });
+            _records.Delete(new PendingChange(record.DetachedKey) { IsExpiration = isDue });
             deleted += isDue ? 0 : 1;
         }
 
@@ -240,28 +270,40 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
             return new OrderedStepResult(StepOutcome.FutureRevision);
         }
 
-        var records = !before.Covers(range) ? null
-            : at == Revision.None ? Visit(range, seesChanges)
-            : (IsReplay || at >= bucket.CompactionMark) && bucket.ReadPast(at, range) is { } past ? Visit(past, range)
+        var source = !before.Covers(range) ? null
+            : at == Revision.None ? before
+            : IsReplay || at >= bucket.CompactionMark ? bucket.ReadPast(at, range)
             : null;
-        if (records is null)
+        if (source is null)
         {
             return new OrderedStepResult(StepOutcome.Compacted);
         }
 
-        var selection = RangeSelection.Of(records, query);
+        var selection = at == Revision.None && seesChanges
+            ? RangeSelection.Of(Visit(range), query, _records.Find)
+            : RangeSelection.Of(Visit(source, range), query, source.Find);
         return new OrderedStepResult(StepOutcome.Read)
         {
             Count = selection.Count,
             HasMore = selection.HasMore,
-            Records = Return(selection.Records, withValues: !query.KeysOnly),
+            Records = Return(selection.Records),
         };
     }
 
-    private OrderedStepResult End(List<LeaseId> leases)
+    private OrderedStepResult End(IEnumerable<LeaseId> leases)
     {
-        (_endedLeases ??= []).AddRange(leases);
-        return new OrderedStepResult(StepOutcome.Done) { Count = leases.Count };
+        var count = 0;
+        HashSet<LeaseId> listed = [];
+        foreach (var lease in leases)
+        {
+            count++;
+            if (listed.Add(lease))
+            {
+                (_endedLeases ??= []).Add(lease);
+            }
+        }
+
+        return new OrderedStepResult(StepOutcome.Done) { Count = count };
     }
 
     /// <summary>Returns the index of the first condition that is false, or null if all hold.</summary>
@@ -289,7 +331,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
     private IEnumerable<PackedRecord> Visit(KeyRange range)
     {
         // A range is merged with all pending changes.
-        _visited += range.IsOneKey ? 0 : Changes.Count;
+        _visited += range.IsOneKey ? 0 : _records.Count;
         return Count(_records.Range(range));
     }
 
@@ -303,14 +345,14 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
     private IEnumerable<PackedRecord> Count(IEnumerable<PackedRecord> records) =>
         IsOverBudget ? [] : records.TakeWhile(_ => ++_visited <= OrderedTransaction.MaxVisitedRecords);
 
-    private ImmutableArray<StoreRecord> Return(List<PackedRecord> records, bool withValues)
+    private ImmutableArray<StoreRecord> Return(ImmutableArray<StoreRecord> records)
     {
         foreach (var record in records)
         {
-            _resultBytes += OrderedTransaction.ResultRecordOverheadBytes + record.Key.Length + record.ContentType.Length + (withValues ? record.ValueBytes : 0);
+            _resultBytes += RangeSelection.ResultBytesOf(record);
         }
 
-        return IsOverBudget ? [] : [.. records.Select(record => record.ToRecord(withValues))];
+        return IsOverBudget ? [] : records;
     }
 
     private static bool Has(PlanStep.Put step, PutOptions option) => (step.Options & option) != 0;

@@ -9,6 +9,9 @@ internal interface IEvaluatedBucket
     /// <summary>The revision below which reads of the past fail.</summary>
     Revision CompactionMark { get; }
 
+    /// <summary>The most bytes of values that the puts of one plan may take over from previous records.</summary>
+    long MaxKeptBytes { get; }
+
     /// <summary>Returns the reason a key cannot be attached to a lease, or null if it can.</summary>
     WriteStatus? FindAttachObstacle(LeaseId lease, StoreKey key);
 

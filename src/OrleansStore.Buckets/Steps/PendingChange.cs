@@ -2,10 +2,10 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Steps;
 
-/// <summary>A change of one key that a step has decided, but that is not applied yet.</summary>
+/// <summary>A change of one key or range that a step has decided, but that is not applied yet.</summary>
+/// <param name="Key">The key. The previous record is not kept, because it may be large and in tables.</param>
 /// <param name="Record">The new record. Not valid for a deletion.</param>
-/// <param name="Previous">The record before the change. Not valid if there was none.</param>
-internal readonly record struct PendingChange(PackedRecord Record, PackedRecord Previous)
+internal readonly record struct PendingChange(StoreKey Key, PackedRecord Record = default)
 {
     /// <summary>The put or delete that makes the change; null for a range deletion and for the entry of a lock.</summary>
     public Operation? Source { get; init; }
@@ -16,5 +16,6 @@ internal readonly record struct PendingChange(PackedRecord Record, PackedRecord 
     /// <summary>Whether a deletion is reported as an expiration.</summary>
     public bool IsExpiration { get; init; }
 
-    public StoreKey Key => Source?.Key ?? ((Record.IsValid ? Record : Previous) is var record ? new StoreKey(record.Namespace, record.Key) : default);
+    /// <summary>The range whose records are all deleted; null for the change of one key.</summary>
+    public KeyRange? Range { get; init; }
 }

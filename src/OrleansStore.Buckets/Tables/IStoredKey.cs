@@ -12,4 +12,7 @@ internal interface IStoredKey : IItemKey
 
     /// <summary>Whether an item is never moved to tables. This depends only on its key.</summary>
     static virtual bool StaysInMemory(byte[] item) => false;
+
+    /// <summary>Whether an item that a sweep has changed still belongs to the tree.</summary>
+    static virtual bool Includes(byte[] item) => true;
 }

@@ -28,6 +28,9 @@ internal sealed class LayeredTree<TKey>
     // The stored item at the floor, if it has been read and is not hidden.
     private byte[]? _firstStored;
 
+    // Whether another tree has the same stored items. Their gaps hold for both only until this one hides a key.
+    private bool _isFork;
+
     public LayeredTree()
         : this(new ByteTree<TKey>())
     {
@@ -36,6 +39,9 @@ internal sealed class LayeredTree<TKey>
     private LayeredTree(ByteTree<TKey> resident) => _resident = resident;
 
     public int Count => Current.Count;
+
+    /// <summary>The items in tables, including the hidden ones; null if there are no tables.</summary>
+    public StoredItems<TKey>? Stored => _stored;
 
     /// <summary>An estimate of the memory that a flush would free.</summary>
     public long FlushableBytes { get; private set; }
@@ -50,8 +56,15 @@ internal sealed class LayeredTree<TKey>
     public LayeredView<TKey> View() => new(_resident.View(), _hidden?.View() ?? default, _stored);
 
     /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
-    public LayeredTree<TKey> Fork() =>
-        new(_resident.Fork()) { _hidden = _hidden?.Fork(), _stored = _stored, _floor = _floor, _firstStored = _firstStored, FlushableBytes = FlushableBytes };
+    public LayeredTree<TKey> Fork() => new(_resident.Fork())
+    {
+        _hidden = _hidden?.Fork(),
+        _stored = _stored,
+        _floor = _floor,
+        _firstStored = _firstStored,
+        _isFork = _stored is not null,
+        FlushableBytes = FlushableBytes,
+    };
 
     /// <summary>The item with the lowest key; null if there is none.</summary>
     public byte[]? First()
@@ -93,11 +106,20 @@ internal sealed class LayeredTree<TKey>
         }
     }
 
+    /// <summary>Puts a sweep in force. It must have counted every stored item that it selects, and no resident item may be selected.</summary>
+    public void Add(Sweep<TKey> sweep)
+    {
+        if (sweep.First.Length > 0)
+        {
+            (_stored, _firstStored) = (new StoredItems<TKey>(_stored!.Tables, _stored.Count - sweep.Removed, _stored.Sweeps.Add(sweep), ListGaps()), null);
+        }
+    }
+
     /// <summary>Sets the tables of a tree that was loaded without its stored items.</summary>
-    public void Attach(ITableSet tables, int count) => (_stored, _hidden) = (new StoredItems<TKey>(tables, count), new ByteTree<WholeItem>());
+    public void Attach(ITableSet tables, int count) => (_stored, _hidden) = (new StoredItems<TKey>(tables, count, [], []), new ByteTree<WholeItem>());
 
     /// <summary>Switches to other tables with the same content.</summary>
-    public void Use(ITableSet tables) => _stored = new StoredItems<TKey>(tables, _stored!.Count);
+    public void Use(ITableSet tables) => _stored = new StoredItems<TKey>(tables, _stored!.Count, _stored.Sweeps, ListGaps());
 
     /// <summary>Switches to the tables that hold an earlier view, and keeps only the later changes in memory. It reads no table.</summary>
     public void Rebase(LayeredView<TKey> flushed, ITableSet tables)
@@ -108,6 +130,8 @@ internal sealed class LayeredTree<TKey>
             (_floor, _firstStored) = (TKey.Of(first).ToArray(), null);
         }
 
+        var sweeps = Current.Sweeps[flushed.Sweeps.Length..];
+        var gaps = Array.ConvertAll(ListGaps(), gap => EndBefore(flushed.Resident.Seek(gap.Start), gap));
         (_resident, _hidden, FlushableBytes) = (new ByteTree<TKey>(), new ByteTree<WholeItem>(), 0);
         for (var keys = hidden.Current.Seek([]); keys.MoveNext();)
         {
@@ -117,8 +141,15 @@ internal sealed class LayeredTree<TKey>
             }
         }
 
-        _stored = new StoredItems<TKey>(tables, flushed.StoredCount + KeepDifferences(flushed.Resident.Seek([]), resident.Seek([])));
+        var count = flushed.StoredCount + KeepDifferences(flushed.Resident.Seek([]), resident.Seek([]));
+        _stored = new StoredItems<TKey>(tables, count - sweeps.Sum(static sweep => sweep.Removed), sweeps, gaps);
     }
+
+    private static Gap EndBefore(TreeCursor<TKey> flushed, Gap gap) =>
+        flushed.MoveNext() && gap.Contains(TKey.Of(flushed.Current)) ? gap with { End = TKey.Of(flushed.Current).ToArray() } : gap;
+
+    /// <summary>Returns the gaps that hold now, for stored items that only later views will use.</summary>
+    private Gap[] ListGaps() => [.. (_stored?.Gaps ?? []).Where(gap => gap.Hidden <= _hidden!.Count).Select(static gap => gap with { Hidden = 0 })];
 
     private static int BytesOf(byte[]? item) => item is null || TKey.StaysInMemory(item) ? 0 : SlotBytes + (TKey.IsIndex ? 0 : ArrayBytes + item.Length);
 
@@ -170,6 +201,12 @@ internal sealed class LayeredTree<TKey>
 
     private void Hide(byte[] key)
     {
+        if (_isFork)
+        {
+            _isFork = false;
+            Use(_stored!.Tables);
+        }
+
         var isNew = _hidden is not null && _hidden.Put(key) is null;
         Invariant.Check(isNew, "a removed item is resident or stored");
         FlushableBytes += SlotBytes + ArrayBytes + key.Length;

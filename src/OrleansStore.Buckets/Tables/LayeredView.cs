@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Tables;
 
@@ -11,7 +12,18 @@ namespace OrleansStore.Buckets.Tables;
 internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<WholeItem> hidden = default, StoredItems<TKey>? stored = null)
     where TKey : struct, IStoredKey
 {
+    // Passing fewer removed items costs about as much as a seek.
+    private const int MinGapItems = 16;
+
+    private static readonly TreeView<TKey> NoItems = new ByteTree<TKey>().View();
+
     public TreeView<TKey> Resident => resident;
+
+    /// <summary>The items that are only in tables. Keeping this view keeps no resident item in memory.</summary>
+    public LayeredView<TKey> StoredOnly => new(NoItems, hidden, stored);
+
+    /// <summary>The sweeps since the last flush, oldest first.</summary>
+    public ImmutableArray<Sweep<TKey>> Sweeps => stored?.Sweeps ?? [];
 
     /// <summary>The keys of the stored items that were replaced or removed.</summary>
     public IEnumerable<byte[]> HiddenKeys
@@ -45,8 +57,9 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     /// <summary>Brings the blocks of a key into the cache. It touches only the tables, so any thread may call it while the tree changes.</summary>
     public void Prefetch(ReadOnlySpan<byte> key) => stored?.Find(key);
 
-    /// <summary>Counts the items whose key is below <paramref name="key"/>, with one search in each table.</summary>
-    public int CountBelow(ReadOnlySpan<byte> key) => resident.CountBelow(key) + (stored is null ? 0 : stored.CountBelow(key) - hidden.CountBelow(key));
+    /// <summary>Counts the items in [start, end), with two searches in each table. It scans only where a sweep is in force.</summary>
+    public int CountIn(byte[] start, byte[] end) => CountBelow(end) - CountBelow(start)
+        - (Sweeps.IsEmpty ? 0 : ListSwept(start, end).Count(static swept => swept.Item is null));
 
     /// <summary>Returns the items whose key is not below <paramref name="start"/>, in key order.</summary>
     public IEnumerable<byte[]> From(byte[] start)
@@ -76,13 +89,15 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     public IEnumerable<TableChange> ListChanges(ArrayBufferWriter<byte> buffer)
     {
         var puts = resident.Seek([]);
-        var removals = hidden.Count > 0 ? hidden.Seek([]) : default;
-        for (var (hasPut, hasRemoval) = (puts.MoveNext(), hidden.Count > 0 && removals.MoveNext()); hasPut || hasRemoval;)
+        using var removals = ListOutdated().GetEnumerator();
+        for (var (hasPut, hasRemoval) = (puts.MoveNext(), removals.MoveNext()); hasPut || hasRemoval;)
         {
-            var order = !hasRemoval ? -1 : !hasPut ? 1 : TKey.Of(puts.Current).SequenceCompareTo(removals.Current);
+            var order = !hasRemoval ? -1 : !hasPut ? 1 : TKey.Of(puts.Current).SequenceCompareTo(removals.Current.Key);
             if (order > 0)
             {
-                yield return StoredItems<TKey>.EncodeRemoval(removals.Current, buffer);
+                yield return removals.Current.Item is { } changed
+                    ? StoredItems<TKey>.EncodePut(changed, replaces: true, buffer)
+                    : StoredItems<TKey>.EncodeRemoval(removals.Current.Key, buffer);
             }
             else if (!TKey.StaysInMemory(puts.Current))
             {
@@ -94,15 +109,99 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
         }
     }
 
-    private IEnumerable<byte[]> ReadStored(byte[] start)
+    private int CountBelow(byte[] key) => resident.CountBelow(key) + (stored is null ? 0 : stored.CountBelow(key) - hidden.CountBelow(key));
+
+    /// <summary>Lists the keys whose entries in the tables are hidden or swept, each with the item that a sweep has made of it.</summary>
+    private IEnumerable<(byte[] Key, byte[]? Item)> ListOutdated()
     {
-        using var cursor = stored!.Seek(start);
-        while (cursor.MoveNext())
+        using var keys = HiddenKeys.GetEnumerator();
+        var hasKey = keys.MoveNext();
+        foreach (var swept in ListSwept([], end: null))
         {
-            if (!Hides(cursor.Key[1..]))
+            for (; hasKey && keys.Current.SequenceCompareTo(swept.Key) < 0; hasKey = keys.MoveNext())
             {
-                yield return StoredItems<TKey>.Decode(cursor.Key, cursor.Value);
+                yield return (keys.Current, null);
             }
+
+            yield return swept;
+        }
+
+        for (; hasKey; hasKey = keys.MoveNext())
+        {
+            yield return (keys.Current, null);
         }
     }
+
+    private IEnumerable<(byte[] Key, byte[]? Item)> ListSwept(byte[] start, byte[]? end)
+    {
+        foreach (var sweep in Sweeps.Sort(static (left, right) => left.First.SequenceCompareTo(right.First)))
+        {
+            byte[] after = end is not null && end.SequenceCompareTo(sweep.Last) <= 0 ? end : [.. sweep.Last, 0];
+            start = start.SequenceCompareTo(sweep.First) < 0 ? sweep.First : start;
+            if (start.SequenceCompareTo(after) >= 0)
+            {
+                continue;
+            }
+
+            using var cursor = stored!.Seek(start);
+            while (cursor.MoveNext() && cursor.Key[1..].SequenceCompareTo(after) < 0)
+            {
+                if (ReadUnlessHidden(cursor) is { } item && stored.ApplySweeps(item) is var result && result != item)
+                {
+                    yield return (cursor.Key[1..].ToArray(), result);
+                }
+            }
+
+            start = after;
+        }
+    }
+
+    private IEnumerable<byte[]> ReadStored(byte[] start)
+    {
+        var gap = FindGap(start);
+        if (gap is { End: null })
+        {
+            yield break;
+        }
+
+        using var cursor = stored!.Seek(gap?.End ?? start);
+        var item = ReadNext(cursor, out var skipped);
+        if (skipped + cursor.Skipped >= MinGapItems)
+        {
+            stored.Remember(new Gap(gap?.Start ?? start, item is null ? null : TKey.Of(item).ToArray(), hidden.Count));
+        }
+
+        for (; item is not null; item = ReadNext(cursor, out _))
+        {
+            yield return item;
+        }
+    }
+
+    private Gap? FindGap(byte[] key)
+    {
+        foreach (var gap in stored!.Gaps)
+        {
+            if (gap.Hidden <= hidden.Count && gap.Contains(key))
+            {
+                return gap;
+            }
+        }
+
+        return null;
+    }
+
+    private byte[]? ReadNext(ITableCursor cursor, out int skipped)
+    {
+        for (skipped = 0; cursor.MoveNext(); skipped++)
+        {
+            if (stored!.ApplySweeps(ReadUnlessHidden(cursor)) is { } item)
+            {
+                return item;
+            }
+        }
+
+        return null;
+    }
+
+    private byte[]? ReadUnlessHidden(ITableCursor cursor) => Hides(cursor.Key[1..]) ? null : StoredItems<TKey>.Decode(cursor.Key, cursor.Value);
 }

@@ -1,20 +1,32 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Tables;
 
-/// <summary>The items of one section of a set of tables. Safe for concurrent use.</summary>
+/// <summary>The items of one section of a set of tables, as its sweeps leave them. Safe for concurrent use.</summary>
 /// <remarks>The key of an item is stored only once. The value of its entry is: offset of the key 1 | bytes before the key | bytes after it.</remarks>
-internal sealed class StoredItems<TKey>(ITableSet tables, int count)
+internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableArray<Sweep<TKey>> sweeps, Gap[] gaps)
     where TKey : struct, IStoredKey
 {
     private const int MaxRememberedBytes = 16 * 1024;
+    private const int MaxGaps = 8;
 
     // A write looks up its key several times. The tables never change, so the last results stay true.
     private volatile byte[]? _lastFound;
     private volatile byte[]? _lastMissingKey;
 
+    // The most recent one is first. A concurrent update may be lost, which only costs time.
+    private volatile Gap[] _gaps = gaps;
+
+    public ITableSet Tables => tables;
+
+    /// <summary>The number of items that no sweep has removed.</summary>
     public int Count => count;
+
+    public ImmutableArray<Sweep<TKey>> Sweeps => sweeps;
+
+    public Gap[] Gaps => _gaps;
 
     /// <summary>Encodes an item that is new or replaces a stored one. The result is valid until the buffer is used again.</summary>
     public static TableChange EncodePut(byte[] item, bool replaces, ArrayBufferWriter<byte> buffer)
@@ -50,7 +62,7 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count)
             return last;
         }
 
-        var item = tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode);
+        var item = ApplySweeps(tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode));
         if (item is null)
         {
             _lastMissingKey = key.ToArray();
@@ -63,9 +75,23 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count)
         return item;
     }
 
+    /// <inheritdoc cref="ISweepRule.Apply"/>
+    public byte[]? ApplySweeps(byte[]? item)
+    {
+        for (var i = 0; i < sweeps.Length && item is not null; i++)
+        {
+            item = sweeps[i].Apply(item);
+        }
+
+        return item;
+    }
+
+    public void Remember(Gap gap) => _gaps = [gap, .. _gaps.Where(each => !gap.Contains(each.Start)).Take(MaxGaps - 1)];
+
     public bool IsCached(ReadOnlySpan<byte> key) => count == 0 || tables.IsCached(InSection(key, stackalloc byte[1 + key.Length]));
 
-    public int CountBelow(ReadOnlySpan<byte> key) => count == 0 ? 0 : (int)tables.CountBelow(InSection(key, stackalloc byte[1 + key.Length]));
+    /// <summary>Counts the entries of the tables below a key, including those that a sweep has removed.</summary>
+    public int CountBelow(ReadOnlySpan<byte> key) => (int)tables.CountBelow(InSection(key, stackalloc byte[1 + key.Length]));
 
     /// <summary>Returns a cursor whose keys begin with the section.</summary>
     public ITableCursor Seek(ReadOnlySpan<byte> start) => tables.Seek(InSection(start, stackalloc byte[1 + start.Length]));

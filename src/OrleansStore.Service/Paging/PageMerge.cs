@@ -66,7 +66,7 @@ internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? first
 
     /// <summary>Returns whether a key is in the page and the first of its group. If so, <see cref="Add"/> must follow.</summary>
     public bool Admit(ReadOnlyMemory<byte> key) =>
-        IsInPage(key.Span) && (request.GroupOf(key) is not { IsEmpty: false } group || _groups.Add(new StoreKey(request.Namespace, group)));
+        IsInPage(key.Span) && (request.GroupOf(key) is not { IsEmpty: false } group || _groups.Add(new StoreKey(request.Namespace, group.ToArray())));
 
     /// <param name="record">A record whose key was admitted.</param>
     /// <param name="bucket">Its bucket, for callers of <see cref="Take"/>.</param>

@@ -85,6 +85,64 @@ public sealed class FlushTests
             RangeMemory.Exceeds(state, Transaction.Of(Operation.DeleteRange(KeyRange.Of(NamespaceId.Default, Make.Value(prefix)))), maxBytes);
     }
 
+    [Fact, Trait("Category", "Unit")]
+    public void HeadOfAQueue_IsFoundWithoutPassingTheSameRemovalsAgain()
+    {
+        var state = Fill(500);
+        var (tables, earlier) = (Complete(state.BeginFlush()), state.Freeze());
+        while (state.Records.After(null).FirstOrDefault() is { IsValid: true } head)
+        {
+            state.Apply(new TransactionCommand(Start, default, Transaction.Of(Operation.Delete(head.DetachedKey))));
+        }
+
+        Assert.InRange(tables.Visited, 500, 500 * 12);
+        Assert.Equal(500, earlier.Records.After(null).Count());
+    }
+
+    [Fact, Trait("Category", "Property")]
+    public void SweepsRunsAndGaps_NeverShowInAResult() => Seeds.ForEach(10, seed =>
+    {
+        var (random, expected, state, flush) = (new TestRandom(seed), Fill(200), Fill(200), default(StateFlush));
+        Complete(state.BeginFlush()).LoadBytes = random.Below(3) * 400;
+        for (var i = 0; i < 150; i++)
+        {
+            var command = new TransactionCommand(Start + TimeSpan.FromMilliseconds(50 * i), default, NextBulkChange(random));
+            state.Fork().Apply(new TransactionCommand(Start, default, NextBulkChange(random)));
+            Assert.Equal(Describe(expected, expected.Apply(command)), Describe(state, state.Apply(command)));
+            if (random.Chance(30))
+            {
+                _ = flush is not null && random.Chance(80) ? Complete(flush) : null;
+                flush = state.BeginFlush();
+            }
+
+            var range = NextRange(random);
+            Assert.Equal(expected.Records.CountIn(range), state.Records.CountIn(range));
+            Assert.Equal(expected.Records.Range(range), state.Records.Range(range));
+            Assert.Equal(StateHash.Compute(expected.TakeView()), StateHash.Compute(state.TakeView()));
+        }
+    });
+
+    private static KeyRange NextRange(TestRandom random) => KeyRange.Between($"{random.Below(5)}", $"{random.Below(10)}5");
+
+    private static Transaction NextBulkChange(TestRandom random)
+    {
+        var lease = LocalLease.IdOf(1 + random.Below(2));
+        var terms = new LocalLease(TimeSpan.FromHours(1), random.Chance(50) ? LeaseEnd.Release : LeaseEnd.Delete, TimeSpan.FromSeconds(random.Below(2)));
+        return random.Below(10) switch
+        {
+            < 3 => Transaction.Of(terms.Grant(lease, 1)),
+            3 => Transaction.Of(Operation.Delete(lease.Key)),
+            4 => new(new OrderedTransaction([NextPut(), OrderedStep.Delete(NextRange(random)), NextPut(), OrderedStep.Delete(NextRange(random), true)])),
+            _ => new(new OrderedTransaction([.. Enumerable.Range(0, 30).Select(_ => NextPut())])),
+        };
+
+        OrderedStep NextPut() => OrderedStep.Put(
+            Operation.Put(
+                Make.Key($"{random.Below(400)}"), new byte[random.Below(400)], expiry: random.Chance(40) ? Expiry.After(TimeSpan.FromSeconds(2)) : default,
+                owner: random.Chance(60) ? lease.Owner : null),
+            PutOptions.None, 0);
+    }
+
     private static void Compare(ulong seed)
     {
         var random = new TestRandom(seed);
@@ -94,6 +152,7 @@ public sealed class FlushTests
         for (var i = 0; i < 400; i++)
         {
             var command = i == 20 ? new RaiseFeatureLevelCommand(WallTime.Zero, FeatureLevels.Tables) : log.Next();
+            (state.Tables.Current as ListTables)?.LoadBytes = seed % 4 == 0 ? 256 * 1024 : random.Below(3) * 150;
             state.PrepareRehearsal(CommandCodec.Encode(command))?.Invoke();
             Assert.Equal(Describe(expected, expected.Apply(command)), Describe(state, state.Apply(command)));
             switch (i < 20 ? int.MaxValue : random.Below(40))
@@ -126,7 +185,7 @@ public sealed class FlushTests
     {
         var tables = new ListTables(flush.ToTableFlush());
         flush.Source.Complete(flush, tables.TakeFirstPin());
-        Assert.Equal(0, (flush.Basis as ListTables)?.Pins ?? 0);
+        Assert.True(flush.Source.IsFlushDue || flush.Basis is null or ListTables { Pins: 0 }, "Only runs may keep the earlier tables.");
         return tables;
     }
 
@@ -151,7 +210,7 @@ public sealed class FlushTests
         return decoder.Complete();
     }
 
-    private static byte[] Encode(BucketView view, bool isResidentOnly = false)
+    internal static byte[] Encode(BucketView view, bool isResidentOnly = false)
     {
         var bytes = new byte[StateEncoder.Measure(view) + 1];
         var length = new StateEncoder(view, isResidentOnly).Write(bytes);
@@ -162,7 +221,8 @@ public sealed class FlushTests
     private static string Describe(BucketState state, ApplyResult applied)
     {
         var result = applied.Write ?? applied.Vote?.Result ?? applied.Outcome?.Result;
-        var events = applied.Events.ToArray().Select(static change => $"{change.Kind} {Hex(change.Record)} {Hex(change.Previous)}");
+        var events = applied.Events.ToArray().SelectMany(static slot => slot.Run?.Read() ?? [slot]).OrderBy(static change => change.IsSilent)
+            .Select(static change => $"{change.Kind} {Hex(change.Record)} {Hex(change.Previous)}");
         return $"{(result?.Ordered is null ? AnswerText.Of(result) : OrderedText.Of(result))} {string.Join(',', events)} {state.NextDueTime} "
             + Convert.ToHexString(state.Tables.Totals.Encode());
     }

@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Tests.Tables;
@@ -7,28 +8,36 @@ internal sealed class ListTables : ITableSet
 {
     private static readonly Comparer<byte[]> Order = Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
 
-    private readonly SortedList<byte[], (byte[] Value, int Weight)> _entries;
+    private static readonly Comparer<Entry> ByKey = Comparer<Entry>.Create(static (left, right) => Order.Compare(left.Key, right.Key));
+
+    private readonly List<Entry> _entries = [];
 
     public ListTables(TableFlush flush)
     {
         Mark = (flush.Basis?.Mark ?? 0) + 1;
-        _entries = flush.Basis is ListTables basis ? new(basis.Entries, Order) : new(Order);
+        LoadBytes = flush.Basis?.LoadBytes ?? 256 * 1024;
+        var older = new Queue<Entry>((flush.Basis as ListTables)?.Entries ?? []);
         byte[] previous = [];
         foreach (var change in flush.Changes)
         {
             var key = change.Key.ToArray();
             Assert.True(Order.Compare(previous, key) < 0, "The keys must ascend.");
             previous = key;
-            var isCounted = !flush.Floors.Any(floor => floor[0] == key[0]);
-            Assert.Equal(isCounted && change.Weight <= 0, _entries.Remove(key));
+            while (older.TryPeek(out var below) && Order.Compare(below.Key, key) < 0)
+            {
+                _entries.Add(older.Dequeue());
+            }
+
+            var isCounted = key[0] < (byte)TableSection.Events;
+            Assert.Equal(isCounted && change.Weight <= 0, older.TryPeek(out var next) && next.Key.SequenceEqual(key) && older.TryDequeue(out _));
             if (change.Weight >= 0)
             {
-                _entries.Add(key, (change.Value.ToArray(), isCounted ? 1 : 0));
+                _entries.Add(new(key, change.Value.ToArray()));
             }
         }
 
-        var dropped = _entries.Keys.Where(key => flush.Floors.Any(floor => floor[0] == key[0] && Order.Compare(key, floor) < 0)).ToList();
-        dropped.ForEach(key => _entries.Remove(key));
+        _entries.AddRange(older);
+        _entries.RemoveAll(entry => flush.Floors.Any(floor => floor[0] == entry.Key[0] && Order.Compare(entry.Key, floor) < 0));
     }
 
     public ulong Mark { get; }
@@ -40,15 +49,24 @@ internal sealed class ListTables : ITableSet
     /// <summary>The number of entries that cursors have passed.</summary>
     public int Visited { get; private set; }
 
-    private SortedList<byte[], (byte[] Value, int Weight)> Entries => Pins > 0 ? _entries : throw new InvalidOperationException("The tables are not pinned.");
+    public int LoadBytes { get; set; }
 
-    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode) => Entries.TryGetValue(key.ToArray(), out var entry) ? decode(key, entry.Value) : null;
+    /// <summary>Called before each entry is read.</summary>
+    public Action? OnRead { get; set; }
+
+    private List<Entry> Entries => Pins > 0 ? _entries : throw new InvalidOperationException("The tables are not pinned.");
+
+    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode)
+    {
+        OnRead?.Invoke();
+        return Search(key) is >= 0 and var index ? decode(key, Entries[index].Value) : null;
+    }
 
     public bool IsCached(ReadOnlySpan<byte> key) => false;
 
-    public ITableCursor Seek(ReadOnlySpan<byte> start) => new Cursor(this, start[0], IndexOf(start.ToArray()) - 1);
+    public ITableCursor Seek(ReadOnlySpan<byte> start) => new Cursor(this, start[0], IndexOf(start) - 1);
 
-    public long CountBelow(ReadOnlySpan<byte> key) => Entries.Values.Take(IndexOf([key[0]])..IndexOf(key.ToArray())).Sum(static entry => entry.Weight);
+    public long CountBelow(ReadOnlySpan<byte> key) => IndexOf(key) - IndexOf([key[0]]);
 
     public TablePin TakeFirstPin() => new(this, () => Pins--);
 
@@ -56,17 +74,24 @@ internal sealed class ListTables : ITableSet
 
     public TablePin? PinMerged() => null;
 
-    private int IndexOf(byte[] key) => Entries.Keys.TakeWhile(each => Order.Compare(each, key) < 0).Count();
+    private int Search(ReadOnlySpan<byte> key) => Entries.BinarySearch(new(key.ToArray(), []), ByKey);
+
+    private int IndexOf(ReadOnlySpan<byte> key) => Search(key) is var index && index < 0 ? ~index : index;
+
+    private readonly record struct Entry(byte[] Key, byte[] Value);
 
     private sealed class Cursor(ListTables tables, byte section, int index) : ITableCursor
     {
-        public ReadOnlySpan<byte> Key => tables.Entries.GetKeyAtIndex(index);
+        public ReadOnlySpan<byte> Key => tables.Entries[index].Key;
 
-        public ReadOnlySpan<byte> Value => tables.Entries.GetValueAtIndex(index).Value;
+        public ReadOnlySpan<byte> Value => tables.Entries[index].Value;
+
+        public long Skipped => 0;
 
         public bool MoveNext()
         {
             tables.Visited++;
+            tables.OnRead?.Invoke();
             return ++index < tables.Entries.Count && Key[0] == section;
         }
 

@@ -41,13 +41,13 @@ internal static class HistoryReader
     private static (Revision, int) Collect(BucketState state, HistoryRequest request, ImmutableArray<RevisionChanges>.Builder changes)
     {
         var (count, bytes, pieceBytes) = (0, 0L, 0L);
-        using var events = ReadFrom(state, request.From).GetEnumerator();
+        using var events = ReadFrom(state, request.From, request.Offset ?? 0).GetEnumerator();
         for (var hasMore = events.MoveNext(); hasMore;)
         {
             var (revision, time, found) = (events.Current.Revision, events.Current.Time, ImmutableArray.CreateBuilder<RecordChange>());
-            for (var offset = 0; hasMore && events.Current.Revision == revision; offset++, hasMore = events.MoveNext())
+            for (var offset = request.Offset ?? 0; hasMore && events.Current.Revision == revision; offset++, hasMore = events.MoveNext())
             {
-                if (offset < request.Offset || request.Range?.Contains(events.Current.StoreKey) == false)
+                if (request.Range?.Contains(events.Current.StoreKey) == false)
                 {
                     continue;
                 }
@@ -85,22 +85,10 @@ internal static class HistoryReader
         return (state.Revision, 0);
     }
 
-    private static IEnumerable<ChangeEvent> ReadFrom(BucketState state, Revision from) => from <= state.CompactedRevision && state.Evicted is { } evicted
-        ? ReadFrom(evicted.Current, from).Concat(ReadFrom(state.CurrentHistory, from))
-        : ReadFrom(state.CurrentHistory, from);
-
-    private static IEnumerable<ChangeEvent> ReadFrom(HistoryView history, Revision from)
-    {
-        var cursor = history.Start();
-        cursor.SkipChunksBelow(from);
-        while (cursor.MoveNext())
-        {
-            if (cursor.Current.Revision >= from)
-            {
-                yield return cursor.Current;
-            }
-        }
-    }
+    private static IEnumerable<ChangeEvent> ReadFrom(BucketState state, Revision from, int skip) =>
+        from <= state.CompactedRevision && state.Evicted is { } evicted
+            ? evicted.Current.From(from, skip).Concat(state.CurrentHistory.From(from))
+            : state.CurrentHistory.From(from, skip);
 
     private static RecordChange Describe(in ChangeEvent change)
     {

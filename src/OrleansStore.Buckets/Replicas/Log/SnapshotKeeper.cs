@@ -204,7 +204,7 @@ internal sealed class SnapshotKeeper(
         // retains them until the next snapshot.
         var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
         var allowed = isDueEarly ? state.ResidentRecordBytes / SleepingLogDivisor : state.ResidentRecordBytes;
-        if ((!_isWanted && !_wantsTables && gain < Math.Max(minGain, allowed)) || AwaitsRetry)
+        if ((!_isWanted && !_wantsTables && !state.Tables.IsFlushDue && gain < Math.Max(minGain, allowed)) || AwaitsRetry)
         {
             return;
         }

@@ -60,12 +60,12 @@ internal sealed class StateReader(
         return new ReadResult(found ? ReadStatus.Found : ReadStatus.NotFound, found ? record.ToRecord() : null, state.Revision, index);
     }
 
-    private static ScanPage ReadPage(ScanRequest scan, BucketState state, LogIndex index)
+    internal static ScanPage ReadPage(ScanRequest scan, BucketState state, LogIndex index)
     {
-        var page = new List<PackedRecord>();
-        var shown = state.ReadPage(scan, page);
-        ImmutableArray<StoreRecord> records = [.. page.Select(record => PageCollector.Show(record, scan))];
-        return new ScanPage(shown.Status, records, shown.Next, shown.Revision, index) { Oldest = shown.Oldest, Totals = shown.Totals };
+        // Each record is converted at once, so that a page without values does not hold them.
+        var page = ImmutableArray.CreateBuilder<StoreRecord>();
+        var shown = state.ReadPage(scan, record => page.Add(PageCollector.Show(record, scan)));
+        return new ScanPage(shown.Status, page.DrainToImmutable(), shown.Next, shown.Revision, index) { Oldest = shown.Oldest, Totals = shown.Totals };
     }
 
     private void AnswerLater(ulong token, BucketRequest request, BucketState frozen, LogIndex index, int copies)

@@ -5,8 +5,8 @@ using OrleansStore.Buckets.Steps;
 
 namespace OrleansStore.Buckets.Replicas.Tables;
 
-/// <summary>Finds the transactions that would load more records from tables than fit into memory, because they delete, sort or return whole ranges.</summary>
-/// <remarks>In the log, such a transaction would end every replica at every start. The limit is local, so it is checked only before a proposal.</remarks>
+/// <summary>Finds the transactions that delete, sort or return more records from tables than a share of the leader's memory.</summary>
+/// <remarks>It bounds how long one entry stalls its bucket, and protects replicas of release 0.4, which load those records. It precedes the proposal.</remarks>
 internal static class RangeMemory
 {
     // The pending change, the event, its tombstone and the hidden key.

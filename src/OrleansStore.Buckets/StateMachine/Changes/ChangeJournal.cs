@@ -1,5 +1,7 @@
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine.Changes;
 
@@ -12,6 +14,9 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     // Whether the next change shares the current revision.
     private bool _isRevisionOpen;
     private bool _dropsHistory;
+
+    // The run of a sweep, if no other event of the history has followed it.
+    private (RecordSweep Sweep, ChangeRun Run)? _open;
 
     /// <summary>The applied time, which is the latest stamp of any command.</summary>
     public WallTime Time { get; private set; } = time;
@@ -30,8 +35,14 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>The events of the current command, or between commands those of the last one.</summary>
     public ReadOnlyMemory<ChangeEvent> Events => _events.AsMemory(0, _eventCount);
 
+    /// <summary>The number of those events, counting each one in a run.</summary>
+    public int EventCount { get; private set; }
+
+    /// <summary>The size of the previous records that the command has read from tables.</summary>
+    public long LoadedBytes { get; private set; }
+
     /// <summary>The events that are not in the history yet.</summary>
-    public ReadOnlySpan<ChangeEvent> UnloggedEvents => IsApplying ? Events.Span : [];
+    public ReadOnlyMemory<ChangeEvent> UnloggedEvents => IsApplying ? Events : default;
 
     /// <summary>Returns a journal with the same time and revision, and an empty history.</summary>
     public ChangeJournal Fork(BucketSettings forkedSettings)
@@ -51,7 +62,7 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     public void ClearEvents()
     {
         _events.AsSpan(0, _eventCount).Clear();
-        _eventCount = 0;
+        (_eventCount, EventCount, LoadedBytes, _open) = (0, 0, 0, null);
         CloseRevision();
     }
 
@@ -99,18 +110,66 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>Drops the history when the command ends. Call this after changing records without events, or the history would have a gap.</summary>
     public void DropHistory() => _dropsHistory = true;
 
-    public void Add(ChangeKind kind, PackedRecord record, PackedRecord previous = default, bool isSilent = false)
+    /// <summary>Adds an event. If the command has loaded much, the event only refers to a previous record that has a source in tables.</summary>
+    public void Add(ChangeKind kind, PackedRecord record, PackedRecord previous, StoredItems<ByKey>? source, bool isSilent = false)
+    {
+        var change = new ChangeEvent(kind, record, Time)
+        {
+            Previous = settings.FeatureLevel >= FeatureLevels.Coordination ? previous : default,
+            IsSilent = isSilent,
+        };
+
+        // The keepers of files read their events after the turn.
+        var refers = source is not null && (LoadedBytes += previous.Bytes.Length) > source.Tables.LoadBytes
+            && previous.ValueBytes > Math.Min(PackedRecord.SmallValueBytes, source.Tables.LoadBytes) && previous.Namespace != NamespaceId.Contents;
+        AddSlot(refers ? ReferTo(source!, change with { Previous = default }, change.SizeBytes) : change);
+        EventCount++;
+        _open = isSilent ? _open : null;
+    }
+
+    /// <summary>Adds the event of the next record of a sweep to a run. Runs are kept short, because they can be read only from their start.</summary>
+    /// <param name="sweep">The sweep.</param>
+    /// <param name="kind">The kind of its removals.</param>
+    /// <param name="record">The record.</param>
+    /// <param name="view">The records before the sweep.</param>
+    /// <param name="tables">Their tables.</param>
+    public void AddSwept(RecordSweep sweep, ChangeKind kind, PackedRecord record, in RecordsView view, ITableSet tables)
+    {
+        var revision = BeginChange();
+        if (_open is not var (open, run) || open != sweep || run.Bytes > tables.LoadBytes)
+        {
+            run = new ChangeRun(tables, ReaderOf(sweep.Selection, view.StoredOnly, sweep.Selection.PositionOf(record), kind, revision, Time));
+            AddSlot(ChangeEvent.Of(run, revision, Time));
+            _open = (sweep, run);
+        }
+
+        run.Bytes += EventOf(sweep.Selection, record, kind, revision, Time).SizeBytes;
+        run.Count++;
+        EventCount++;
+    }
+
+    private static ChangeEvent ReferTo(StoredItems<ByKey> source, ChangeEvent change, long bytes) => change with
+    {
+        Run = new(source.Tables, _ => [change with { Previous = new PackedRecord(source.Find(ByKey.Of(change.Record.Item))!) }]) { Count = 1, Bytes = bytes },
+    };
+
+    private static Func<int, IEnumerable<ChangeEvent>> ReaderOf(
+        RecordSelection selection, RecordsView view, byte[] position, ChangeKind kind, Revision revision, WallTime time) =>
+        skip => selection.Read(view, position).Skip(skip).Select(record => EventOf(selection, record, kind, revision, time));
+
+    private static ChangeEvent EventOf(RecordSelection selection, PackedRecord record, ChangeKind kind, Revision revision, WallTime time) =>
+        selection.Apply(record.Item) is { } released
+            ? new ChangeEvent(ChangeKind.Put, new PackedRecord(released), time) { Previous = record }
+            : new ChangeEvent(kind, PackedRecord.PackTombstone(ByKey.Of(record.Item), revision), time) { Previous = record };
+
+    private void AddSlot(in ChangeEvent change)
     {
         if (_eventCount == _events.Length)
         {
             Array.Resize(ref _events, 2 * _eventCount);
         }
 
-        _events[_eventCount++] = new ChangeEvent(kind, record, Time)
-        {
-            Previous = settings.FeatureLevel >= FeatureLevels.Coordination ? previous : default,
-            IsSilent = isSilent,
-        };
+        _events[_eventCount++] = change;
     }
 
     private void AppendToHistory()

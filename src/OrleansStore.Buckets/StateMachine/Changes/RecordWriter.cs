@@ -15,6 +15,12 @@ namespace OrleansStore.Buckets.StateMachine.Changes;
 /// </remarks>
 internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox)
 {
+    // The memory of an event, its tombstone and a hidden key.
+    private const int RemovalBytes = 256;
+
+    // Every read tests every sweep, so a selection with less than this share of a command's removals does not become one.
+    private const int MinSweepDivisor = 64;
+
     public OperationOutcome Put(Operation put, RecordExtension extension = default)
     {
         var replaces = records.Reader.TryGet(put.Key, out var previous);
@@ -34,8 +40,8 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
             version: replaces && !isSilent ? previous.Version + 1 : 1,
             settings.ExpiryOf(put).EndsAt(journal.Time),
             extension);
+        journal.Add(ChangeKind.Put, record, previous, records.SourceOf(previous), isSilent);
         records.Put(record);
-        journal.Add(ChangeKind.Put, record, previous, isSilent);
         FollowPut(put.Key, replaces);
         MoveToTrash(previous, put);
         return replaces ? OperationOutcome.Replaced : OperationOutcome.Created;
@@ -44,8 +50,8 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     /// <summary>Stores a record that already has its revision, and adds its event. No other changes follow from it.</summary>
     public void Store(PackedRecord record, PackedRecord previous = default)
     {
+        journal.Add(ChangeKind.Put, record, previous, records.SourceOf(previous));
         records.Put(record);
-        journal.Add(ChangeKind.Put, record, previous);
     }
 
     public OperationOutcome Delete(StoreKey key, Operation? step = null)
@@ -62,12 +68,15 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     public void Remove(PackedRecord record, ChangeKind kind, Operation? step = null)
     {
         var mapKey = ByKey.Of(record.Item);
+        var source = records.SourceOf(record);
         records.Remove(mapKey);
         var isSilent = IsSilent(new StoreKey(record.Namespace, record.Key), record.Value.Span);
-        journal.Add(kind, PackedRecord.PackTombstone(mapKey, isSilent ? journal.Revision : journal.BeginChange()), record, isSilent);
+        journal.Add(kind, PackedRecord.PackTombstone(mapKey, isSilent ? journal.Revision : journal.BeginChange()), record, source, isSilent);
         FollowRemoval(record);
         MoveToTrash(record, step);
     }
+
+    public void Delete(KeyRange range) => RemoveAll(new RecordSelection(range), ChangeKind.Delete, terms: null);
 
     /// <summary>Removes a record that is due. The end of a local lease shares its revision with no other change, so no key has two events in it.</summary>
     public void Expire(PackedRecord due)
@@ -147,18 +156,29 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     /// <summary>Deletes or releases the records of a lease that has ended.</summary>
     /// <param name="lease">The lease.</param>
     /// <param name="terms">Its terms if it is a local lease.</param>
-    private void EndOwned(LeaseId lease, LocalLease? terms)
+    private void EndOwned(LeaseId lease, LocalLease? terms) => RemoveAll(new RecordSelection(default, lease.Owner), ChangeKind.Expired, terms);
+
+    /// <summary>Changes the first records of a selection one by one, and the other stored ones with a sweep, which needs no memory for each.</summary>
+    private void RemoveAll(RecordSelection selection, ChangeKind kind, LocalLease? terms)
     {
-        foreach (var record in records.OwnedBy(lease.Owner).Select(records.Complete).ToArray())
+        var (view, releases, sweep) = (records.View(), terms is { End: LeaseEnd.Release }, default(RecordSweep));
+        foreach (var (index, record) in selection.Read(view).Index())
         {
             var isDefault = record.Namespace == NamespaceId.Default;
-            if (isDefault && terms is { End: LeaseEnd.Release })
+            if (!record.Namespace.BelongsToFiles && records.SourceOf(record) is { Tables: var tables }
+                && (sweep is not null || NeedsSweep(index, releases ? record : default, tables.LoadBytes)))
+            {
+                sweep ??= new RecordSweep(selection with { ReleasedAt = releases ? journal.BeginChange() : null });
+                sweep.Count(record);
+                journal.AddSwept(sweep, kind, record, view, tables);
+            }
+            else if (isDefault && releases)
             {
                 Store(record.WithoutOwner(journal.BeginChange()), record);
             }
             else
             {
-                Remove(record, ChangeKind.Expired);
+                Remove(record, kind);
             }
 
             if (isDefault && terms is { LockDelay: { Ticks: > 0 } delay })
@@ -166,7 +186,17 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
                 Put(Operation.Put(LockDelay.KeyOf(new StoreKey(record.Namespace, record.Key)), default, expiry: Expiry.After(delay)));
             }
         }
+
+        if (sweep is not null)
+        {
+            records.Add(sweep);
+        }
     }
+
+    // A record that is released on its own brings its value into memory.
+    private bool NeedsSweep(int index, PackedRecord released, int loadBytes) =>
+        (journal.EventCount >= loadBytes / RemovalBytes && index >= loadBytes / RemovalBytes / MinSweepDivisor)
+        || (released.IsValid && journal.LoadedBytes + released.Bytes.Length > loadBytes);
 
     /// <summary>
     /// Adds a message to the outbox as part of the command being applied. It cannot fail, so the code that admits the command must reserve the capacity.

@@ -90,11 +90,15 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
     private RestoreOutcome AbortRestore(Epoch epoch)
     {
         // If the restore never began here, the records belong to users.
-        List<PackedRecord> loaded = epoch == LastRestore.Epoch
-            ? [.. records.Reader.After(null).Where(static record => RestoreRules.IsRestored(record.Namespace)).Take(MaxRemovalsPerAbort)]
-            : [];
-        loaded.ForEach(record => writer.Remove(record, ChangeKind.Delete));
-        var hasMore = loaded.Count == MaxRemovalsPerAbort;
+        var removed = 0;
+        var loaded = epoch == LastRestore.Epoch ? records.FreezeReader().After(null) : [];
+        foreach (var record in loaded.Where(static record => RestoreRules.IsRestored(record.Namespace)).Take(MaxRemovalsPerAbort))
+        {
+            writer.Remove(record, ChangeKind.Delete);
+            removed++;
+        }
+
+        var hasMore = removed == MaxRemovalsPerAbort;
         SetRestore(LastRestore with { Epoch = epoch, Phase = hasMore ? RestorePhase.Aborting : RestorePhase.Aborted });
         return hasMore ? RestoreOutcome.Repeat : RestoreOutcome.Done;
     }

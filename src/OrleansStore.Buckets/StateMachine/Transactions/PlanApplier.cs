@@ -50,8 +50,12 @@ internal sealed class PlanApplier(BucketSettings settings, ChangeJournal journal
 
     private void Apply(in PendingChange change, bool hasSideEffects, Span<OperationOutcome> outcomes)
     {
-        var (record, previous) = change;
-        if (hasSideEffects && change.Source is { } source)
+        var record = change.Record;
+        if (change.Range is { } range)
+        {
+            writer.Delete(range);
+        }
+        else if (hasSideEffects && change.Source is { } source)
         {
             // The record may differ from the evaluated one, for example because an earlier step has ended its lease.
             var outcome = Write(source, record.IsValid ? record.Extension : default);
@@ -64,9 +68,10 @@ internal sealed class PlanApplier(BucketSettings settings, ChangeJournal journal
         {
             var revision = journal.BeginChange();
             Invariant.Check(record.ModifyRevision == revision, "the changes of a plan have the next revision");
+            records.Reader.TryGet(change.Key, out var previous);
             writer.Store(record, previous);
         }
-        else if (!hasSideEffects || records.Reader.TryGet(change.Key, out previous))
+        else if (records.Reader.TryGet(change.Key, out var previous))
         {
             writer.Remove(previous, change.IsExpiration ? ChangeKind.Expired : ChangeKind.Delete);
         }

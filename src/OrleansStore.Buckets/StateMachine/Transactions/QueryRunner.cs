@@ -8,6 +8,8 @@ namespace OrleansStore.Buckets.StateMachine.Transactions;
 /// <summary>Runs read-only transactions outside the log.</summary>
 internal sealed class QueryRunner(ChangeJournal journal, RecordTable records, TransactionRunner transactions)
 {
+    private const int KeysPerCheck = 1024;
+
     /// <summary>Runs a query, unless the answer that the caller got at revision <paramref name="since"/> is still valid.</summary>
     public WriteResult Run(Transaction transaction, Revision? since)
     {
@@ -46,16 +48,16 @@ internal sealed class QueryRunner(ChangeJournal journal, RecordTable records, Tr
         }
 
         var changes = new KeyLocks();
-        var cursor = history.Start();
-        cursor.SkipChunksBelow(since.Next);
-        while (cursor.MoveNext())
+        foreach (var keys in history.From(since.Next).Select(static change => change.Record.DetachedKey).Chunk(KeysPerCheck))
         {
-            if (cursor.Current.Revision > since)
+            changes.Clear();
+            Array.ForEach(keys, changes.AddChange);
+            if (changes.Blocks(transaction))
             {
-                changes.AddChange(cursor.Current.StoreKey);
+                return true;
             }
         }
 
-        return changes.Blocks(transaction);
+        return false;
     }
 }

@@ -20,6 +20,8 @@ internal sealed class TransactionRunner(
 
     public Revision CompactionMark => records.Own.CompactionMark;
 
+    long IEvaluatedBucket.MaxKeptBytes => settings.FeatureLevel >= FeatureLevels.Growth ? Evaluation.MaxKeptBytes : long.MaxValue;
+
     public WriteResult Run(Transaction transaction)
     {
         if (transaction.Ordered is { } ordered)

@@ -82,16 +82,11 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     {
         while (await services.VisitAsync(bucket, Inspect) is { } step)
         {
-            try
+            // The history of the halves may refer to these tables, so the pin lasts until they have their own.
+            using var pin = step.Tables;
+            if (!step.IsFlushing && pin?.Tables.Mark != _halves.Mark)
             {
-                if (!step.IsFlushing && step.Tables?.Tables.Mark != _halves.Mark)
-                {
-                    await DivideTablesAsync(step, needsChild);
-                }
-            }
-            finally
-            {
-                step.Tables?.Dispose();
+                await DivideTablesAsync(step, needsChild);
             }
 
             if (step.Order is { } order)

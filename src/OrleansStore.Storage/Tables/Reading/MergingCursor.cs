@@ -36,6 +36,8 @@ internal sealed class MergingCursor : ITableCursor
 
     public int Weight { get; private set; }
 
+    public long Skipped { get; private set; }
+
     public bool MoveNext()
     {
         // A cursor that went on after a failed read would skip the entries of a block.
@@ -50,6 +52,8 @@ internal sealed class MergingCursor : ITableCursor
                 _cursors[0].LoadValue();
                 break;
             }
+
+            Skipped++;
         }
 
         _isUsable = true;
