@@ -48,6 +48,32 @@ public sealed class TableStoreTests
     }
 
     [Fact]
+    public void Tombstones_AreMergedAway_EvenIfTheyFreeLittleSpace()
+    {
+        var rig = new TableRig(options: FullBlocks);
+        rig.Save([.. Numbered(0, 5000, [1]), .. Numbered(100_000, 1000, new byte[1000])]);
+        var fresh = ReadsOfTheHead();
+
+        // The queue keeps its length, so the weights of the new table add up to zero.
+        rig.Save([.. Numbered(0, 5000, value: null), .. Numbered(5000, 5000, [1])]);
+        Assert.True(ReadsOfTheHead() > 2 * fresh);
+        rig.Maintain();
+        Assert.Equal(fresh, ReadsOfTheHead());
+
+        rig.Save(Numbered(5000, 300, value: null));
+        rig.Maintain();
+        Assert.Equal(2, rig.Bucket.ChainLength);
+
+        long ReadsOfTheHead()
+        {
+            rig.Bucket.Store.CacheBytes = 0;
+            var before = rig.Bucket.Store.Statistics.BlockReads;
+            Assert.Single(Scan(rig.Bucket.Set, "r").Take(1));
+            return rig.Bucket.Store.Statistics.BlockReads - before;
+        }
+    }
+
+    [Fact]
     public void Reads_SkipOtherTables_ReadAhead_AndKeepTheIndexCached()
     {
         var rig = new TableRig(options: FullBlocks);

@@ -42,6 +42,7 @@ internal sealed class TableBuilder : IDisposable
     private byte[]? _firstKey;
     private int _lastWeight;
     private long _weight;
+    private long _tombstones;
     private long _weightBeforeBlock;
 
     public TableBuilder(BlockSeal seal, int blockBytes)
@@ -90,6 +91,7 @@ internal sealed class TableBuilder : IDisposable
         _data.Add(key, value, weight);
         _hashes.Add(IndexBlock.HashOf(key));
         (_lastWeight, _weight) = (weight, _weight + weight);
+        _tombstones += weight < 0 ? 1 : 0;
         if (value.Length > _contentBytes)
         {
             // The caller can then store this value before the next large one arrives.
@@ -154,9 +156,9 @@ internal sealed class TableBuilder : IDisposable
         {
             FinishPartition();
             _top.Finish();
-            _sections.Add(new TableSection(_firstKey, _data.LastKey.ToArray(), _weight, [.. _topBytes.Bytes]));
+            _sections.Add(new TableSection(_firstKey, _data.LastKey.ToArray(), _weight, [.. _topBytes.Bytes]) { Tombstones = _tombstones });
             _topBytes.Truncate(0);
-            (_weight, _weightBeforeBlock) = (0, 0);
+            (_weight, _weightBeforeBlock, _tombstones) = (0, 0, 0);
         }
     }
 

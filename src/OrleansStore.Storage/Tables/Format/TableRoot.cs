@@ -14,6 +14,9 @@ namespace OrleansStore.Storage.Tables.Format;
 /// <param name="Sections">The sections that have entries, in ascending order.</param>
 internal sealed record TableRoot(long LiveBytes, ImmutableArray<byte[]> Floors, ImmutableArray<TableSection> Sections)
 {
+    /// <summary>The most tombstones that one scan can pass.</summary>
+    public long Tombstones { get; } = Sections.Max(static section => (long?)section.Tombstones) ?? 0;
+
     public static TableRoot Decode(ArraySegment<byte> bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count));

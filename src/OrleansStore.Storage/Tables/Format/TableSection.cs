@@ -9,6 +9,9 @@ internal sealed record TableSection(byte[] FirstKey, byte[] LastKey, long Weight
 {
     public byte Id { get; } = FirstKey[0];
 
+    /// <summary>The number of tombstones. It is not stored, so a table from before a restart has only the lower bound that its weight gives.</summary>
+    public long Tombstones { get; init; } = Math.Max(0, -Weight);
+
     public bool StartsAbove(ReadOnlySpan<byte> key) => key.SequenceCompareTo(FirstKey) < 0;
 
     public bool EndsBelow(ReadOnlySpan<byte> key) => key.SequenceCompareTo(LastKey) > 0;
