@@ -18,6 +18,6 @@ internal enum ExitCode
     /// <summary>A file of the store is damaged.</summary>
     DamagedData = 4,
 
-    /// <summary>Memory has run out. A later start succeeds.</summary>
+    /// <summary>Memory has run out, or the descriptors for a new thread. A later start succeeds.</summary>
     OutOfMemory = 5,
 }

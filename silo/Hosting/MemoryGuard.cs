@@ -11,15 +11,33 @@ namespace OrleansStore.Silo.Hosting;
 /// </remarks>
 internal sealed class MemoryGuard : IDisposable
 {
+    // The runtime needs two descriptors to start a thread, and reports their lack as a lack of memory. Others may have been closed since.
+    private const int ProbedDescriptors = 8;
+    private const int StandardError = 2;
+
     private static readonly byte[] Message =
         ("The process is exiting because it has run out of memory. Its data is intact. Restart it, "u8 +
         "then delete records or give it more memory (--memory-limit, the container's limit, or a larger machine).\n"u8).ToArray();
+
+    private static readonly byte[] DescriptorMessage =
+        ("The process is exiting because it has reached its limit of open files. Its data is intact. "u8 +
+        "Restart it with a higher limit (ulimit -n, or LimitNOFILE in a systemd unit).\n"u8).ToArray();
 
     private readonly Stream _errors = Console.OpenStandardError();
     private int _isEnding;
 
     /// <summary>Starts watching for the exception.</summary>
-    public MemoryGuard() => AppDomain.CurrentDomain.FirstChanceException += OnException;
+    public MemoryGuard()
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            // Loading a library needs a descriptor.
+            Marshal.Prelink(((Func<int, int>)Duplicate).Method);
+            Marshal.Prelink(((Action<int>)EndNow).Method);
+        }
+
+        AppDomain.CurrentDomain.FirstChanceException += OnException;
+    }
 
     /// <summary>Stops watching.</summary>
     public void Dispose()
@@ -35,7 +53,7 @@ internal sealed class MemoryGuard : IDisposable
             return;
         }
 
-        _errors.Write(Message);
+        _errors.Write(LacksDescriptors() ? DescriptorMessage : Message);
         _errors.Flush();
         if (OperatingSystem.IsWindows())
         {
@@ -44,6 +62,22 @@ internal sealed class MemoryGuard : IDisposable
 
         EndNow((int)ExitCode.OutOfMemory);
     }
+
+    // The copies stay open, because the process is ending.
+    private static bool LacksDescriptors()
+    {
+        var free = OperatingSystem.IsWindows() ? ProbedDescriptors : 0;
+        while (free < ProbedDescriptors && Duplicate(StandardError) >= 0)
+        {
+            free++;
+        }
+
+        return free < ProbedDescriptors;
+    }
+
+    [DllImport("libc", EntryPoint = "dup")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Duplicate(int descriptor);
 
     // void _exit(int status): unistd.h. Unlike exit, it runs no handlers, which could need memory or wait for code that does.
     [DllImport("libc", EntryPoint = "_exit")]

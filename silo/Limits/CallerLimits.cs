@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Listening;
 using OrleansStore.Silo.Settings;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Silo.Limits;
 

@@ -1,4 +1,5 @@
 using OrleansStore.Silo.Limits;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Silo.Tests;
 

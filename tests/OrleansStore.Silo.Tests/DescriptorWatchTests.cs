@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Silo.Limits;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Silo.Tests;
 

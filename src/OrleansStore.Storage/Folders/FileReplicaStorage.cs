@@ -109,7 +109,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
         {
             var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
             var tableFiles = folder.Files is IBlockingFileSystem blocking ? new TableFiles(blocking, snapshots, log) : null;
-            tables = tableFiles is null ? null : new TableStore(tableFiles, identity, keyring, options.Tables, time);
+            var openFiles = folder.Files is LocalFileSystem ? TableOptions.LocalFiles : null;
+            tables = tableFiles is null ? null : new TableStore(tableFiles, identity, keyring, options.Tables, time, openFiles);
             var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks))
             {
                 Scrub = new FolderScrub(folder.Files, snapshotFiles ?? folder.Files, identity, log, snapshots, tables),

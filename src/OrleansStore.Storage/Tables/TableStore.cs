@@ -19,10 +19,10 @@ internal sealed class TableStore : ITableStore
     private int _collectors;
     private volatile bool _isClosed;
 
-    public TableStore(ITableMedium medium, StoreIdentity owner, Keyring? keyring, TableOptions options, TimeProvider time)
+    public TableStore(ITableMedium medium, StoreIdentity owner, Keyring? keyring, TableOptions options, TimeProvider time, OpenFiles? files = null)
     {
         (_medium, _options) = (medium, options);
-        _context = new ReadContext(owner, keyring, new BlockCache(), new OpenFiles(options.MaxOpenFiles), new ReadMeter(time), OnDamage);
+        _context = new ReadContext(owner, keyring, new BlockCache(), files ?? new OpenFiles(options.MaxOpenFiles), new ReadMeter(time), OnDamage);
         Catalog = new TableCatalog(_context, () => WorkDue?.Invoke());
     }
 

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using OrleansStore.Storage.Files;
 
-namespace OrleansStore.Silo.Limits;
+namespace OrleansStore.Storage.Files;
 
 /// <summary>How many files and connections this process may have open (RLIMIT_NOFILE, getrlimit(2)).</summary>
 internal static class DescriptorLimit
@@ -9,26 +8,20 @@ internal static class DescriptorLimit
     private const int Linux = 7;
     private const int MacOS = 8;
 
-    /// <summary>Raises the soft limit to the hard limit.</summary>
-    /// <returns>The limit, or <see cref="int.MaxValue"/> if there is none or it is unknown.</returns>
+    private static int Resource => OperatingSystem.IsLinux() ? Linux : MacOS;
+
+    /// <summary>Returns the limit, or <see cref="int.MaxValue"/> if there is none or it is unknown.</summary>
+    public static int Read() => (int)Math.Min(ReadLimits()?.Current ?? int.MaxValue, int.MaxValue);
+
+    /// <summary>Raises the soft limit to the hard limit if the system allows it, and returns the limit.</summary>
     public static int Raise()
     {
-        var resource = OperatingSystem.IsLinux() ? Linux : MacOS;
-        if (!(OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) || GetLimit(resource, out var limit) != 0)
+        if (ReadLimits() is { } limit && limit.Current < limit.Max)
         {
-            return int.MaxValue;
+            _ = SetLimit(Resource, limit with { Current = limit.Max });
         }
 
-        if (limit.Current < limit.Max)
-        {
-            var raised = new Limits { Current = limit.Max, Max = limit.Max };
-            if (SetLimit(resource, in raised) == 0)
-            {
-                limit = raised;
-            }
-        }
-
-        return (int)Math.Min(limit.Current, int.MaxValue);
+        return Read();
     }
 
     /// <summary>
@@ -46,6 +39,8 @@ internal static class DescriptorLimit
             return HandleShortage.IsReasonOf(reason) ? null : 0;
         }
     }
+
+    private static Limits? ReadLimits() => (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) && GetLimit(Resource, out var limit) == 0 ? limit : null;
 
     // struct rlimit of 64-bit systems: sys/resource.h.
     [StructLayout(LayoutKind.Sequential)]
