@@ -20,6 +20,9 @@ public sealed record HistoryAnswer(HistoryAnswerStatus Status, ImmutableArray<Re
     /// <summary>The <see cref="HistoryRequest.Offset"/> of the next piece if the only revision of this answer is incomplete; otherwise 0.</summary>
     internal int NextOffset { get; init; }
 
+    /// <summary>Whether the revision <see cref="Through"/> counts as compacted because the reader has no memory for it. It is never sent.</summary>
+    internal bool IsTooLarge { get; init; }
+
     /// <summary>The splits that the replica has applied, also after <see cref="Through"/>. An answer without a new revision may leave them out.</summary>
     internal Lineage Lineage { get; init; } = Lineage.None;
 }

@@ -27,6 +27,9 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
     /// <summary>Whether there are sweeps or runs. They take little memory, but slow down reads and keep replaced tables on disk.</summary>
     public bool IsFlushDue => records.HasSweeps || !History.LastRuns.IsEmpty;
 
+    /// <inheritdoc cref="ChangeJournal.IsOverrun"/>
+    public bool IsOverrun { get => journal.IsOverrun; set => journal.IsOverrun = value; }
+
     /// <inheritdoc cref="HistoryLog.RunBytes"/>
     public long RunBytes => History.RunBytes;
 

@@ -6,6 +6,7 @@ using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Watches;
 using OrleansStore.Service.Work;
@@ -15,7 +16,7 @@ namespace OrleansStore.Service.Replicas;
 /// <summary>Gives watches the history of the local replicas, or of a remote replica if this datacenter has none. Safe for concurrent use.</summary>
 internal sealed class WatchedBuckets(
     ReplicaCaller caller, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
-    SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, int maxWatches) : IWatchedBuckets
+    SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, TableBudget budget, int maxWatches) : IWatchedBuckets
 {
     private static readonly ClaimsPrincipal Anonymous = new();
 
@@ -31,7 +32,7 @@ internal sealed class WatchedBuckets(
 
     public bool UsesTimedTokens => topology.Members.FeatureFloor > FeatureLevels.Coordination;
 
-    private LargeRevisions Large => field ??= new(this);
+    private LargeRevisions Large => field ??= new(this, () => budget.MaxRevisionBytes);
 
     public bool IsDeleted(BucketId bucket) => topology.IsDeleted(bucket);
 
@@ -44,7 +45,7 @@ internal sealed class WatchedBuckets(
     public async ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken)
     {
         // The level of the data proves that every silo knows pieces. The level of a link is only that of the silo that holds it.
-        var allowsPieces = request.Offset is null && topology.Members.FeatureFloor >= FeatureLevels.Trimming && !IsNear(bucket);
+        var allowsPieces = request.Offset is null && topology.Members.FeatureFloor >= FeatureLevels.Trimming;
         var result = await CallSourceAsync(bucket, allowsPieces ? request with { Offset = 0 } : request, cancellationToken);
         var answer = result.Reply.History ?? HistoryAnswer.Unavailable;
         if (answer.Through == Revision.None && topology.Placement.IsChild(bucket))

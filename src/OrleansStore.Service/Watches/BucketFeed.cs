@@ -320,7 +320,10 @@ internal sealed class BucketFeed(BucketId bucket)
         _latestTime = revision.Time > _latestTime ? revision.Time : _latestTime;
         _changes += revision.Changes.Length;
         _bytes += revision.CountBytes();
-        while (_changes > MaxChanges || _bytes > MaxBytes)
+
+        // A revision that came in pieces may look small only because it lacks its previous records.
+        var isAbridged = revision.Changes is [_, _, ..] && revision.Changes.Any(static change => change.LacksPrevious);
+        while (_changes > (isAbridged ? 0 : MaxChanges) || _bytes > MaxBytes)
         {
             _before = _before.Next;
             _recent.Remove(_before, out var oldest);

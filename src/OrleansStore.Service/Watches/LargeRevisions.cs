@@ -5,16 +5,23 @@ namespace OrleansStore.Service.Watches;
 /// <summary>Joins the revisions that travel in pieces, and lets the watches of a range share one copy of each large revision.</summary>
 /// <remarks>The feeds do not cache large revisions. Each watch reads them itself, and then waits with them for its client. Safe for concurrent use.</remarks>
 /// <param name="buckets">Reads further pieces.</param>
-internal sealed class LargeRevisions(IWatchedBuckets buckets)
+/// <param name="maxBytes">Returns the most memory for one revision. All others that are being joined get a quarter of it together.</param>
+internal sealed class LargeRevisions(IWatchedBuckets buckets, Func<long> maxBytes)
 {
     private const int LeastSharedBytes = 16 * 1024;
     private const int MaxShared = 4096;
+
+    // The memory of a change or of one of its records, without keys and values.
+    private const int ObjectBytes = 192;
 
     private static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Selection, Task<HistoryAnswer>> _joining = [];
     private readonly Dictionary<Selection, WeakReference<RevisionChanges>> _shared = [];
+
+    // The memory of each running join, oldest first.
+    private readonly LinkedList<long> _joinedBytes = [];
 
     /// <summary>Completes the first answer to a request.</summary>
     public async ValueTask<HistoryAnswer> CompleteAsync(BucketId bucket, HistoryRequest request, HistoryAnswer answer, CancellationToken cancellationToken)
@@ -49,12 +56,52 @@ internal sealed class LargeRevisions(IWatchedBuckets buckets)
         }
     }
 
+    private async Task<HistoryAnswer> JoinAsync(Selection selection, HistoryAnswer first)
+    {
+        var bytes = new LinkedListNode<long>(0);
+        lock (_lock)
+        {
+            _joinedBytes.AddLast(bytes);
+        }
+
+        try
+        {
+            return await ReadPiecesAsync(selection, first, bytes);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _joinedBytes.Remove(bytes);
+            }
+        }
+    }
+
+    /// <summary>Counts a piece, and returns the answer with which its join must end, if any. The oldest join never yields to the others.</summary>
+    private HistoryAnswer? Count(HistoryAnswer piece, LinkedListNode<long> bytes)
+    {
+        var revision = piece.Changes[0];
+        var objects = revision.Changes.Sum(static change => 1L + (change.Record is null ? 0 : 1) + (change.Previous is null ? 0 : 1));
+        var (added, limit) = (revision.CountBytes() + (ObjectBytes * objects), maxBytes());
+        lock (_lock)
+        {
+            return (bytes.Value += added) > limit
+                ? piece with { Status = HistoryAnswerStatus.Compacted, Changes = [], Oldest = revision.Revision.Next, NextOffset = 0, IsTooLarge = true }
+                : bytes.Previous is not null && _joinedBytes.Skip(1).Sum() > limit / 4 ? HistoryAnswer.Unavailable : null;
+        }
+    }
+
     // All replicas have the events of a revision in the same order, so the pieces may come from different ones.
-    private async Task<HistoryAnswer> JoinAsync(Selection selection, HistoryAnswer piece)
+    private async Task<HistoryAnswer> ReadPiecesAsync(Selection selection, HistoryAnswer piece, LinkedListNode<long> bytes)
     {
         var changes = piece.Changes[0].Changes.ToBuilder();
         while (piece.NextOffset > 0)
         {
+            if (Count(piece, bytes) is { } refusal)
+            {
+                return refusal;
+            }
+
             var request = new HistoryRequest(selection.Range, selection.Revision, Waits: false, buckets.Now + PieceTimeout)
             {
                 Offset = piece.NextOffset,

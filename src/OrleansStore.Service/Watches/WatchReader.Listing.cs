@@ -99,7 +99,7 @@ internal sealed partial class WatchReader
         while (listing.Start is { } start && seen < through)
         {
             var listed = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
-            var request = new HistoryRequest(listed, seen.Next, Waits: false, buckets.Now + ReadTimeout);
+            var request = new HistoryRequest(listed, seen.Next, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious };
             var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
             if (answer.Status == HistoryAnswerStatus.Compacted || watch.End is not null)
             {

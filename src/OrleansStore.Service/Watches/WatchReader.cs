@@ -178,8 +178,9 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             Bucket = feed.Bucket,
             Oldest = answer.Oldest,
             Revision = answer.Through,
-            Detail =
-                "Changes were missed, because they are no longer in the history. It keeps ten minutes by default, and less under heavy writes. " +
+            Detail = (answer.IsTooLarge
+                ? $"Changes were missed, because those of revision {answer.Through} do not fit into the memory of this server. "
+                : "Changes were missed, because they are no longer in the history. It keeps ten minutes by default, and less under heavy writes. ") +
                 "Read the records again, for example with initial=true, and watch from there.",
         };
         watch.Finish(end);

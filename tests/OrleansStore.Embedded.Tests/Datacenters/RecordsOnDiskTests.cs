@@ -90,6 +90,59 @@ public sealed class RecordsOnDiskTests
         AssertRecords(store, through: 1);
     }
 
+    [Theory]
+    [InlineData(8, true, WatchEventKind.Change)]
+    [InlineData(30, false, WatchEventKind.Change)]
+    [InlineData(30, true, WatchEventKind.Compacted)]
+    public void Watch_GetsALargeRevision_OnlyIfItFitsIntoMemory(int count, bool includePrevious, WatchEventKind expected)
+    {
+        var options = new SiloOptions { Tables = new() { ChangeBytes = 16_384, RevisionBytes = 1 << 20 } };
+        using var store = new VirtualCluster(new ClusterSettings { Datacenters = 1, ReplicationFactor = 1, BucketCount = 1, Buckets = options });
+        var keys = Enumerable.Range(0, count).Select(KeyOf).ToList();
+        keys.ForEach(key => Write(store, Operation.Put(key, new byte[100_000])));
+        store.RunUntil(() => TableBytes(store, 1) > 0);
+        List<WatchEvent> events = [];
+        _ = store.Begin(1, async () =>
+        {
+            await foreach (var each in store[1].Store.WatchAsync(WatchRequest.ForPrefix("key") with { IncludePrevious = includePrevious }, new(), default))
+            {
+                events.Add(each);
+            }
+
+            return true;
+        });
+        store.RunUntil(() => events.Count > 0);
+
+        store.Run(1, (datacenter, context) => datacenter.WriteAsync(new Transaction([], [.. keys.Select(Operation.Delete)]), default, context, default));
+
+        store.RunUntil(() => events.Count > 1);
+        Assert.Equal(expected, events[1].Kind);
+        var changes = events[1].Changes?.Changes ?? [];
+        Assert.Equal(expected == WatchEventKind.Change ? count : 0, changes.Count(change => change.Previous is not null == includePrevious));
+    }
+
+    [Fact]
+    public void LongLog_IsFlushedWhileItIsReplayed()
+    {
+        using var store = new VirtualCluster(Settings() with { Datacenters = 1, ReplicationFactor = 1 });
+        Fill(store);
+        store.DiskOf(1).Fails = static operation => operation.Kind == DiskOperationKind.Write && operation.Path.Contains(".table", StringComparison.Ordinal);
+        Fill(store);
+        store.Kill(1);
+        HashSet<string> written = [];
+        store.DiskOf(1).Fails = operation =>
+        {
+            written.UnionWith(operation.Kind == DiskOperationKind.Write ? [operation.Path] : []);
+            return false;
+        };
+
+        store.Start(1);
+        store.AwaitReady();
+
+        AssertRecords(store, through: 1);
+        Assert.InRange(written.Count(static path => path.Contains(".table", StringComparison.Ordinal)), 20, 2 * Records);
+    }
+
     private static ClusterSettings Settings(bool isSlow = false) => new()
     {
         BucketCount = 2,

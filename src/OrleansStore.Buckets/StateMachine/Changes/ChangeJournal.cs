@@ -8,6 +8,10 @@ namespace OrleansStore.Buckets.StateMachine.Changes;
 /// <summary>Gives each change its time and revision, collects the events of the current command, and appends them to the history.</summary>
 internal sealed class ChangeJournal(BucketSettings settings, WallTime time = default, Revision revision = default)
 {
+    // Thousands of buckets can end a lease or expire records at once, so each loads less while the silo waits for flushes.
+    private const int OverrunDivisor = 16;
+    private const int MaxIdleEvents = 256;
+
     private ChangeEvent[] _events = new ChangeEvent[4];
     private int _eventCount;
 
@@ -38,6 +42,9 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>The number of those events, counting each one in a run.</summary>
     public int EventCount { get; private set; }
 
+    /// <summary>Whether the changes of all buckets exceed their budget. It affects no result.</summary>
+    public bool IsOverrun { get; set; }
+
     /// <summary>The size of the previous records that the command has read from tables.</summary>
     public long LoadedBytes { get; private set; }
 
@@ -62,6 +69,7 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     public void ClearEvents()
     {
         _events.AsSpan(0, _eventCount).Clear();
+        _events = _events.Length > MaxIdleEvents ? new ChangeEvent[MaxIdleEvents] : _events;
         (_eventCount, EventCount, LoadedBytes, _open) = (0, 0, 0, null);
         CloseRevision();
     }
@@ -110,6 +118,9 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>Drops the history when the command ends. Call this after changing records without events, or the history would have a gap.</summary>
     public void DropHistory() => _dropsHistory = true;
 
+    /// <summary>Returns how much of the tables a command may keep in memory now.</summary>
+    public int LoadBytesOf(ITableSet tables) => tables.LoadBytes / (IsOverrun ? OverrunDivisor : 1);
+
     /// <summary>Adds an event. If the command has loaded much, the event only refers to a previous record that has a source in tables.</summary>
     public void Add(ChangeKind kind, PackedRecord record, PackedRecord previous, StoredItems<ByKey>? source, bool isSilent = false)
     {
@@ -120,7 +131,7 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
         };
 
         // The keepers of files read their events after the turn.
-        var refers = source is not null && (LoadedBytes += previous.Bytes.Length) > source.Tables.LoadBytes
+        var refers = source is not null && (LoadedBytes += previous.Bytes.Length) > LoadBytesOf(source.Tables)
             && previous.ValueBytes > Math.Min(PackedRecord.SmallValueBytes, source.Tables.LoadBytes) && previous.Namespace != NamespaceId.Contents;
         AddSlot(refers ? ReferTo(source!, change with { Previous = default }, change.SizeBytes) : change);
         EventCount++;

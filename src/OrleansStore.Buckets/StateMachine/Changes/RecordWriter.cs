@@ -166,7 +166,7 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
         {
             var isDefault = record.Namespace == NamespaceId.Default;
             if (!record.Namespace.BelongsToFiles && records.SourceOf(record) is { Tables: var tables }
-                && (sweep is not null || NeedsSweep(index, releases ? record : default, tables.LoadBytes)))
+                && (sweep is not null || NeedsSweep(index, releases ? record : default, journal.LoadBytesOf(tables))))
             {
                 sweep ??= new RecordSweep(selection with { ReleasedAt = releases ? journal.BeginChange() : null });
                 sweep.Count(record);

@@ -48,18 +48,24 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
     /// <summary>Applies the committed entries of a log to the state of its snapshot, up to the first split or change of the members.</summary>
     /// <remarks>After a start, every entry may need a read from the disk. In a turn, that would delay the heartbeats of other buckets.</remarks>
     /// <returns>The index that the state has reached.</returns>
-    public Task<LogIndex> ReplayAsync(BucketState state, LogState log) => threads.Work.CallBlockingAsync(() =>
+    public Task<LogIndex> ReplayAsync(BucketState state, LogState log) => threads.Work.CallBlockingAsync(async () =>
     {
-        var applied = log.Snapshot!.Metadata.Index;
+        var (applied, hasSpace) = (log.Snapshot!.Metadata.Index, true);
         var committed = log.Entries.SkipWhile(entry => entry.Index <= applied).TakeWhile(entry => entry.Index <= log.HardState.Commit);
         foreach (var entry in committed.TakeWhile(static entry => entry.Type != EntryType.ConfigChange && !SplitCommand.IsIn(entry)))
         {
             threads.Work.Stopping.ThrowIfCancellationRequested();
+            if (hasSpace && state.Tables.FlushableBytes > budget.ConversionBytes)
+            {
+                hasSpace = await TryFlushAsync(log.Snapshot.Bucket, state);
+            }
+
+            state.Tables.IsOverrun = !hasSpace || budget.IsExceeded;
             state.Apply(entry.Data);
             applied = entry.Index;
         }
 
-        return Task.FromResult(applied);
+        return applied;
     });
 
     private bool FitsInMemory(SnapshotDescriptor snapshot) => snapshot.SizeBytes <= budget.MaxLoadedBytes;
@@ -76,9 +82,7 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
                 if ((unflushed >= budget.ConversionBytes || decoder.IsCompleted) && decoder.BeginFlush() is { } flush)
                 {
                     (written, unflushed) = (flush.Source, 0);
-                    written.Complete(flush, await tables.FlushAsync(snapshot.Bucket, flush.ToTableFlush(), threads.Work.Stopping));
-                    await tables.MergeAsync(written.Current!, threads.Work.Stopping);
-                    written.FollowMerges();
+                    await FlushAsync(snapshot.Bucket, flush, tables);
                 }
             }
 
@@ -90,6 +94,28 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
             written?.Release();
             throw;
         }
+    }
+
+    /// <summary>Returns false if the disk is full. The bucket must then still load, to serve the deletes that free it.</summary>
+    private async Task<bool> TryFlushAsync(BucketId bucket, BucketState state)
+    {
+        try
+        {
+            await FlushAsync(bucket, state.BeginFlush(), storage.Opened.Tables!);
+            return true;
+        }
+        catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Writes a table that only a later snapshot commits.</summary>
+    private async Task FlushAsync(BucketId bucket, StateFlush flush, ITableStore tables)
+    {
+        flush.Source.Complete(flush, await tables.FlushAsync(bucket, flush.ToTableFlush(), threads.Work.Stopping));
+        await tables.MergeAsync(flush.Source.Current!, threads.Work.Stopping);
+        flush.Source.FollowMerges();
     }
 
     private static async Task<SnapshotDescriptor> ReplaceAsync(SnapshotDescriptor snapshot, BucketState state, ITableStore tables)

@@ -12,6 +12,9 @@ internal sealed record BudgetOptions
     /// <summary>Replaces <see cref="TableBudget.CacheBytes"/>, for tests.</summary>
     public long? CacheBytes { get; init; }
 
+    /// <summary>Replaces <see cref="TableBudget.MaxRevisionBytes"/>, for tests.</summary>
+    public long? RevisionBytes { get; init; }
+
     /// <summary>Says whether the disk is slow, for tests. Null measures it.</summary>
     public bool? IsSlow { get; init; }
 }

@@ -29,11 +29,17 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     /// <summary>The largest snapshot that is loaded into memory if the disk has no room to convert it.</summary>
     public long MaxLoadedBytes => Share / 2;
 
-    /// <summary>The most memory that the ranges of one transaction may load.</summary>
+    /// <summary>The most bytes of records that one transaction may delete or sort.</summary>
     public long MaxRangeBytes => Share / 4;
 
+    /// <summary>The most memory for the large revisions that are being read for watches.</summary>
+    public long MaxRevisionBytes => options.RevisionBytes ?? MaxRangeBytes / Scarcity;
+
+    /// <summary>Whether the changes in memory have grown faster than flushes free them.</summary>
+    public bool IsExceeded => UsedBytes > Math.Max(Share / 4, MinThrottleBytes);
+
     /// <summary>Whether writes must wait, because they are faster than flushes or merges.</summary>
-    public bool IsOverrun => storage.Current?.Tables is { } tables && (tables.IsBehind || UsedBytes > Math.Max(Share / 4, MinThrottleBytes));
+    public bool IsOverrun => storage.Current?.Tables is { } tables && (tables.IsBehind || IsExceeded);
 
     private long Share => Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes) / options.SilosInProcess;
 
