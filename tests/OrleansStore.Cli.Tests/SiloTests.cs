@@ -91,6 +91,20 @@ public sealed class SiloTests(ReplicatedStoreFixture real) : IClassFixture<Repli
     }
 
     [Theory]
+    [InlineData("rotate", "not rotated: dc1-2.")]
+    [InlineData("status", "not checked: dc1-2.")]
+    public async Task Encryption_NamesTheSilosThatItLeftOut(string command, string expected)
+    {
+        await using var server = new ScriptedServer(static request =>
+            request.Target == "/v1/topology/silos" ? Both : Reply(new EncryptionAnswer("dc1", EncryptionAnswer.Encrypted, [])));
+
+        var result = (await new Ostore(server.Address).RunAsync("encryption", command)).Ends(ExitCode.Ok);
+
+        Assert.Contains("silo dc1: encrypted", result.Lines);
+        Assert.Contains(expected, result.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("--silos 2 --engine embedded", "--engine orleans")]
     [InlineData("--silos 2 --delay 5ms", "no proxy")]
     [InlineData("--faults kill-silo,pair", "names pair")]

@@ -28,6 +28,25 @@ public sealed class StorePositionTests
         Assert.Equal((7ul, 9ul, 1ul), (Find(both, 1), Find(both, 2), Find(both, 4)));
     }
 
+    [Fact]
+    public void PartialToken_MakesTheBucketsThatItOmitsUnknown()
+    {
+        var (seen, page) = (Create((1, 5), (2, 6)), Create((1, 0), (2, 8)));
+        foreach (var tokens in (string[])[$"{seen},{page}", $"{page},{seen}"])
+        {
+            Assert.True(StorePosition.TryParse(tokens, out var both));
+            Assert.Null(Find(both, 1));
+            Assert.Equal(8ul, Find(both, 2));
+        }
+
+        Assert.True(seen.TryAdd(page.ToString()));
+        Assert.Null(Find(seen, 1));
+
+        // The late response to an earlier call must not take the session back.
+        Assert.True(seen.TryAdd(Create((1, 3)).ToString()));
+        Assert.Equal(5ul, Find(seen, 1));
+    }
+
     // Traps, 3.5: a token of all buckets would not fit into a header. What it leaves out must not count as never seen.
     [Fact]
     public void Token_ForgetsTheOldestBuckets_AndSaysSo()

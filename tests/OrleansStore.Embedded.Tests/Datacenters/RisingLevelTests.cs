@@ -47,6 +47,17 @@ public sealed class RisingLevelTests
         AssertCountsOnce(store, through, keys);
     }
 
+    [Fact]
+    public void WaitForALevel_EndsBeforeTheDeadlineOfTheRequest()
+    {
+        using var store = new VirtualCluster(new() { Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
+        var (count, context) = (new ScanRequest(NamespaceId.Default, limit: 1).ToCount(), VirtualCluster.Context(TimeSpan.FromSeconds(1)));
+
+        var time = TimeOf(store, () => Refuse(() => store.Run(1, (own, _) => own.ScanAsync(count, context, CancellationToken.None))));
+
+        Assert.InRange(time, TimeSpan.Zero, context.Timeout);
+    }
+
     private static void AssertCountsOnce(VirtualCluster store, int through, int keys)
     {
         var result = Count(store, through, keys);

@@ -139,6 +139,26 @@ public sealed class DrainTests
     }
 
     [Fact]
+    public void Removal_SaysThatItWaitsForAnOrphanedCopy_AndEndsAfterItsDeadline()
+    {
+        using var cluster = Start(datacenters: 4);
+        cluster.Put(4, "f", Bytes(Block));
+        cluster.Await(3, () => cluster.CopiesOf("f").Count);
+        var copy = cluster.CopiesOf("f").Single(static each => each.Datacenter.Value == 4);
+        var (path, orphan) = (cluster.PathOf(copy)!, new CopyId(1, copy.Id.Deadline + TimeSpan.FromSeconds(40)));
+        cluster.DiskOf(4).Put(path.Replace($"{copy.Id}", $"{orphan}", StringComparison.Ordinal), cluster.DiskOf(4).Content(path));
+
+        cluster.Execute(1, new ChangeDatacenterRequest(new DatacenterChange(DatacenterChangeKind.Drain, "dc4")));
+        cluster.Await(true, () => Remove()?.Contains("copies that no file uses", StringComparison.Ordinal) == true);
+
+        cluster.Await(null, Remove);
+        Assert.Empty(cluster.CopyFilesOf(4));
+
+        string? Remove() =>
+            Record.Exception(() => cluster.Execute(1, new ChangeDatacenterRequest(new DatacenterChange(DatacenterChangeKind.Remove, "dc4"))))?.Message;
+    }
+
+    [Fact]
     public void WipedDatacenter_GetsItsBlocksBack_WhenNoDiskHadARecordYet()
     {
         using var cluster = Start(times: Times with { AbsenceTime = TimeSpan.FromHours(1), RefreshInterval = TimeSpan.FromSeconds(20) });
