@@ -11,4 +11,8 @@ internal sealed record SiloScan(ScanRequest Page, ImmutableArray<(BucketId Bucke
 /// <summary>The answer to a <see cref="SiloScan"/>.</summary>
 /// <param name="Page">The page over the buckets that were read.</param>
 /// <param name="Unread">The other buckets, which must be read through their leaders.</param>
-internal sealed record SiloPage(ScanPage Page, ImmutableArray<BucketId> Unread);
+internal sealed record SiloPage(ScanPage Page, ImmutableArray<BucketId> Unread)
+{
+    /// <summary>The applied index of each bucket that was read, in the order of the request. Empty if a silo of release 0.4 answered.</summary>
+    public ImmutableArray<LogIndex> Indexes { get; init; } = [];
+}

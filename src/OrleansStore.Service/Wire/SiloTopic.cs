@@ -14,4 +14,7 @@ internal enum SiloTopic : byte
     Scan = 14,
     LogEnds = 15,
     PrepareSplit = 16,
+
+    /// <summary>A <see cref="Scan"/> whose answer has the log index of each bucket. Release 0.4 does not know it.</summary>
+    IndexedScan = 24,
 }

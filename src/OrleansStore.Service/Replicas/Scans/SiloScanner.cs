@@ -10,21 +10,30 @@ using OrleansStore.Service.Wire;
 namespace OrleansStore.Service.Replicas.Scans;
 
 /// <summary>Reads one page from all local replicas that are proven to be current, in any role and without waking them. Safe for concurrent use.</summary>
-internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchange logEnds, SiloTopology topology, TableThreads threads) : ISiloScans
+internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchange logEnds, SiloTopology topology, TableThreads threads, PeerFeatures peers)
+    : ISiloScans
 {
     // The number of threads that read for one page while the disk is slow.
     private const int SlowReaders = 8;
 
-    public async Task<SiloPage?> ScanAsync(SiloId silo, SiloScan scan) =>
-        silo == topology.Local ? await ScanHereAsync(scan)
-        : await calls.CallAsync(silo, SiloTopic.Scan, SiloScanCodec.EncodeScan(scan), 2 * scan.Timeout) is (var body, null) ? SiloScanCodec.DecodeAnswer(body)
-        : null;
+    public async Task<SiloPage?> ScanAsync(SiloId silo, SiloScan scan)
+    {
+        if (silo == topology.Local)
+        {
+            return await ScanHereAsync(scan);
+        }
+
+        var hasIndexes = peers.SupportsGrowth(silo);
+        var answer = await calls.CallAsync(silo, hasIndexes ? SiloTopic.IndexedScan : SiloTopic.Scan, SiloScanCodec.EncodeScan(scan), 2 * scan.Timeout);
+        return answer.Failure is null ? SiloScanCodec.DecodeAnswer(answer.Body, hasIndexes) : null;
+    }
 
     /// <summary>Starts to answer other silos. The stored logs must have been listed, or they would be reported as empty.</summary>
     public void Start()
     {
         calls.Handle(SiloTopic.LogEnds, logEnds.AnswerAsync);
-        calls.Handle(SiloTopic.Scan, AnswerAsync);
+        calls.Handle(SiloTopic.Scan, body => AnswerAsync(body, hasIndexes: false));
+        calls.Handle(SiloTopic.IndexedScan, body => AnswerAsync(body, hasIndexes: true));
     }
 
     /// <summary>Whether a view has every entry that was committed before the scan began.</summary>
@@ -73,8 +82,8 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
         return merge.TakePage();
     }
 
-    private async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> body) => SiloScanCodec.EncodeAnswer(
-        await ScanHereAsync(SiloScanCodec.DecodeScan(body)) ?? throw new StoreException(ErrorCode.Unavailable, "It cannot read its tables now."));
+    private async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> body, bool hasIndexes) => SiloScanCodec.EncodeAnswer(
+        await ScanHereAsync(SiloScanCodec.DecodeScan(body)) ?? throw new StoreException(ErrorCode.Unavailable, "It cannot read its tables now."), hasIndexes);
 
     private async Task<SiloPage?> ScanHereAsync(SiloScan scan)
     {
@@ -85,7 +94,7 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
         {
             var unread = TakeViews(scan, reports, views);
             var page = views.Exists(static view => view.Tables is not null) ? await ReadTablesAsync(scan.Page, views) : Read(scan.Page, views);
-            return new SiloPage(page, unread);
+            return new SiloPage(page, unread) { Indexes = [.. views.Select(static view => view.Index)] };
         }
         catch (Exception reason) when (reason is CorruptionException { IsInTable: true } or StoreException or OperationCanceledException)
         {

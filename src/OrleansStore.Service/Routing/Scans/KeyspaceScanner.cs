@@ -29,7 +29,7 @@ internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRou
             (bucket, page) => ReadAcrossSplitsAsync(map, bucket, page, context, clock))
         {
             Silos = request is { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true } && environment.Client.Scans is { } scans
-                ? new SiloFanOut(environment.Client, scans, map, clock)
+                ? new SiloFanOut(environment.Client, scans, map, clock, context.Seen)
                 : null,
         };
         return await run.RunAsync();

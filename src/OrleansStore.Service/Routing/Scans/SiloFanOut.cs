@@ -8,7 +8,7 @@ using OrleansStore.Service.Routing.Calls;
 namespace OrleansStore.Service.Routing.Scans;
 
 /// <summary>Reads a page with one request to each silo that has buckets of it, in this datacenter if possible.</summary>
-internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, PlacementMap map, RequestClock clock)
+internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, PlacementMap map, RequestClock clock, StorePosition? seen)
 {
     // A silo that hangs must leave time to read its buckets through their leaders.
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
@@ -17,9 +17,7 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
     public async Task<SiloPage> ReadAsync(ScanRequest request, ImmutableArray<BucketId> buckets)
     {
         var timeout = TimeSpan.FromTicks(Math.Clamp((clock.LastAttempt - client.Now).Ticks / 4, 0, MaxTimeout.Ticks));
-        var reads = buckets.GroupBy(SourceOf).Select(async share =>
-            await scans.ScanAsync(share.Key, new SiloScan(request, [.. share.Select(bucket => (bucket, map.RangeOf(bucket).Splits))], timeout))
-            ?? new SiloPage(PageMerge.Join(request, []), [.. share]));
+        var reads = buckets.GroupBy(SourceOf).Select(share => ReadShareAsync(request, share, timeout));
         try
         {
             var answers = await Task.WhenAll(reads).WaitAsync(clock.Token);
@@ -36,6 +34,22 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
     /// <summary>Whether each read of these buckets costs a round trip to a distant leader, while their values come from this datacenter.</summary>
     public bool AreNearWithDistantLeaders(ImmutableArray<BucketId> buckets) => client.FeatureFloor >= FeatureLevels.Trimming
         && map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)) && buckets.All(bucket => SourceOf(bucket) == map.SiloOf(bucket, client.Home));
+
+    private async Task<SiloPage> ReadShareAsync(ScanRequest request, IGrouping<SiloId, BucketId> share, TimeSpan timeout)
+    {
+        var answer = await scans.ScanAsync(share.Key, new SiloScan(request, [.. share.Select(bucket => (bucket, map.RangeOf(bucket).Splits))], timeout))
+            ?? new SiloPage(PageMerge.Join(request, []), [.. share]);
+        if (seen is not null)
+        {
+            // A bucket without a record in the page counts too, because the caller has seen that its keys are absent.
+            foreach (var (i, read) in share.Except(answer.Unread).Index())
+            {
+                seen.Note(read, i < answer.Indexes.Length ? answer.Indexes[i] : LogIndex.None);
+            }
+        }
+
+        return answer;
+    }
 
     private SiloId SourceOf(BucketId bucket)
     {
