@@ -22,6 +22,9 @@ public sealed class StorePosition
     private int _bytes;
     private string? _text;
 
+    // The indexes of the buckets that a partial token has made unknown. A late response must not list them again with lower ones.
+    private Dictionary<BucketId, LogIndex>? _floors;
+
     /// <summary>Whether buckets were dropped from the position. Reads of buckets that it does not list must then be linearizable.</summary>
     public bool HasForgotten
     {
@@ -55,6 +58,15 @@ public sealed class StorePosition
             }
         }
 
+        // The tokens may be in any order, so a partial one also overrides those after it.
+        foreach (var part in text.AsSpan().Split(','))
+        {
+            if (part.End.GetOffset(text.Length) < text.Length && PositionToken.TryDecode(text.AsSpan()[part], out var content))
+            {
+                result.DropOmitted(content);
+            }
+        }
+
         position = result;
         return true;
     }
@@ -77,11 +89,7 @@ public sealed class StorePosition
             }
 
             _store = content.Store;
-            if (content.HasForgotten && !_hasForgotten)
-            {
-                (_hasForgotten, _text) = (true, null);
-            }
-
+            DropOmitted(content);
             foreach (var (bucket, index) in content.Seen)
             {
                 Add(bucket, index);
@@ -194,8 +202,34 @@ public sealed class StorePosition
         }
     }
 
+    /// <summary>Drops the buckets that a partial token omits, because its response may have shown a later state of them.</summary>
+    private void DropOmitted(PositionToken.Content content)
+    {
+        if (!content.HasForgotten)
+        {
+            return;
+        }
+
+        (_hasForgotten, _text) = (true, null);
+        var listed = content.Seen.Select(static each => each.Bucket).ToHashSet();
+        for (var place = _seen.Count - 1; place >= 0; place--)
+        {
+            var (bucket, index) = _seen[place];
+            if (!listed.Contains(bucket))
+            {
+                (_floors ??= [])[bucket] = index;
+                Remove(place);
+            }
+        }
+    }
+
     private void Add(BucketId bucket, LogIndex index)
     {
+        if (_floors is not null && _floors.Remove(bucket, out var floor) && floor > index)
+        {
+            index = floor;
+        }
+
         var known = IndexOf(bucket);
         if (known >= 0 && known == _seen.Count - 1 && _seen[known].Index >= index)
         {
