@@ -101,21 +101,32 @@ public sealed class StorePosition
 
     /// <summary>Binds the position to a store. The store calls this before it uses the position.</summary>
     /// <param name="store">The store.</param>
-    /// <exception cref="StoreException">The position belongs to another store, or predates a restore of this store.</exception>
+    /// <exception cref="StoreException">
+    /// The position belongs to another store, or predates a restore of this store. Or the store is not known yet, which is transient.
+    /// </exception>
     public void Bind(StoreId store)
+    {
+        if (!TryBind(store))
+        {
+            throw store == StoreId.None
+                ? new StoreException(ErrorCode.Unavailable, "This silo has not found its store yet. Try again with the same position.", isTransient: true)
+                : new StoreException(
+                    ErrorCode.BadRequest,
+                    "The position comes from another store, or from before this store was restored. Repeat the read without the position.");
+        }
+    }
+
+    /// <summary>Binds the position to a store, unless it belongs to another one.</summary>
+    internal bool TryBind(StoreId store)
     {
         lock (_seen)
         {
             if (_store == StoreId.None)
             {
-                _store = store;
+                (_store, _text) = (store, null);
             }
-            else if (_store != store)
-            {
-                throw new StoreException(
-                    ErrorCode.BadRequest,
-                    "The position comes from another store, or from before this store was restored. Repeat the read without the position.");
-            }
+
+            return _store == store;
         }
     }
 

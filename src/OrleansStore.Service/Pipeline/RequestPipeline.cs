@@ -134,6 +134,9 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         try
         {
             var result = await request.RouteAsync(router, context, cancellationToken);
+
+            // The silo may have found its store only during the request, and a position without a store has no token.
+            _ = context.Seen?.TryBind(router.Status.StoreId);
             status = request.StatusOf(result);
             return result;
         }

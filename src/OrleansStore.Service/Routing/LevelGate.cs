@@ -27,9 +27,11 @@ internal static class LevelGate
         {
             if (version.RisesAt is not null || time.GetElapsedTime(started) > Timeout)
             {
-                throw new StoreException(
-                    ErrorCode.NotUpgraded,
-                    $"{subject} needs feature level {level}, but the data are at level {version.Level}. Finalize the upgrade first.");
+                throw status.StoreId == StoreId.None
+                    ? new StoreException(ErrorCode.Unavailable, "This silo has not found its store yet. Try again.", isTransient: true)
+                    : new StoreException(
+                        ErrorCode.NotUpgraded,
+                        $"{subject} needs feature level {level}, but the data are at level {version.Level}. Finalize the upgrade first.");
             }
 
             await Task.Delay(Interval, time, cancellationToken);
