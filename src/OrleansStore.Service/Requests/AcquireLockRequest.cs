@@ -21,7 +21,10 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
     // The refusal is already known, so it should not wait for a bucket that has just lost its leader.
     private static readonly TimeSpan HolderTimeout = TimeSpan.FromMilliseconds(500);
 
+    private static readonly WriteResult Unavailable = new(WriteStatus.Unavailable, Revision.None);
+
     private readonly long _started = time.GetTimestamp();
+    private TimeSpan _waitEnded;
 
     /// <summary>The maximum number of concurrent holders.</summary>
     public int Permits { get; init; } = 1;
@@ -50,6 +53,9 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
 
     private TimeSpan Elapsed => time.GetElapsedTime(_started);
 
+    // The timeout begins again after a wait.
+    private TimeSpan TimeSpent => Elapsed - _waitEnded;
+
     public override void RequireAccess(AccessCheck access)
     {
         access.OwnId(identity.Id);
@@ -58,20 +64,33 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
 
     public override async ValueTask<CoordinationReply<LockToken>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
-        var reply = await JoinAsync(store, context);
+        var reply = await JoinAsync(store, identity, context);
         try
         {
-            if (reply.Status == CoordinationStatus.Ok && Confirms)
+            var (id, end) = (identity.Id, Elapsed + Wait);
+            while (reply.Status == CoordinationStatus.Queued && !IsQueued)
             {
-                var kept = await new KeepLockRequest(reply.Value).RunAsync(store, context.After(Elapsed), cancellationToken);
+                var (status, wasQueued) = await WaitAsync(store, reply.Value, end, context, cancellationToken);
+                (id, _waitEnded) = (NextId(id, context), Elapsed);
+                if (status == CoordinationStatus.Lost && (wasQueued || await MayRejoinAsync(store, reply.Value, id, context, cancellationToken)))
+                {
+                    // This process, or the store, stood still until the queue entry expired.
+                    cancellationToken.ThrowIfCancellationRequested();
+                    reply = (await JoinAsync(store, new RequestIdentity(id), context)) with { RequestId = reply.RequestId };
+                }
+                else
+                {
+                    reply = reply with { Status = status, Write = status == CoordinationStatus.Failed ? Unavailable : reply.Write };
+                }
+            }
+
+            // A lock that the caller has waited for was confirmed by the last poll.
+            if (Confirms && reply is { Status: CoordinationStatus.Ok, Write.Operations: [OperationOutcome.Created] })
+            {
+                var kept = await new KeepLockRequest(reply.Value).RunAsync(store, context.After(TimeSpent), cancellationToken);
                 reply = kept.Status is CoordinationStatus.Lost or CoordinationStatus.Failed
                     ? reply with { Status = kept.Status, Read = kept.Read, Write = null }
                     : reply;
-            }
-            else if (reply.Status == CoordinationStatus.Queued && !IsQueued)
-            {
-                reply = reply with { Status = await WaitAsync(store, reply.Value, context, cancellationToken) };
-                context = context with { Timeout = context.Timeout + Wait };
             }
 
             cancellationToken.ThrowIfCancellationRequested();
@@ -89,9 +108,9 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
             : reply;
     }
 
-    private async ValueTask<CoordinationReply<LockToken>> JoinAsync(IStoreService store, RequestContext context)
+    private async ValueTask<CoordinationReply<LockToken>> JoinAsync(IStoreService store, RequestIdentity entry, RequestContext context)
     {
-        var bits = BinaryPrimitives.ReadUInt64BigEndian(CoordinationSteps.BitsOf(identity.Id, context.Principal));
+        var bits = BinaryPrimitives.ReadUInt64BigEndian(CoordinationSteps.BitsOf(entry.Id, context.Principal));
         var reply = await WriteAsync(Nonce ?? LockNonce.Create(keyspace, bits));
 
         // During an upgrade, a datacenter of the previous release may have served the first attempt. It used the bits as the nonce.
@@ -101,7 +120,7 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
         {
             // The write is awaited even if the caller cancels, because its result says which queue entry to delete.
             var join = Operation.Lock(new LockToken(name, Revision.None, nonce), timeToLive, Permits, IsQueued || Wait > TimeSpan.Zero, Value);
-            var (bucket, id, result) = await store.WriteAsync(Transaction.Of(join), identity, context.After(Elapsed), CancellationToken.None);
+            var (bucket, id, result) = await store.WriteAsync(Transaction.Of(join), entry, context.After(TimeSpent), CancellationToken.None);
             var status = result switch
             {
                 { Status: WriteStatus.Applied, Operations: [OperationOutcome.Created] } => CoordinationStatus.Ok,
@@ -113,30 +132,51 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
         }
     }
 
-    /// <summary>Polls until the caller holds the lock. If the wait times out, the queue entry is deleted.</summary>
-    private async ValueTask<CoordinationStatus> WaitAsync(IStoreService store, LockToken token, RequestContext context, CancellationToken cancellationToken)
+    /// <summary>Polls until the caller holds the lock or has lost its queue entry. If the wait times out, the entry is deleted.</summary>
+    /// <returns>The status, and whether a poll has found the entry in the queue.</returns>
+    private async ValueTask<(CoordinationStatus Status, bool WasQueued)> WaitAsync(
+        IStoreService store, LockToken token, TimeSpan end, RequestContext context, CancellationToken cancellationToken)
     {
-        for (var end = Elapsed + Wait; end - Elapsed is { Ticks: > 0 } left;)
+        var (confirmedAt, wasQueued) = (Elapsed, false);
+        while (end - Elapsed is { Ticks: > 0 } left)
         {
+            var sentAt = Elapsed;
             var poll = await new KeepLockRequest(token).RunAsync(store, context with { Timeout = left < PollTimeout ? left : PollTimeout }, cancellationToken);
             if (poll.Status is CoordinationStatus.Ok or CoordinationStatus.Lost)
             {
-                return poll.Status == CoordinationStatus.Ok ? CoordinationStatus.Ok : CoordinationStatus.Busy;
+                return (poll.Status, wasQueued);
             }
 
-            if (poll.Status == CoordinationStatus.Failed)
+            if (poll.Status == CoordinationStatus.Queued)
+            {
+                (confirmedAt, wasQueued) = (sentAt, true);
+            }
+            else
             {
                 await Task.Delay(PollPause, time, cancellationToken);
             }
         }
 
         await LeaveAsync(store, token, context);
-        return CoordinationStatus.Busy;
+
+        // Without an answer near the end of the wait, the lock may have been free.
+        return (end - confirmedAt > 2 * PollTimeout ? CoordinationStatus.Failed : CoordinationStatus.Busy, wasQueued);
     }
+
+    /// <summary>Derives the id of the next queue entry, so that all attempts of a request with an id share that entry too.</summary>
+    private static RequestId NextId(RequestId id, RequestContext context) =>
+        id.Form == RequestIdForm.None ? id : RequestId.ForKey($"requeue-{Convert.ToHexString(CoordinationSteps.BitsOf(id, context.Principal))}");
+
+    /// <summary>Whether to queue again although the entry was gone at the first poll.</summary>
+    /// <remarks>An earlier attempt with the same id may have held and released the lock, so this one only follows an entry that exists under the id.</remarks>
+    private static async ValueTask<bool> MayRejoinAsync(
+        IStoreService store, LockToken lost, RequestId next, RequestContext context, CancellationToken cancellationToken) =>
+        next.Form == RequestIdForm.None
+        || (await store.GetOutcomeAsync(lost.Key, next, firstSent: null, context, cancellationToken)).Result.Status == OutcomeStatus.Applied;
 
     private async ValueTask<Revision?> FindHolderAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
-        if (context.Timeout - Elapsed is not { Ticks: > 0 } left)
+        if (context.Timeout - TimeSpent is not { Ticks: > 0 } left)
         {
             return null;
         }
