@@ -27,7 +27,7 @@ internal sealed class DatacenterStatus(
 {
     // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
     private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan UpgradePollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan UpgradeRetryInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly DatacenterChanges _changes = new(silo, uplink, new DatacenterAddresses(options, uplink.Topology), time);
     private readonly KeyspaceChanges _keyspaces = new(silo, uplink, followed, time);
@@ -51,6 +51,8 @@ internal sealed class DatacenterStatus(
     ISplitControl? IStoreStatusSource.Splits => Splits;
 
     bool IStoreStatusSource.IsUpgradeFinal => uplink.PendingUpgrade is null;
+
+    Signal? IStoreStatusSource.Changed => uplink.Changed;
 
     public StoreId StoreId => uplink.StoreId;
 
@@ -189,7 +191,7 @@ internal sealed class DatacenterStatus(
             }
 
             uplink.FinalizeUpgrade();
-            await Task.Delay(UpgradePollInterval, time, cancellationToken);
+            await uplink.Changed.TryWaitUntilAsync(() => uplink.FeatureFloor >= version.NewestLevel, UpgradeRetryInterval, cancellationToken);
         }
 
         return version;

@@ -6,10 +6,8 @@ using OrleansStore.Service.Work;
 namespace OrleansStore.Datacenters.Access;
 
 /// <summary>Raises the stored mode to the setting of this process. It does so once per start, so that it never undoes a request that lowers the mode.</summary>
-internal sealed class AccessModeRaiser(
-    AccessMode setting, StoredAccessMode stored, IDatacenterUplink uplink, IAuditLog audit, DatacenterEnvironment environment)
+internal sealed class AccessModeRaiser(AccessMode setting, StoredAccessMode stored, IDatacenterUplink uplink, IAuditLog audit)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     // Silos that start together propose one after the other, because competing proposals delay each other by a second.
@@ -30,29 +28,20 @@ internal sealed class AccessModeRaiser(
     /// <summary>Starts to raise the mode of a formed store, and waits until the datacenter may open its storage.</summary>
     public async Task StartAsync(WorkGroup work)
     {
-        var (time, stopping) = (environment.Time, work.Stopping);
         if (stored.Current >= setting)
         {
             _isDone = true;
             return;
         }
 
-        for (_waitsForUpgrade = true; !stored.IsUpgraded; await Task.Delay(PollInterval, time, stopping))
+        for (_waitsForUpgrade = true; !stored.IsUpgraded; await uplink.Changed.TryWaitUntilAsync(() => stored.IsUpgraded, RetryInterval, work.Stopping))
         {
             uplink.CheckUpgrade();
         }
 
         _waitsForUpgrade = false;
         work.Start("access-mode", new Pacing(Stagger * uplink.Topology.Silos.Count(each => each.Id < uplink.Local.Id), RetryInterval), RaiseAsync);
-        for (var since = time.GetTimestamp(); stored.Current < setting && !_isDone && !uplink.IsRemoved && !uplink.IsJoining;)
-        {
-            if (time.GetElapsedTime(since) >= StartTimeout)
-            {
-                return;
-            }
-
-            await Task.Delay(PollInterval, time, stopping);
-        }
+        await uplink.Changed.TryWaitUntilAsync(() => stored.Current >= setting || _isDone || uplink.IsRemoved || uplink.IsJoining, StartTimeout, work.Stopping);
     }
 
     /// <summary>Notes a new stored mode.</summary>

@@ -40,7 +40,7 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
     {
         (_options, _uplink, _time, _logger) = (options, uplink, environment.Time, environment.Logger);
         _stored = new StoredAccessMode(silo, uplink, topology, _time);
-        Raiser = new AccessModeRaiser(options.Access.Mode, _stored, uplink, this, environment);
+        Raiser = new AccessModeRaiser(options.Access.Mode, _stored, uplink, this);
 
         // The data folder of a simulated run is not on this machine.
         var hasFolder = options.Postgres is null && environment.Scheduler is null;

@@ -4,16 +4,13 @@ using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Datacenters.Access;
 
 /// <summary>Follows and changes the access mode in the topology, and tracks which silos have stored it. Safe for concurrent use.</summary>
 internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
-    // A new store reaches the feature level of its release within moments.
-    private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
-
     private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);
     private readonly Lock _lock = new();
 
@@ -63,30 +60,20 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
     /// <exception cref="StoreException">The data is not upgraded, or too few datacenters responded in time.</exception>
     public Task SetAsync(AccessMode mode, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
-        for (var since = time.GetTimestamp(); !IsUpgraded; await Task.Delay(TopologyAgreement.PollInterval, time, token))
+        if (!IsUpgraded && mode == AccessMode.Off)
         {
-            if (mode == AccessMode.Off)
-            {
-                return uplink.Topology;
-            }
+            return uplink.Topology;
+        }
 
-            if (uplink.PendingUpgrade is not null || time.GetElapsedTime(since) > UpgradeTimeout)
-            {
-                throw new StoreException(
-                    ErrorCode.NotUpgraded,
-                    "An older release without access control could still open the data. Finish the upgrade first, with `ostore upgrade finalize`.");
-            }
+        if (!await uplink.Changed.TryWaitUntilAsync(() => IsUpgraded, uplink.PendingUpgrade is null ? LevelGate.Timeout : TimeSpan.Zero, token))
+        {
+            throw new StoreException(
+                ErrorCode.NotUpgraded,
+                "An older release without access control could still open the data. Finish the upgrade first, with `ostore upgrade finalize`.");
         }
 
         var next = await _agreement.ChangeAsync(topology => topology.WithAccessMode(mode), token);
-        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerTimeout; await Task.Delay(TopologyAgreement.PollInterval, time, token))
-        {
-            if (!(await ListPendingAsync()).Any(each => silo.IsReachable(each.Id)))
-            {
-                break;
-            }
-        }
-
+        await _agreement.AwaitReachableAsync(next.Epoch, token);
         return next;
     }, cancellationToken);
 

@@ -7,6 +7,7 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
@@ -21,6 +22,9 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
 
     /// <summary>Raised after <see cref="Topology"/> has changed. By then the change is durable, and the links know its datacenters.</summary>
     event EventHandler? TopologyChanged;
+
+    /// <summary>Set after the feature level, the topology or the phase of this silo has changed.</summary>
+    Signal Changed { get; }
 
     /// <summary>Whether this datacenter knows that it was removed from the store. Once true, it stays true.</summary>
     bool IsRemoved { get; }

@@ -7,6 +7,7 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
@@ -25,6 +26,8 @@ internal sealed class OwnUplink : IDatacenterUplink
         Local = local;
         var peers = formation.Topology.Silos.Where(peer => peer.Id != local.Id).Select(NameOf).ToArray();
         _links = new PeerLinks(peers, transport, formation, options, environment) { Home = Topology.HomeNameOf(local.Id) };
+        Changed = new Signal(environment.Time);
+        formation.OwnChanged += (_, _) => Changed.Set();
         formation.Failed += _links.Abort;
         formation.TopologyChanged += OnTopologyChanged;
     }
@@ -36,6 +39,8 @@ internal sealed class OwnUplink : IDatacenterUplink
         add => _formation.MembersChanged += value;
         remove => _formation.MembersChanged -= value;
     }
+
+    public Signal Changed { get; set; }
 
     public StoreSilo Local { get; }
 
@@ -174,6 +179,7 @@ internal sealed class OwnUplink : IDatacenterUplink
         // Update the links first, because the buckets look up a link for every datacenter of the topology.
         _links.ChangePeers([.. Topology.Silos.Where(peer => peer.Id != Local.Id).Select(peer => (NameOf(peer), peer.Address))]);
         TopologyChanged?.Invoke(this, arguments);
+        Changed.Set();
     }
 
     private PeerName NameOf(StoreSilo silo) => new(silo.Id, silo.Name) { Home = Topology.HomeNameOf(silo.Id) };

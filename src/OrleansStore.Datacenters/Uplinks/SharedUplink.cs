@@ -10,6 +10,7 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Datacenters.Uplinks;
@@ -58,7 +59,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     {
         (_home, _listen, _cluster, _options) = (home, listen, cluster, options);
         (_environment, _time, _logger) = (environment, environment.Time, environment.Logger);
-        (_topology, Local) = (topology, local);
+        (_topology, Local, Changed) = (topology, local, new Signal(_time));
         _switch = new SiloSwitch(cluster, local.Id, PlacementMap.Create(topology), _time, _logger)
         {
             Supported = environment.Program.Supported,
@@ -69,6 +70,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     public event EventHandler? MembersChanged;
 
     public event EventHandler? TopologyChanged;
+
+    public Signal Changed { get; }
 
     public StoreSilo Local { get; }
 
@@ -330,7 +333,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
         var opened = await OwnUplink.OpenAsync(_home.Formation, Topology, Local, _listen, _options, _environment);
         opened.TopologyChanged += (_, _) => Follow(opened.Topology);
-        opened.TryAcceptBlocks = TryAcceptBlocks;
+        (opened.TryAcceptBlocks, opened.Changed) = (TryAcceptBlocks, Changed);
         opened.ReportSupport(_switch.FindCommonSupport());
         (_sole, _holding) = (opened, holding);
         _switch.Hold(opened.PeerLinks, holding.Number);
@@ -398,6 +401,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
 
         _formed.TrySetResult(record.ToIdentity());
+        Changed.Set();
         return isChanged;
     }
 
@@ -420,6 +424,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
 
         TopologyChanged?.Invoke(this, EventArgs.Empty);
+        Changed.Set();
     }
 
     private async Task<bool> RefreshAsync()

@@ -8,8 +8,6 @@ internal static class LevelGate
     /// <summary>How long a request waits for a level. A new store reaches it a moment after it begins to serve.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
-
     /// <summary>Completes when the data are at level 3.</summary>
     /// <param name="status">Reports the feature level of the store.</param>
     /// <param name="time">The clock.</param>
@@ -22,10 +20,11 @@ internal static class LevelGate
     /// <summary>Completes when the data are at the given level.</summary>
     public static async ValueTask RequireAsync(IStoreStatusSource status, TimeProvider time, ushort level, string subject, CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
-        while (await status.GetVersionAsync() is var version && version.Level < level)
+        var (started, changed) = (time.GetTimestamp(), status.Changed);
+        for (var next = changed?.Next; await status.GetVersionAsync() is var version && version.Level < level; next = changed.Next)
         {
-            if (version.RisesAt is not null || time.GetElapsedTime(started) > Timeout)
+            var left = Timeout - time.GetElapsedTime(started);
+            if (changed is null || version.RisesAt is not null || left <= TimeSpan.Zero)
             {
                 throw status.StoreId == StoreId.None
                     ? new StoreException(ErrorCode.Unavailable, "This silo has not found its store yet. Try again.", isTransient: true)
@@ -34,7 +33,7 @@ internal static class LevelGate
                         $"{subject} needs feature level {level}, but the data are at level {version.Level}. Finalize the upgrade first.");
             }
 
-            await Task.Delay(Interval, time, cancellationToken);
+            await changed.WaitAsync(next!, left, cancellationToken);
         }
     }
 }

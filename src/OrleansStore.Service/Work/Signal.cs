@@ -50,5 +50,22 @@ internal sealed class Signal(TimeProvider time)
         }
     }
 
+    /// <summary>As <see cref="WaitUntilAsync"/>, but returns false after a timeout.</summary>
+    public async ValueTask<bool> TryWaitUntilAsync(Func<bool> condition, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        for (var next = Next; !condition(); next = Next)
+        {
+            if (timeout - time.GetElapsedTime(started) is not { Ticks: > 0 } left)
+            {
+                return false;
+            }
+
+            await WaitAsync(next, left, cancellationToken);
+        }
+
+        return true;
+    }
+
     private static void Wake(object? signal) => ((Signal)signal!).Set();
 }

@@ -86,16 +86,11 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     public async ValueTask CatchUpWithTopologyAsync(CancellationToken cancellationToken)
     {
         var latest = await _environment.Status.FindLatestEpochAsync();
-        var deadline = _environment.Now + TopologyTimeout;
-        for (var next = _adopted.Next; Map.Topology.Epoch < latest; next = _adopted.Next)
-        {
-            // The topology should arrive soon, over the same links as the responses.
-            if (_environment.Now >= deadline)
-            {
-                throw new StoreException(ErrorCode.Unavailable, $"This datacenter has not received the topology of epoch {latest} yet.", isTransient: true);
-            }
 
-            await _adopted.WaitAsync(next, deadline - _environment.Now, cancellationToken);
+        // The topology should arrive soon, over the same links as the responses.
+        if (!await _adopted.TryWaitUntilAsync(() => Map.Topology.Epoch >= latest, TopologyTimeout, cancellationToken))
+        {
+            throw new StoreException(ErrorCode.Unavailable, $"This datacenter has not received the topology of epoch {latest} yet.", isTransient: true);
         }
     }
 
