@@ -12,6 +12,9 @@ namespace OrleansStore.Service.Pipeline;
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy policy)
 {
+    // The rest of the timeout lets a refusal reach the caller.
+    private const double ValidationShare = 0.8;
+
     public AccessGate Gate { get; } = new(router, policy);
 
     /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
@@ -61,7 +64,16 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
     private async ValueTask<TResult> RunAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
     {
         context = await Gate.EnterAsync(request, context, cancellationToken);
-        await request.ValidateAsync(router, context, cancellationToken);
+        var validation = request.ValidateAsync(router, context, cancellationToken);
+        if (!validation.IsCompleted && request.UsesRecords && context.Timeout > TimeSpan.Zero && context.Timeout <= router.Options.MaxTimeout)
+        {
+            context = await AwaitValidationAsync(validation.AsTask(), context);
+        }
+        else
+        {
+            await validation;
+        }
+
         context = await Gate.AuthorizeAsync(request, context, cancellationToken);
         if (request.ChangeDescription is not null)
         {
@@ -87,6 +99,24 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
 
         var routed = MeterAndRouteAsync(request, slots, context, cancellationToken);
         return request.OutlivesCaller ? await routed.AsTask().WaitAsync(cancellationToken) : await routed;
+    }
+
+    /// <summary>Charges the waits for a level or a topology to the timeout of the request. A validation changes nothing, so it can be abandoned.</summary>
+    /// <returns>The context, with the time that is left.</returns>
+    private async ValueTask<RequestContext> AwaitValidationAsync(Task validation, RequestContext context)
+    {
+        var (started, expiry) = (router.Now, new TaskCompletionSource());
+        using var timer = router.Time.CreateTimer(_ => expiry.TrySetResult(), null, context.Timeout * ValidationShare, Timeout.InfiniteTimeSpan);
+        if (await Task.WhenAny(validation, expiry.Task) != validation)
+        {
+            // A later refusal has no caller any more.
+            _ = validation.ContinueWith(static ended => ended.Exception, TaskScheduler.Current);
+            throw new StoreException(
+                ErrorCode.Unavailable, "A feature level, topology or upload that the request needs was not available in time. Try again.", isTransient: true);
+        }
+
+        await validation;
+        return context.After(router.Now - started);
     }
 
     /// <summary>Performs an administrative change, and reports its outcome to the audit log. Such requests are not throttled.</summary>
