@@ -30,15 +30,15 @@ internal sealed class EncryptionCommands : CommandGroup
             "ostore encryption new-key master.key");
         Add(
             "status",
-            "Shows whether each datacenter encrypts its data, and the stored bytes of each data key.",
+            "Shows whether each silo encrypts its data, and the stored bytes of each data key.",
             [_wait],
             (session, arguments, token) => EncryptionRound.RunAsync(session, rotates: false, arguments.GetValue(_wait), token),
             "ostore encryption status",
             "ostore encryption status --wait 1h --output json");
         Add(
             "rotate",
-            "Adds a data key in each datacenter, which then rewrites its older data and drops the older keys.\n"
-                + "Each datacenter first reads its master keys again.",
+            "Adds a data key in each silo, which then rewrites its older data and drops the older keys.\n"
+                + "Each silo first reads its master keys again.",
             [_wait],
             (session, arguments, token) => EncryptionRound.RunAsync(session, rotates: true, arguments.GetValue(_wait), token),
             "ostore encryption rotate --wait 1h");

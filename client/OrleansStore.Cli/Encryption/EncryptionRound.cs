@@ -4,7 +4,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Encryption;
 
-/// <summary>Shows or rotates the data keys of the datacenter at each endpoint.</summary>
+/// <summary>Shows or rotates the data keys of the silo at each endpoint.</summary>
 /// <remarks>Each endpoint has its own client, because a request that failed over to another datacenter would act on other keys.</remarks>
 internal sealed class EncryptionRound
 {
@@ -21,7 +21,7 @@ internal sealed class EncryptionRound
 
     private TimeSpan Remaining => (_wait ?? TimeSpan.Zero) - _session.Host.Time.GetElapsedTime(_started);
 
-    /// <summary>Writes one result for each datacenter that answers, and one failure for each endpoint that does not.</summary>
+    /// <summary>Writes one result for each silo that answers and one failure for each endpoint that does not, and names the other silos.</summary>
     /// <returns>The exit code of the first failure.</returns>
     public static async Task<ExitCode> RunAsync(CliSession session, bool rotates, TimeSpan? wait, CancellationToken cancellationToken)
     {
@@ -29,13 +29,16 @@ internal sealed class EncryptionRound
         var found = await Task.WhenAll(session.Endpoints.Select(endpoint => round.CallAsync(new Reply(endpoint), rotates: false)));
 
         // Silos that share a database have the same keys, and report the same name. Every other silo reports its own.
-        var datacenters = found.DistinctBy(static reply => reply.Status?.Datacenter ?? reply.Endpoint.AbsoluteUri);
+        var targets = found.DistinctBy(static reply => reply.Status?.Datacenter ?? reply.Endpoint.AbsoluteUri).ToList();
+        var replies = await Task.WhenAll(targets.Select(reply => round.FinishAsync(reply, rotates)));
+        var silos = await round.ListSilosAsync([.. replies.Where(static reply => reply.Status is not null).Select(static reply => reply.Endpoint)]);
+        var namesSilos = silos.Exists(static silo => silo.Name != silo.Datacenter);
         var exit = ExitCode.Ok;
-        foreach (var reply in await Task.WhenAll(datacenters.Select(reply => round.FinishAsync(reply, rotates))))
+        foreach (var reply in replies)
         {
             if (reply.Status is { } status)
             {
-                session.WriteResult(status, ContractJson.TypeOf<EncryptionAnswer>(), EncryptionText.Describe(status));
+                session.WriteResult(status, ContractJson.TypeOf<EncryptionAnswer>(), EncryptionText.Describe(status, namesSilos));
             }
 
             if (reply.Failure is { } failure)
@@ -46,7 +49,35 @@ internal sealed class EncryptionRound
             }
         }
 
+        // A failed rotation has been reported above, and may have taken effect.
+        var reached = replies.Zip(targets, static (last, first) => (last.Status ?? first.Status)?.Datacenter).OfType<string>();
+        if (string.Join(", ", silos.Select(static silo => silo.Name).Except(reached)) is { Length: > 0 } omitted)
+        {
+            session.Flush();
+            session.Notify($"ostore: not {(rotates ? "rotated" : "checked")}: {omitted}. Each silo has its own keys, and needs its address in --endpoints.");
+        }
+
         return exit;
+    }
+
+    /// <summary>Lists the silos that are not lost. A failure is only reported, because the results of the endpoints hold without the list.</summary>
+    private async Task<List<SiloTopologyEntry>> ListSilosAsync(Uri[] endpoints)
+    {
+        if (endpoints.Length == 0)
+        {
+            return [];
+        }
+
+        using var store = _session.Connect(endpoints);
+        try
+        {
+            return [.. (await store.ListSilosAsync(_cancellationToken)).Silos.Where(static silo => silo.State != SiloTopologyEntry.Lost)];
+        }
+        catch (StoreException reason)
+        {
+            _session.Notify($"ostore: the silos could not be listed, so --endpoints may omit some. {reason.Message}");
+            return [];
+        }
     }
 
     private async Task<Reply> FinishAsync(Reply reply, bool rotates)

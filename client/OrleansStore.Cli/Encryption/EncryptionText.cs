@@ -6,12 +6,13 @@ using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Cli.Encryption;
 
-/// <summary>Formats the encryption status of a datacenter for people.</summary>
+/// <summary>Formats the encryption status of a silo for people.</summary>
 internal static class EncryptionText
 {
-    public static IEnumerable<string> Describe(EncryptionAnswer status)
+    public static IEnumerable<string> Describe(EncryptionAnswer status, bool namesSilos)
     {
-        List<string> lines = [$"{status.Datacenter}: {Summarize(status)}"];
+        // A founding silo has the name of its datacenter, but does not speak for its siblings.
+        List<string> lines = [$"{(namesSilos ? "silo " : "")}{status.Datacenter}: {Summarize(status)}"];
         if (status.Keys.Count > 0)
         {
             lines.Add($"  master key {status.MasterKey}{(status.NextRotation is { } next ? $"; the next rotation is due at {Format(next)}" : "")}");
