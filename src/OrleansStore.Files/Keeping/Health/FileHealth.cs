@@ -121,7 +121,11 @@ internal sealed partial class FileHealth(SiloId local, DiskRegistry registry, Ce
             && health.View.Find(report.Id)?.Status != DiskStatus.Lost);
         if (unfinished is not null)
         {
-            throw new StoreException(ErrorCode.Unsafe, $"The disk {unfinished.Id} of {name} is not empty yet. Try again in a minute.");
+            throw new StoreException(
+                ErrorCode.Unsafe,
+                $"All blocks have left {name}, but its disk {unfinished.Id} may still have copies that no file uses. An unfinished upload or move can claim "
+                + "such a copy for 5 minutes, and a sweep deletes it within another minute. If the wait is longer, look for the error of block-sweep in "
+                + $"`ostore status --workers` at {name}.");
         }
     }
 
