@@ -1,0 +1,85 @@
+using System.Net;
+
+namespace OrleansStore.Integration;
+
+/// <summary>Runs this release on the data folders or backups of an earlier one, and checks them with the scripts that wrote them.</summary>
+/// <remarks>The scripts lie beside the data. They demand history and open uploads only until their lifetime ends.</remarks>
+internal sealed class ReleasedStore : IDisposable
+{
+    public const string Python = "python3";
+
+    private readonly TestFolder _folder = new();
+    private readonly string _rootToken = AccessTokens.Create();
+    private readonly string _release;
+
+    // The scripts expect S3, etcd and Consul 30, 40 and 50 ports above HTTP.
+    private readonly int _port = FreePorts.Take(50 + (2 * Cluster.Size));
+
+    public ReleasedStore(string release)
+    {
+        _release = release;
+        File.WriteAllText(_folder.Child("root"), $"{TokenHash.Of(_rootToken)}\n");
+        File.Copy(PathOf("test-master.key"), _folder.Child("master.key"));
+        File.Copy(PathOf("test-backup.key"), _folder.Child("backup.key"));
+    }
+
+    public string Orleans => $"--gateway-port {_port + 10} --silo-port {_port + 20}";
+
+    public string Embedded => $"--peer-port {_port + 10}";
+
+    public string Data => _folder.Child("data");
+
+    /// <summary>The number of silos that must become ready, over all datacenters.</summary>
+    public int Silos { get; set; } = Cluster.Size;
+
+    public void Dispose() => _folder.Dispose();
+
+    public void UnpackData(string name) => ReleasedData.Unpack(PathOf($"data-{_release}-{name}.tgz"), Data);
+
+    public async Task ServeAsync(string flags, Func<StoreClient, Task> use)
+    {
+        var fronts = $"--http-port {_port} --s3 127.0.0.1:{_port + 30} --etcd 127.0.0.1:{_port + 40} --consul 127.0.0.1:{_port + 50}";
+        await using var run = new SiloRun(_folder.Path, $"--data data --root-token-file root {fronts} {flags}");
+        using var client = new StoreClient((await run.ReadyAsync(Silos))[0]) { Token = _rootToken };
+        await use(client);
+        Assert.Equal(0, await run.TerminateAsync());
+    }
+
+    public Task RestorePlainAsync(string flags, string backup, Func<StoreClient, Task> check) =>
+        RestoreAsync($"{flags} --backup-target main=file:targets/plain", $$"""{"backup":"{{backup}}"}""", check);
+
+    public Task RestoreEncryptedAsync(string flags, string backup, Func<StoreClient, Task> check) => RestoreAsync(
+        $"{flags} --access on --backup-target main=file:targets/encrypted --backup-key-file backup.key",
+        $$"""{"backup":"{{backup}}","withCredentials":true}""",
+        check);
+
+    public async Task AwaitEncryptedAsync()
+    {
+        foreach (var port in Enumerable.Range(_port, Silos))
+        {
+            using var client = new StoreClient(new Uri($"http://127.0.0.1:{port}")) { Token = _rootToken };
+            await Encryption.AwaitEncryptedAsync(client);
+        }
+    }
+
+    public Task CheckAsync(string script, string facts, params string[] options) => ProgramRun.SucceedAsync(
+        _folder.Path,
+        "env",
+        [$"OSTORE_TOKEN={_rootToken}", Python, Path.Combine(ReleasedData.Folder, script), "check", $"{_port}", PathOf(facts), .. options]);
+
+    private string PathOf(string name) => Path.Combine(ReleasedData.Folder, _release, name);
+
+    private Task RestoreAsync(string flags, string request, Func<StoreClient, Task> check)
+    {
+        ReleasedData.Unpack(PathOf($"backups-{_release}.tgz"), _folder.Child("targets"));
+        return ServeAsync($"{flags} --buckets 4", async client =>
+        {
+            var operation = await client.SendAsync("POST", "/v1/restores", request);
+            Assert.True(operation.Status == HttpStatusCode.Accepted, operation.ToString());
+            var path = $"/v1/backup-operations/{operation["id"]}?wait=2s";
+            await Until.TrueAsync("the restore has ended", async () => (operation = await client.SendAsync("GET", path))["state"] != "running", seconds: 300);
+            Assert.True(operation["state"] == "succeeded", operation.ToString());
+            await check(client);
+        });
+    }
+}
