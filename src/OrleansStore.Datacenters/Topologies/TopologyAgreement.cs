@@ -7,8 +7,7 @@ namespace OrleansStore.Datacenters.Topologies;
 /// <summary>Proposes topologies that any process can compute, and waits for the datacenters to adopt them.</summary>
 internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
-    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
 
