@@ -151,7 +151,9 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
             {
                 (confirmedAt, wasQueued) = (sentAt, true);
             }
-            else
+
+            // The store answers at once if it cannot hold a poll for the time that is left.
+            if (poll.Status != CoordinationStatus.Queued || (left < PollTimeout && Elapsed - sentAt < PollPause))
             {
                 await Task.Delay(PollPause, time, cancellationToken);
             }
