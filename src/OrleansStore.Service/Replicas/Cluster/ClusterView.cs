@@ -91,8 +91,9 @@ internal sealed class ClusterView
     public ReplicaId Current(DatacenterId datacenter) => Find(datacenter).Current;
 
     /// <summary>The datacenter of a replica. An unknown silo counts as a datacenter of its own.</summary>
-    public DatacenterId HomeOf(ReplicaId replica) =>
-        Find(new SiloId(replica.Datacenter)).Home is { Value: > 0 } home ? home : new DatacenterId(replica.Datacenter);
+    public DatacenterId HomeOf(ReplicaId replica) => HomeOf(new SiloId(replica.Datacenter));
+
+    public DatacenterId HomeOf(SiloId silo) => Find(silo).Home is { Value: > 0 } home ? home : silo;
 
     /// <summary>The condition that a datacenter, including the local one, last reported.</summary>
     public DatacenterCondition ConditionOf(DatacenterId datacenter) => Find(datacenter).Condition;

@@ -58,14 +58,17 @@ internal static class MembershipStep
                 return new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, current)]);
             }
 
-            if (isCaughtUp(current) && FindReplaced(config, goers, current, cluster) is { } replaced && GivesOneVote(config, current, replaced, cluster))
+            if (isCaughtUp(current) && FindReplaced(config, goers, current, wanted.ToArray(), cluster) is { } replaced
+                && GivesOneVote(config, current, replaced, cluster))
             {
                 return new ConfigChange(
                     ConfigTransition.JointImplicit, [new MemberChange(ConfigChangeType.AddVoter, current), .. replaced.Select(Dismiss)]);
             }
         }
 
-        // Remove members only after all wanted replicas vote, because the group needs them until then.
+        // Remove members only after all wanted replicas vote, because the group needs them until then. A copy also stays until its replacement has caught up.
+        var awaitsCopy = staying.Exists(learner => !config.IsVoter(learner) && !(config.IsMember(learner) && isCaughtUp(learner)));
+        goers.RemoveAll(member => awaitsCopy && config.IsLearner(member) && !IsLost(member, cluster) && cluster.IsReachable(new SiloId(member.Datacenter)));
         if (isComplete && goers.Count > 0)
         {
             return new ConfigChange(ConfigTransition.JointImplicit, [.. goers.Select(Dismiss)]);
@@ -185,13 +188,13 @@ internal static class MembershipStep
     /// even if the new voter is lost immediately.
     /// </summary>
     /// <returns>Null if no voter can be removed and some voter is lost or unreachable. The group must not grow then.</returns>
-    private static List<ReplicaId>? FindReplaced(GroupConfig config, List<ReplicaId> goers, ReplicaId newcomer, ClusterView cluster)
+    private static List<ReplicaId>? FindReplaced(GroupConfig config, List<ReplicaId> goers, ReplicaId newcomer, SiloId[] wanted, ClusterView cluster)
     {
         // Among them may be one that was lost before it had caught up.
         var replaced = goers.FindAll(member => cluster.HomeOf(member) == cluster.HomeOf(newcomer));
         if (!replaced.Exists(config.IsVoter))
         {
-            if (goers.Find(config.IsVoter) is var voter && voter != ReplicaId.None)
+            if (goers.Find(IsSpare) is var voter && voter != ReplicaId.None)
             {
                 replaced.Add(voter);
             }
@@ -202,6 +205,10 @@ internal static class MembershipStep
         }
 
         return replaced;
+
+        // The only voter of a datacenter that stays is replaced by its own sibling.
+        bool IsSpare(ReplicaId member) => config.IsVoter(member) && cluster.HomeOf(member) is var home && (IsLost(member, cluster)
+            || config.Voters.Count(voter => cluster.HomeOf(voter) == home) > 1 || !wanted.Any(silo => cluster.HomeOf(silo) == home));
     }
 
     /// <summary>Whether no datacenter has two voters after a promotion.</summary>
@@ -209,7 +216,8 @@ internal static class MembershipStep
     private static bool GivesOneVote(GroupConfig config, ReplicaId newcomer, List<ReplicaId> replaced, ClusterView cluster)
     {
         var homes = config.Voters.Except(replaced).Append(newcomer).Select(cluster.HomeOf).ToList();
-        return homes.Count == 2 || homes.Distinct().Count() == homes.Count;
+        var isHandOver = homes.Count == 2 && config.Voters.All(voter => cluster.HomeOf(voter) == homes[0]);
+        return isHandOver || homes.Distinct().Count() == homes.Count;
     }
 
     private static bool IsLost(ReplicaId member, ClusterView cluster) =>
