@@ -455,3 +455,29 @@ tests:
             exp_annotations:
               summary: "The background worker record-scrub of dc1 keeps failing."
               runbook: infra/docs/operate/runbook.md#orleansstoreworkerfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_splits_stalled_seconds{datacenter="dc1"}', values: 0+60x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreSplitStalled, eval_time: 25m}
+      - alertname: OrleansStoreSplitStalled
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "A split has made no progress for 30 minutes, as seen from dc1."
+              runbook: infra/docs/operate/runbook.md#orleansstoresplitstalled
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_balancer_stalled_seconds{datacenter="dc1"}', values: 0+60x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreBalancerStalled, eval_time: 25m}
+      - alertname: OrleansStoreBalancerStalled
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "The moves that dc1 has planned have made no progress for 30 minutes."
+              runbook: infra/docs/operate/runbook.md#orleansstorebalancerstalled

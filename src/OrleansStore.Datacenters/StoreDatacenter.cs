@@ -110,8 +110,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Balancer = new Balancer(_silo, agreement, _logger);
         status.Silos = Silos = new SiloControl(_silo, agreement, status, status.Files, options);
         Silos.Serve();
-        status.Splits = Splits = new SplitControl(_silo, agreement, status);
-        _splitUpkeep = new SplitUpkeep(_silo, agreement, Splits, _logger);
+        var splits = new SplitControl(_silo, agreement, status);
+        status.Splits = Splits = splits;
+        _splitUpkeep = new SplitUpkeep(_silo, agreement, splits, _logger);
     }
 
     /// <summary>The store, through this datacenter.</summary>

@@ -213,6 +213,9 @@ public sealed class PlacementMap
     /// <summary>Whether a bucket is a child in an open doubling. It may not exist yet.</summary>
     internal bool IsNewChild(BucketId bucket) => _counts.GetValueOrDefault(bucket.Keyspace).Plan.IsOpen && !IsSplitting(bucket);
 
+    /// <summary>Returns the parent of a child in an open doubling. For any other bucket, it returns that bucket.</summary>
+    internal BucketId ParentOf(BucketId bucket) => IsNewChild(bucket) ? bucket with { Number = bucket.Number - (1u << (RangeOf(bucket).Bits - 1)) } : bucket;
+
     /// <summary>Whether a bucket comes from any split.</summary>
     internal bool IsChild(BucketId bucket) => Contains(bucket) && bucket.Number >= _counts[bucket.Keyspace].Founding.Value;
 

@@ -9,5 +9,10 @@ namespace OrleansStore.Storage;
 /// <param name="VolumeBytes">The size of the volume.</param>
 public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBytes, long ReserveBytes, long VolumeBytes)
 {
+    /// <summary>The configured reserve. <see cref="ReserveBytes"/> is larger if rewriting the largest bucket needs more.</summary>
+    internal long MinReserveBytes => ReserveBytes - RewriteBytes;
+
+    internal long RewriteBytes { get; init; }
+
     internal InodeSpace Inodes { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Resources;
@@ -123,6 +124,13 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
 
         cluster.Reached("unused bucket kept awake", MustSleep && cluster.Buckets.Any(IsAwake));
         CheckMembers();
+        if (!cluster.World.Poll(() => FindOrphan() is null, Patience))
+        {
+            throw NotAlive(FindOrphan()!);
+        }
+
+        string? FindOrphan() => cluster.Datacenters.Min(
+            static each => each.Silo is { } silo && OrphanedTables.Find(silo) is { } orphan ? $"in dc{each.Number}, {orphan}" : null);
     }
 
     /// <summary>Nobody moves anything any more: everybody must be able to read all accounts, and see the same.</summary>

@@ -11,7 +11,8 @@ internal sealed class KeyspaceSplit
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    private readonly Option<int?> _buckets = NewOption.Number<int>("--buckets", "N", "The new number of buckets, a power of two.");
+    private readonly Option<int?> _buckets = NewOption.Number<int>(
+        "--buckets", "N", "The new number of buckets, a power of two. Fewer than were ordered cancels the doublings that have not begun.");
     private readonly Option<bool> _dryRun = NewOption.Flag("--dry-run", "Check the count and the free disk space, and change nothing.");
 
     private readonly Option<TimeSpan?> _wait = DurationOption.CreateOptional(

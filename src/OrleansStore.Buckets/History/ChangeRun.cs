@@ -18,4 +18,16 @@ internal sealed class ChangeRun(ITableSet tables, Func<int, IEnumerable<ChangeEv
     public long Bytes { get; set; }
 
     public IEnumerable<ChangeEvent> Read(int skip = 0) => read(skip).Take(Count - skip);
+
+    /// <summary>Returns a run of some of the events, which it reads once to count them.</summary>
+    public ChangeRun Filter(Func<ChangeEvent, bool> isKept)
+    {
+        var part = new ChangeRun(tables, skip => Read().Where(isKept).Skip(skip));
+        foreach (var change in Read().Where(isKept))
+        {
+            (part.Count, part.Bytes) = (part.Count + 1, part.Bytes + change.SizeBytes);
+        }
+
+        return part;
+    }
 }

@@ -36,18 +36,39 @@ internal static class HistoryEntries
     /// <param name="begun">The part of a revision that earlier flushes have written without its summary.</param>
     /// <param name="isComplete">Whether the last revision has all its events.</param>
     /// <param name="buffer">Holds each value.</param>
-    public static IEnumerable<TableChange> ListChanges(HistoryView history, RevisionSummary begun, bool isComplete, ArrayBufferWriter<byte> buffer)
+    public static IEnumerable<TableChange> ListChanges(HistoryView history, RevisionSummary begun, bool isComplete, ArrayBufferWriter<byte> buffer) =>
+        ListChanges(history.Resident.From(Revision.None), history.ListUnflushed(begun).SkipLast(isComplete ? 0 : 1), begun, buffer);
+
+    /// <summary>Encodes events, and then the summaries of their revisions.</summary>
+    public static IEnumerable<TableChange> ListChanges(
+        IEnumerable<ChangeEvent> events, IEnumerable<RevisionSummary> revisions, RevisionSummary begun, ArrayBufferWriter<byte> buffer)
     {
         var (key, revision, number) = (new byte[KeyBytes], begun.Revision, begun.Count - 1);
-        for (var cursor = history.Resident.Start(); cursor.MoveNext();)
+        foreach (var change in events)
         {
-            (revision, number) = (cursor.Current.Revision, cursor.Current.Revision == revision ? number + 1 : 0);
-            yield return new TableChange(WriteKey(key, TableSection.Events, revision, number), Encode(cursor.Current, buffer), Weight: 0);
+            (revision, number) = (change.Revision, change.Revision == revision ? number + 1 : 0);
+            yield return new TableChange(WriteKey(key, TableSection.Events, revision, number), Encode(change, buffer), Weight: 0);
         }
 
-        foreach (var summaries in history.ListUnflushed(begun).SkipLast(isComplete ? 0 : 1).Chunk(SummariesPerEntry))
+        foreach (var summaries in revisions.Chunk(SummariesPerEntry))
         {
             yield return new TableChange(WriteKey(key, TableSection.Revisions, summaries[^1].Revision), Encode(summaries, buffer), Weight: 0);
+        }
+    }
+
+    /// <summary>Sums events or runs by revision, starting with a revision of which a part has been counted.</summary>
+    public static IEnumerable<RevisionSummary> Summarize(IEnumerable<ChangeEvent> events, RevisionSummary begun = default)
+    {
+        using var cursor = events.GetEnumerator();
+        for (var hasMore = cursor.MoveNext(); hasMore || begun.Count > 0; begun = default)
+        {
+            var summary = begun.Count > 0 ? begun : new RevisionSummary(cursor.Current.Revision, cursor.Current.Time, Count: 0, Bytes: 0);
+            for (; hasMore && cursor.Current.Revision == summary.Revision; hasMore = cursor.MoveNext())
+            {
+                summary = summary with { Count = summary.Count + cursor.Current.Count, Bytes = summary.Bytes + cursor.Current.SizeBytes };
+            }
+
+            yield return summary;
         }
     }
 

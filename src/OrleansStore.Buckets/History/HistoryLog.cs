@@ -75,17 +75,23 @@ internal sealed class HistoryLog
         return (HistoryLog)MemberwiseClone();
     }
 
-    /// <summary>Returns a history with the same events, which can grow independently.</summary>
-    public HistoryLog Copy()
+    /// <summary>Fills an empty history with a part of another one.</summary>
+    /// <param name="source">The other history.</param>
+    /// <param name="tables">Tables with that part of its stored events; null if it has no tables.</param>
+    /// <param name="isKept">Selects that part of its events in memory.</param>
+    public void Inherit(HistoryView source, ITableSet? tables, Func<ChangeEvent, bool> isKept)
     {
-        var copy = new HistoryLog();
-        for (var cursor = new HistoryCursor(_first, _offset, _slots); cursor.MoveToNextSlot();)
+        var (count, bytes) = (tables is null ? [] : HistoryEntries.ReadRevisions(tables, source.Compacted.Next))
+            .Aggregate((Count: 0, Bytes: 0L), static (sum, each) => (sum.Count + each.Count, sum.Bytes + each.Bytes));
+        Attach(new StoredEvents(tables, count, source.Resident.Compacted), source.Compacted, bytes);
+        for (var cursor = source.Resident.Start(); cursor.MoveToNextSlot();)
         {
-            copy.Append(cursor.Current);
+            var slot = cursor.Current with { Run = cursor.Current.Run?.Filter(isKept) };
+            if (slot.Run is null ? isKept(slot) : slot.Count > 0)
+            {
+                Append(slot);
+            }
         }
-
-        (copy._stored, copy.Count, copy.Bytes, copy.Compacted) = (_stored, Count, Bytes, Compacted);
-        return copy;
     }
 
     public void Append(ChangeEvent change)

@@ -32,20 +32,7 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int slots, 
         (stored.Count > 0 ? HistoryEntries.ReadRevisions(stored.Tables!, compacted.Next) : []).Concat(ListUnflushed(default));
 
     /// <summary>Lists the revisions that have not been flushed, starting with one whose first events have been.</summary>
-    public IEnumerable<RevisionSummary> ListUnflushed(RevisionSummary begun)
-    {
-        var cursor = Start();
-        for (var hasMore = cursor.MoveToNextSlot(); hasMore || begun.Count > 0; begun = default)
-        {
-            var summary = begun.Count > 0 ? begun : new RevisionSummary(cursor.Current.Revision, cursor.Current.Time, Count: 0, Bytes: 0);
-            for (; hasMore && cursor.Current.Revision == summary.Revision; hasMore = cursor.MoveToNextSlot())
-            {
-                summary = summary with { Count = summary.Count + cursor.Current.Count, Bytes = summary.Bytes + cursor.Current.SizeBytes };
-            }
-
-            yield return summary;
-        }
-    }
+    public IEnumerable<RevisionSummary> ListUnflushed(RevisionSummary begun) => HistoryEntries.Summarize(ListSlots(), begun);
 
     /// <summary>Returns the time of a revision, or null if it has no event here.</summary>
     public WallTime? FindTime(Revision revision) =>
@@ -75,5 +62,13 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int slots, 
         }
 
         return new HistoryPage(HistoryStatus.Available, next);
+    }
+
+    private IEnumerable<ChangeEvent> ListSlots()
+    {
+        for (var cursor = Start(); cursor.MoveToNextSlot();)
+        {
+            yield return cursor.Current;
+        }
     }
 }

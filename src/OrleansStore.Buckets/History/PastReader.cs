@@ -15,6 +15,9 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     /// <summary>The special moment that selects all deletions in the history, however far back it reaches.</summary>
     public static ReadMoment AllKnownDeletions => ReadMoment.DeletedSince(WallTime.Zero);
 
+    /// <inheritdoc cref="Lineage.HistoryStart"/>
+    public (Revision Compacted, WallTime Time)? InheritedStart { get; init; }
+
     /// <summary>Collects a page.</summary>
     /// <param name="request">The range, the moment, and the bounds of the page.</param>
     /// <param name="add">Receives the records.</param>
@@ -60,7 +63,8 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         }
 
         // The time of the last compacted change is unknown, except that it is not after the first retained change.
-        var found = history.Compacted == Revision.None || (history.Count == 0 && appliedTime <= time) ? history.Compacted : default(Revision?);
+        var isInherited = InheritedStart is { } start && start.Compacted == history.Compacted && start.Time <= time;
+        var found = history.Compacted == Revision.None || isInherited || (history.Count == 0 && appliedTime <= time) ? history.Compacted : default(Revision?);
         foreach (var summary in history.ListRevisions().TakeWhile(each => each.Time <= time))
         {
             found = summary.Revision;
@@ -70,7 +74,9 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     }
 
     /// <summary>Whether a restore skipped a revision. It then belongs to the exported store, whose past is not known here.</summary>
-    private bool WasSkipped(Revision wanted) => wanted > history.Compacted && history.From(wanted).Take(1).Any(change => change.Revision > wanted);
+    /// <remarks>The other gaps are revisions that changed only keys of the other half of a split.</remarks>
+    private bool WasSkipped(Revision wanted) =>
+        wanted > history.Compacted && history.From(wanted).Take(1).Any(change => change.Revision > wanted && RevisionAdvance.IsAdvance(change.StoreKey));
 
     /// <summary>The first moment since which all changes of a range are known, with the records before them.</summary>
     private (Revision Revision, WallTime Time) FindOldest(KeyRange range)

@@ -48,7 +48,7 @@ internal sealed class RecordsAsOf
         var past = revision < history.Compacted ? null : new RecordsAsOf(records, history, revision.Next, default, IsWanted);
         return past?.Lacks(range, orLast: true) == false ? past : null;
 
-        // Both halves of a split inherit the whole history.
+        // A parent keeps the events of the keys that it has given to its child.
         bool IsWanted(ChangeEvent change, bool _) => range.Contains(change.StoreKey) && hashes.Contains(change.Record.Namespace, change.Record.Key.Span);
     }
 

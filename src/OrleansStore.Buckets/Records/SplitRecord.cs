@@ -1,10 +1,14 @@
 using System.Buffers.Binary;
+using OrleansStore.Buckets.Binary;
 using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Records;
 
 /// <summary>The system record with the hashes of a bucket that has split. Its put is the event of the split, at one revision in both halves.</summary>
-/// <remarks>Its value is: bucket number 4 | founding bits 1 | splits 1 | the revision of each split 8, all little-endian.</remarks>
+/// <remarks>
+/// Its value is: bucket number 4 | founding bits 1 | splits 1 | the revision of each split 8, all little-endian. From feature level 5,
+/// <see cref="Lineage.HistoryStart"/> follows: revision 8 | time 8.
+/// </remarks>
 internal static class SplitRecord
 {
     private const int RangeBytes = 6;
@@ -18,18 +22,37 @@ internal static class SplitRecord
             : null;
 
     /// <summary>Decodes the rest of a record that <see cref="Read"/> has recognized.</summary>
-    public static Lineage ReadLineage(PackedRecord record) => new(
-        record.Value.Span[RangeBytes - 2],
-        [.. record.Value[RangeBytes..].ToArray().Chunk(sizeof(ulong)).Select(static bytes => new Revision(BinaryPrimitives.ReadUInt64LittleEndian(bytes)))]);
-
-    public static Operation Put(HashRange range, ReadOnlySpan<Revision> revisions)
+    public static Lineage ReadLineage(PackedRecord record)
     {
-        var value = new byte[RangeBytes + (sizeof(ulong) * revisions.Length)];
-        BinaryPrimitives.WriteUInt32LittleEndian(value, range.Number);
-        (value[RangeBytes - 2], value[RangeBytes - 1]) = (range.FoundingBits, range.Splits);
-        for (var i = 0; i < revisions.Length; i++)
+        var reader = new SpanReader(record.Value.Span[(RangeBytes - 2)..], "The record of a split");
+        var (foundingBits, revisions) = (reader.ReadByte("founding bits"), new Revision[reader.ReadByte("splits")]);
+        foreach (ref var revision in revisions.AsSpan())
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(RangeBytes + (sizeof(ulong) * i)), revisions[i].Value);
+            revision = new Revision(reader.ReadUInt64("revision"));
+        }
+
+        return new Lineage(foundingBits, [.. revisions])
+        {
+            HistoryStart = reader.Remaining == 0 ? null : (new Revision(reader.ReadUInt64("compacted revision")), reader.ReadWallTime("time")),
+        };
+    }
+
+    public static Operation Put(HashRange range, ReadOnlySpan<Revision> revisions, (Revision Compacted, WallTime Time)? historyStart = null)
+    {
+        var value = new byte[RangeBytes + (sizeof(ulong) * (revisions.Length + (historyStart is null ? 0 : 2)))];
+        var writer = new SpanWriter(value);
+        writer.Write(range.Number);
+        writer.Write(range.FoundingBits);
+        writer.Write(range.Splits);
+        foreach (var revision in revisions)
+        {
+            writer.Write(revision.Value);
+        }
+
+        if (historyStart is var (compacted, time))
+        {
+            writer.Write(compacted.Value);
+            writer.Write(time);
         }
 
         return Operation.Put(Key, value);

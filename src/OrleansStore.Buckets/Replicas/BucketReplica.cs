@@ -70,7 +70,7 @@ public sealed class BucketReplica : ISnapshotSource
     public GroupConfig Config => _core.Config;
 
     /// <summary>The current status of the replica.</summary>
-    public ReplicaStatus Status => ReplicaStatus.Of(_core, _parts.Applied, Repair);
+    public ReplicaStatus Status => ReplicaStatus.Of(_core, _parts.Applied, _parts);
 
     /// <summary>Whether this replica leads and its group is awake.</summary>
     public bool IsAwakeLeader => _core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake };
@@ -79,7 +79,7 @@ public sealed class BucketReplica : ISnapshotSource
     public bool IsWitness => _parts.Applied.IsWitness;
 
     /// <summary>Whether this replica leads, has the records, and has applied every change of the members that its log holds.</summary>
-    public bool CanChangeMembers => _parts.Members.CanChangeMembers && !SplitBarrier.IsPending;
+    public bool CanChangeMembers => _parts.Members.CanChangeMembers && !Split.IsPending;
 
     /// <summary>The level at which a command proposed now will be applied. Requests that need a higher level must be rejected.</summary>
     /// <remarks>
@@ -99,17 +99,18 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>Whether the group is asleep and no work is pending, so that the driver may drop this replica from memory.</summary>
     public bool CanDeactivate =>
         _core.Hibernation == HibernationPhase.Asleep && _parts.Backlog.IsEmpty && _parts.Writes.IsEmpty && !_parts.Snapshots.IsTaking && Effects.IsEmpty
-        && !_core.HasReady && Applied == _core.CommitIndex;
+        && !_core.HasReady && Applied == _core.CommitIndex && Split.Stage == Splits.SplitStage.None;
 
     /// <summary>How many ticks may pass before one must be delivered, as of the last flush and if nothing else comes in; at least 1.</summary>
     public int TicksUntilDue =>
-        !_parts.Backlog.IsEmpty || _parts.Replay.IsActive || (_core.Role == RaftRole.Leader && (WakeAt is not null || IsChangingMembers || State.IsHollow))
+        !_parts.Backlog.IsEmpty || _parts.Replay.IsActive || Split.IsActive
+        || (_core.Role == RaftRole.Leader && (WakeAt is not null || IsChangingMembers || State.IsHollow))
             ? 1
             : _core.TicksUntilDue;
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
     public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
-        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || SplitBarrier.IsPending;
+        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || Split.IsActive;
 
     /// <summary>The replica that shall lead whenever it can; <see cref="ReplicaId.None"/> for no preference.</summary>
     public ReplicaId PreferredLeader { get => _core.PreferredLeader; set => _core.PreferredLeader = value; }
@@ -236,12 +237,13 @@ public sealed class BucketReplica : ISnapshotSource
 
     internal ReplicaTables Tables => _parts.Tables;
 
-    internal Splits.SplitBarrier SplitBarrier => _parts.SplitBarrier;
+    internal Splits.ReplicaSplit Split => _parts.Split;
 
     internal Splits.SplitGate SplitGate => _parts.SplitGate;
 
     private bool HasUnflushedInput =>
-        SplitGate.IsRetryDue || _parts.Proposals.IsAppendDue || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue;
+        SplitGate.IsRetryDue || _parts.Proposals.IsAppendDue || _parts.ReadQueue.HasNewReads || _core.HasReady || _parts.Blocked.IsRetryDue
+        || _parts.Replay.HasNewAllowance;
 
     /// <summary>Submits a request. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
     /// <param name="time">The time; read after the request arrived.</param>
@@ -311,9 +313,9 @@ public sealed class BucketReplica : ISnapshotSource
             _parts.Duties.ProposeAll();
             SplitGate.ProposeIfAtRest();
             _parts.ReadQueue.StartRound();
-            _parts.Prefetcher.Advance();
+            _parts.ApplyGate.Advance();
             _parts.Readys.ProcessAll();
-            _parts.Prefetcher.Advance();
+            _parts.ApplyGate.Advance();
             _parts.Reads.AnswerConfirmed();
             _parts.Acknowledgements.SendDue();
             _parts.Reads.AnswerLockPolls();

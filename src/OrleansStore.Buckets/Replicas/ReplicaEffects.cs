@@ -33,9 +33,12 @@ public sealed class ReplicaEffects
     /// <summary>A snapshot to take; null for none.</summary>
     public SnapshotOrder? Snapshot { get; internal set; }
 
+    /// <summary>The next step of a split; null for none.</summary>
+    internal Splits.SplitOrder? Split { get; set; }
+
     /// <summary>Whether there is nothing to do.</summary>
     public bool IsEmpty => Messages.Count == 0 && Writes.Count == 0 && Replies.Count == 0 && Errands.Count == 0 && Settlements.Count == 0 && Snapshot is null
-        && ContentChanges.Count == 0 && TableReads.Count == 0;
+        && ContentChanges.Count == 0 && TableReads.Count == 0 && Split is null;
 
     /// <summary>Empties all lists.</summary>
     public void Clear()
@@ -47,6 +50,6 @@ public sealed class ReplicaEffects
         Settlements.Clear();
         ContentChanges.Clear();
         TableReads.Clear();
-        Snapshot = null;
+        (Snapshot, Split) = (null, null);
     }
 }

@@ -28,8 +28,8 @@ internal sealed class ReplicaParts
         Replay = new DeferredReplay(core, Applied, Conditions);
         Uncommitted = new UncommittedState(core, Applied);
         var background = new BackgroundReads(effects);
-        SplitBarrier = new SplitBarrier(core, Applied);
-        Prefetcher = new Prefetcher(core, Applied, background, SplitBarrier);
+        var pendingSplit = new PendingSplit(core, Applied);
+        Prefetcher = new Prefetcher(core, Applied, background);
 
         // The waiting requests and the duties of a leader.
         Responder = new Responder(effects, core, Applied, options.ThrottleDelay);
@@ -38,8 +38,8 @@ internal sealed class ReplicaParts
         ReadQueue = new ReadQueue(core, Clock, Responder);
         Blocked = new BlockedRequests(core, Applied, Clock, Proposals, Responder);
         Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
-        Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, options);
-        SplitGate = new SplitGate(core, Applied, Clock, SplitBarrier, Proposals, Responder);
+        Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, pendingSplit, options);
+        SplitGate = new SplitGate(core, Applied, Clock, pendingSplit, Proposals, Responder);
         Forwarded = new ForwardedWrites(Clock, Responder, options.MaxClockDifference);
         Backlog = new Backlog(
             Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, SplitGate, Forwarded, options.MaxPendingRequests);
@@ -51,7 +51,9 @@ internal sealed class ReplicaParts
         var compactor = new LogCompactor(core, Applied, Conditions, Writes, RetainedLog, options);
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
         Snapshots.CountReplayed(start.Entries.Span);
-        Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, SplitBarrier, effects);
+        Split = new ReplicaSplit(core, Applied, Clock, pendingSplit, Snapshots, effects);
+        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, Replay);
+        Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, Split, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
         Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
@@ -72,7 +74,7 @@ internal sealed class ReplicaParts
         DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
         Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
         var applier = new EntryApplier(
-            core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, SplitBarrier, Forwarded);
+            core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, Split, Forwarded);
         Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, effects);
     }
 
@@ -140,7 +142,9 @@ internal sealed class ReplicaParts
 
     public ReadyProcessor Readys { get; }
 
-    public SplitBarrier SplitBarrier { get; }
+    public ReplicaSplit Split { get; }
+
+    public ApplyGate ApplyGate { get; }
 
     public SplitGate SplitGate { get; }
 

@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Replicas.LocalState;
-using OrleansStore.Buckets.Replicas.Repair;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
@@ -45,16 +44,27 @@ public readonly record struct ReplicaStatus(
     /// <summary>The number of splits that the applied state has passed; 0 if it is log-only.</summary>
     internal byte Splits { get; init; }
 
-    internal static ReplicaStatus Of(RaftCore core, AppliedState applied, RepairRequester repair) => new(
+    internal Splits.SplitStage SplitStage { get; init; }
+
+    /// <inheritdoc cref="BucketReplica.IsChangingMembers"/>
+    internal bool IsChangingMembers { get; init; }
+
+    /// <inheritdoc cref="Raft.ApplyGate.WaitsFor"/>
+    internal string? ApplyWaitsFor { get; init; }
+
+    internal static ReplicaStatus Of(RaftCore core, AppliedState applied, ReplicaParts parts) => new(
         core.Role, core.Term, core.Leader, core.CommitIndex, applied.Index, core.LastEntry.Index, core.Hibernation, core.Config)
     {
         ConfigIndex = applied.ConfigIndex,
         HasNewerConfig = core.HasNewerConfig,
         Stateless = applied.State.Stateless,
         IsHollow = applied.State.IsHollow,
-        RepairIndex = repair.WantedIndex,
+        RepairIndex = parts.OwnRepair.WantedIndex,
         RecordBytes = applied.State.RecordBytes,
         NeedsKeeper = applied.State.NeedsKeeper,
         Splits = applied.State.Range.Splits,
+        SplitStage = parts.Split.Stage,
+        IsChangingMembers = parts.Conditions.IsChangingMembers,
+        ApplyWaitsFor = parts.ApplyGate.WaitsFor,
     };
 }

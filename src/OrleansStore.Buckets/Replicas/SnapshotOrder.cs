@@ -18,6 +18,6 @@ public sealed record SnapshotOrder(BucketView View, SnapshotMetadata Metadata)
     /// <summary>The changes to write to a table first, or null if the snapshot holds the whole state.</summary>
     internal StateFlush? Flush { get; init; }
 
-    /// <summary>The pin of the tables that <see cref="Flush"/> changes, which the driver releases.</summary>
+    /// <summary>The pin of the tables of the view, which the driver releases.</summary>
     internal TablePin? Basis { get; init; }
 }

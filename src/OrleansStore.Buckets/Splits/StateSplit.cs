@@ -7,18 +7,20 @@ using OrleansStore.Placement.Hashing;
 namespace OrleansStore.Buckets.Splits;
 
 /// <summary>Divides a state into the two that follow its split. It is created in a turn, and any thread may then run it once.</summary>
-/// <remarks>Both halves have the revision, time, settings, history and remembered results. Only the parent keeps the votes on transactions.</remarks>
+/// <remarks>Both halves have the revision, time, settings and remembered results. Only the parent keeps the votes on transactions.</remarks>
 internal sealed class StateSplit
 {
     private readonly HashRange _range;
     private readonly BucketView _view;
     private readonly StateParts _parent;
     private readonly StateParts _child;
+    private readonly (HistoryShare Kept, HistoryShare Moved) _history;
 
     public StateSplit(BucketState state, HashRange range)
     {
         Invariant.Check(state.IsHollow || CanSplit(state, range), $"a leader proposes the split of {range} only for a state that allows it");
         (_range, _view, _parent, _child) = (range, state.TakeView(), state.CopyWithoutRecords(withVotes: true), state.CopyWithoutRecords(withVotes: false));
+        _history = HistoryShare.Of(state, range);
     }
 
     /// <summary>A prepared part would lose half of its keys, and an outbox message could be overtaken by one from the child.</summary>
@@ -35,8 +37,8 @@ internal sealed class StateSplit
         {
             if (!_view.IsHollow)
             {
-                Begin(_parent, kept);
-                Begin(_child, moved);
+                Begin(_parent, kept, _history.Kept);
+                Begin(_child, moved, _history.Moved);
                 DivideChanges();
                 LinkLeases(_child, _parent, bucket);
                 LinkLeases(_parent, _child, bucket with { Number = _range.Child.Number });
@@ -54,19 +56,25 @@ internal sealed class StateSplit
         }
     }
 
-    private static void Begin(StateParts half, TableHalf? stored)
+    private void Begin(StateParts half, TableHalf? stored, HistoryShare history)
     {
         if (stored is not null)
         {
             half.Tables.AttachHalf(stored.Pin!.Tables, stored.Totals);
         }
 
+        half.Journal.History.Inherit(_view.History, half.Tables.Current, history.Contains);
+        half.Tables.PinRuns();
         half.Journal.BeginCommand(half.Journal.Time);
     }
 
-    private static void End(StateParts half, HashRange range)
+    private void End(StateParts half, HashRange range)
     {
-        half.Writer.Put(SplitRecord.Put(range, [.. half.Records.Own.Lineage?.Revisions ?? [], half.Journal.RevisionOfNextChange]));
+        var (lineage, history) = (half.Records.Own.Lineage ?? Lineage.None, _view.History);
+        var start = _view.FeatureLevel < FeatureLevels.Growth || lineage.HistoryStart?.Compacted == history.Compacted
+            ? lineage.HistoryStart
+            : (history.Compacted, history.Count > 0 ? history.ListRevisions().First().Time : half.Journal.Time);
+        half.Writer.Put(SplitRecord.Put(range, [.. lineage.Revisions, half.Journal.RevisionOfNextChange], start));
         half.Journal.EndCommand();
     }
 

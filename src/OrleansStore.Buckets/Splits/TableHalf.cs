@@ -1,4 +1,5 @@
 using System.Buffers;
+using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tables;
@@ -7,10 +8,10 @@ using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Splits;
 
-/// <summary>Copies one half of a bucket's stored records into a new table, together with all stored idempotency keys and events.</summary>
+/// <summary>Copies one half of a bucket's stored records and its share of the events into a new table, together with all idempotency keys.</summary>
 /// <param name="child">The hashes that the child takes.</param>
-/// <param name="isChild">Whether this is the child's half.</param>
-internal sealed class TableHalf(HashRange child, bool isChild)
+/// <param name="history">The events of this half.</param>
+internal sealed class TableHalf(HashRange child, HistoryShare history)
 {
     /// <summary>The totals of the records, once the changes have been enumerated.</summary>
     public RecordTotals Totals { get; private set; }
@@ -23,14 +24,15 @@ internal sealed class TableHalf(HashRange child, bool isChild)
     public TableFlush ToTableFlush(ITableSet source, StoredTotals whole)
     {
         var bytes = whole.LiveBytes - (whole.Records.Bytes / 2);
-
-        // A replica that is loaded again starts with the history of its snapshot, so no event may be dropped here.
-        return new TableFlush(Basis: null, Enum.GetValues<TableSection>().SelectMany(section => Copy(source, section)), bytes, bytes, Floors: []);
+        var events = HistoryEntries.ReadEvents(source, whole.Compacted.Next).Where(history.Contains);
+        var changes = Enum.GetValues<TableSection>().Where(static section => section < TableSection.Events).SelectMany(section => Copy(source, section))
+            .Concat(HistoryEntries.ListChanges(events, HistoryEntries.Summarize(events), begun: default, new ArrayBufferWriter<byte>()));
+        return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []);
     }
 
     private IEnumerable<TableChange> Copy(ITableSet source, TableSection section)
     {
-        var (buffer, weight) = (new ArrayBufferWriter<byte>(), section is TableSection.Events or TableSection.Revisions ? 0 : 1);
+        var buffer = new ArrayBufferWriter<byte>();
         using var cursor = source.Seek([(byte)section]);
         while (cursor.MoveNext())
         {
@@ -39,7 +41,7 @@ internal sealed class TableHalf(HashRange child, bool isChild)
                 buffer.ResetWrittenCount();
                 buffer.Write(cursor.Key);
                 buffer.Write(cursor.Value);
-                yield return new TableChange(buffer.WrittenMemory[..cursor.Key.Length], buffer.WrittenMemory[cursor.Key.Length..], weight);
+                yield return new TableChange(buffer.WrittenMemory[..cursor.Key.Length], buffer.WrittenMemory[cursor.Key.Length..], Weight: 1);
             }
         }
     }
@@ -47,7 +49,7 @@ internal sealed class TableHalf(HashRange child, bool isChild)
     /// <summary>Counts a record or its entry in an index, if it belongs to this half.</summary>
     private bool TryCount(TableSection section, PackedRecord record)
     {
-        var isOwn = child.Contains(record.Namespace, record.Key.Span) == isChild;
+        var isOwn = child.Contains(record.Namespace, record.Key.Span) == (history.Hashes == child);
         if (isOwn && section == TableSection.Records)
         {
             var (count, expiring, owned, bytes, files) = Totals;

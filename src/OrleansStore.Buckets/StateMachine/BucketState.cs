@@ -226,7 +226,8 @@ public sealed class BucketState
     }
 
     internal PageRead ReadPage(ScanRequest request, Action<PackedRecord> add) =>
-        new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark, Range).Read(request, add);
+        new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark, Range) { InheritedStart = Lineage.HistoryStart }
+            .Read(request, add);
 
     /// <summary>Looks up a request before it is proposed. Does not change the state.</summary>
     /// <param name="command">The command that would be proposed.</param>

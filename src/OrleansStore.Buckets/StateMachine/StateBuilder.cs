@@ -91,7 +91,9 @@ internal sealed class StateBuilder
     public void AddEvent(ChangeEvent change, Revision previous)
     {
         var isAdvance = FeatureLevel >= FeatureLevels.Restore && change.Revision > previous && RevisionAdvance.IsAdvance(change.StoreKey);
-        Require(isAdvance || change.Revision == previous.Next || (change.Revision == previous && History.Count > 0), "the history has a gap");
+        var isInherited = FeatureLevel >= FeatureLevels.Growth && change.Revision > previous
+            && change.Revision <= _state.Records.Own.Lineage?.BirthOf(_state.Records.Own.Range.Number);
+        Require(isAdvance || isInherited || change.Revision == previous.Next || (change.Revision == previous && History.Count > 0), "the history has a gap");
         Require(change.Revision <= Revision, "an event is newer than the revision");
         Require(change.Time <= AppliedTime, "an event lies in the future");
         Require(change.Record.IsTombstone == (change.Kind != ChangeKind.Put), "an event does not match its record");

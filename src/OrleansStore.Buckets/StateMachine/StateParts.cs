@@ -90,11 +90,11 @@ internal sealed class StateParts
             settings, journal, Records.Fork(), new SessionTable(settings.Limits), Keys.Fork(), new PartTable(settings.Limits), Tables.Current);
     }
 
-    /// <summary>Returns an independent copy without records. It must get tables if this state has any.</summary>
+    /// <summary>Returns an independent copy without records and history. It must get tables if this state has any.</summary>
     public StateParts CopyWithoutRecords(bool withVotes)
     {
         var settings = Settings.Copy();
         return new StateParts(
-            settings, Journal.Copy(settings), new RecordTable(), Sessions.Fork(), Keys.Fork(), withVotes ? Parts.Fork() : new PartTable(settings.Limits));
+            settings, Journal.Fork(settings), new RecordTable(), Sessions.Fork(), Keys.Fork(), withVotes ? Parts.Fork() : new PartTable(settings.Limits));
     }
 }

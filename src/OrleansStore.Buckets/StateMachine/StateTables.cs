@@ -82,7 +82,6 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
     {
         records.Attach(tables, totals);
         keys.Use(tables);
-        History.Use(tables);
         SwitchTo(PinInUse(tables));
     }
 

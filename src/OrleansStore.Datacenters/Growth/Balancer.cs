@@ -40,6 +40,11 @@ internal sealed partial class Balancer(BucketSilo local, TopologyAgreement agree
             return;
         }
 
+        var planner = new SiloPlanner(map, home, loads, local.IsReachable);
+        var moves = planner.Plan();
+        local.Growth.Moves.Report(
+            planner.Shares.Sum(static share => share.Replicas.Count(replica => replica.IsArriving || !share.Silo.IsServing)),
+            planner.Shares.Sum(static share => share.Load?.ReceivedBytes ?? 0));
         if (siblings.FirstOrDefault(silo => silo.IsAbsent ? loads.ContainsKey(silo.Id) : IsConfirmedAbsent(silo, topology, loads)) is { } changed)
         {
             if (await TryProposeAsync(topology.PutSilos(changed with { IsAbsent = !changed.IsAbsent }), cancellationToken))
@@ -47,8 +52,7 @@ internal sealed partial class Balancer(BucketSilo local, TopologyAgreement agree
                 LogPresence(logger, changed.Name, changed.IsAbsent ? "is back, and gets replicas again" : "is absent, so its siblings rebuild its data");
             }
         }
-        else if (!WaitsForBackup(local, home) && new SiloPlanner(map, home, loads, local.IsReachable).Plan() is [_, ..] moves
-            && await TryProposeAsync(topology.Assign(moves), cancellationToken))
+        else if (!WaitsForBackup(local, home) && moves.Count > 0 && await TryProposeAsync(topology.Assign(moves), cancellationToken))
         {
             LogMoves(logger, moves.Count);
         }

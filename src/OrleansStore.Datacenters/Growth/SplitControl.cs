@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
@@ -7,11 +8,11 @@ using OrleansStore.Service.Silos;
 
 namespace OrleansStore.Datacenters.Growth;
 
-/// <summary>Opens the doublings of keyspaces, and reports their progress. The leaders of the buckets carry them out.</summary>
+/// <summary>Opens and cancels the doublings of keyspaces, and reports their progress. The leaders of the buckets carry them out.</summary>
 internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement, IStoreStatusSource status) : ISplitControl
 {
-    // A silo may be dividing this many large buckets at once: one for each of three leaders, and one whose old tables are not deleted yet.
-    private const int ConcurrentDivisions = 4;
+    /// <summary>The reasons that the leaders have last given for the doublings that do not advance.</summary>
+    public ImmutableDictionary<KeyspaceId, string> Obstacles { get; set; } = [];
 
     public SplitStatus Describe(string keyspace) => Describe(local.Placement, keyspace);
 
@@ -22,7 +23,11 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         if (!ReferenceEquals(next, map.Topology))
         {
             await LevelGate.RequireAsync(status, local.Time, FeatureLevels.Trimming, "A split", cancellationToken);
-            await RequireSpaceAsync(map.Topology, IdOf(next, keyspace));
+            if (IdOf(next, keyspace) is var id && buckets > WantedCountOf(map.Topology, id))
+            {
+                RequireSpace(map.Topology, id, await LoadSurvey.AskAsync(local, map.Topology.Silos));
+            }
+
             next = isDryRun ? next : await agreement.InTimeAsync(AgreeAsync, cancellationToken);
         }
 
@@ -41,10 +46,11 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         : KeyspacePlan.Find(topology, name) is { State: KeyspaceState.Active } found ? found.Id
         : throw new StoreException(ErrorCode.KeyspaceDeleting, $"The keyspace {name} is being deleted.");
 
-    private static int WantedCountOf(Topology topology, KeyspaceId id) =>
+    public static int WantedCountOf(Topology topology, KeyspaceId id) =>
         topology.CountOf(id).Value << (topology.SplitPlanOf(id).Wanted - topology.SplitPlanOf(id).Done);
 
-    private static Topology Order(Topology topology, string name, int buckets)
+    /// <summary>Returns the topology in which a keyspace is to have a number of buckets. A lower number than before cancels later doublings.</summary>
+    public static Topology Order(Topology topology, string name, int buckets)
     {
         var id = IdOf(topology, name);
         var (plan, present, wanted) = (topology.SplitPlanOf(id), topology.CountOf(id), WantedCountOf(topology, id));
@@ -56,7 +62,9 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var others = id == KeyspaceId.Default ? 0 : topology.Keyspaces.Sum(each => WantedCountOf(topology, each.Id)) - wanted;
         var error = !BucketCount.TryCreate(buckets, out var count) || buckets > Topology.MaxKeyspaceBuckets
                 ? $"The number of buckets must be a power of two up to {Topology.MaxKeyspaceBuckets}, but {buckets} was requested."
-            : buckets < wanted ? $"The keyspace {name} {(plan.IsOpen ? "is being split into" : "has")} {wanted} buckets, and buckets cannot be merged."
+            : buckets < present.Value ? $"The keyspace {name} has {present.Value} buckets, and buckets cannot be merged."
+            : buckets == present.Value
+                ? $"The doubling of {name} to {2 * buckets} buckets has begun, and buckets cannot be merged. Ask for {2 * buckets} to cancel any later ones."
             : present.Value == 1 ? $"The keyspace {name} has one bucket, which promises one order for all its keys. It cannot be split."
             : others + buckets > Topology.MaxKeyspaceBuckets
                 ? $"The other keyspaces have {others} buckets, and all together may have at most {Topology.MaxKeyspaceBuckets}."
@@ -67,17 +75,19 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
             : throw new StoreException(ErrorCode.BadRequest, error);
     }
 
-    private async Task RequireSpaceAsync(Topology topology, KeyspaceId id)
+    /// <summary>Refuses a split that could not begin. Each voter checks its space again for each bucket.</summary>
+    public static void RequireSpace(Topology topology, KeyspaceId id, Dictionary<SiloId, SiloLoad> loads)
     {
-        foreach (var (silo, load) in await LoadSurvey.AskAsync(local, topology.Silos))
+        foreach (var (silo, load) in loads)
         {
             var needed = load.Replicas.Where(replica => BucketId.TryUnpack(replica.Bucket, out var bucket) && bucket.Keyspace == id)
-                .Select(static replica => replica.Bytes).OrderDescending().Take(ConcurrentDivisions).Sum();
-            if (needed > load.FreeBytes)
+                .Select(static replica => Math.Max(replica.Bytes, replica.StoredBytes)).DefaultIfEmpty().Max();
+            var free = Math.Max(load.FreeBytes, load.AvailableBytes - load.ReserveBytes + load.RewriteBytes);
+            if (needed > free)
             {
                 throw new StoreException(
                     ErrorCode.DiskFull,
-                    $"The split needs {(needed >> 20) + 1} MiB on {topology.NameOf(silo)}, which has {load.FreeBytes >> 20} MiB above its reserve.");
+                    $"The split needs {(needed >> 20) + 1} MiB on {topology.NameOf(silo)}, which has {free >> 20} MiB above its reserve.");
             }
         }
     }
@@ -90,6 +100,7 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var reason = obstacle != SiloId.None
                 ? $"{map.Topology.NameOf(obstacle)} {(local.IsReachable(obstacle) ? "is short of disk space or memory" : "cannot be reached")}."
             : voters.Count > 0 && local.Contents.BackupTime is not null ? "A backup is running."
+            : voters.Count > 0 ? Obstacles.GetValueOrDefault(map.Keyspace)
             : null;
         var plan = map.Topology.SplitPlanOf(map.Keyspace);
         return new SplitStatus(map.BucketCount.Value, WantedCountOf(map.Topology, map.Keyspace), local.Topology.Children.CountIn(map), reason)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
@@ -9,13 +10,14 @@ using OrleansStore.Service.Work;
 namespace OrleansStore.Datacenters.Growth;
 
 /// <summary>Closes the doublings that are complete, and orders one when the buckets of a keyspace have grown large. Every silo runs it.</summary>
-internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement agreement, ISplitControl control, ILogger logger)
+internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement agreement, SplitControl control, ILogger logger)
 {
     private static readonly TimeSpan OpenInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan SizeInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RefusalInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<KeyspaceId, MonotonicTime> _refusedUntil = [];
+    private readonly Dictionary<KeyspaceId, MonotonicTime> _quietUntil = [];
+    private MonotonicTime _surveyedAt;
 
     public Worker Start(WorkGroup work) => work.Start("keyspace-splits", new Pacing(OpenInterval, OpenInterval, SizeInterval), StepAsync);
 
@@ -31,7 +33,30 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
             }
         }
 
+        await ReportProgressAsync(local.Placement);
         return whole.Topology.KeyspaceSet.Splits.IsEmpty ? Worker.UntilWoken : pause;
+    }
+
+    /// <summary>Updates the metrics, and asks the leaders for their reasons while no bucket splits.</summary>
+    private async Task ReportProgressAsync(PlacementMap whole)
+    {
+        var (gauge, maps) = (local.Growth.Splits, whole.Topology.KeyspaceSet.Splits.Keys.Select(whole.In).OfType<PlacementMap>().ToList());
+        gauge.Report(
+            maps.Sum(map => SplitControl.WantedCountOf(map.Topology, map.Keyspace) - map.BucketCount.Value), maps.Sum(local.Topology.Children.CountIn));
+        if (gauge.StalledFor < SizeInterval)
+        {
+            control.Obstacles = [];
+        }
+        else if (local.Now - _surveyedAt >= SizeInterval)
+        {
+            _surveyedAt = local.Now;
+            var replicas = (await LoadSurvey.AskAsync(local, whole.Topology.Silos)).Values.SelectMany(static load => load.Replicas)
+                .ToLookup(static replica => replica.Bucket);
+            control.Obstacles = maps.ToImmutableDictionary(
+                static map => map.Keyspace,
+                map => map.Buckets.SelectMany(bucket => replicas[bucket.Packed]).Min(static replica => replica.SplitWaitsFor)
+                    ?? "The replicas are being divided or copied.");
+        }
     }
 
     /// <summary>A doubling is complete when every voter of every child has it. The same epoch opens the next one, if that was ordered.</summary>
@@ -47,15 +72,23 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
     private async Task OrderIfLargeAsync(PlacementMap map, SplitPlan plan, CancellationToken stopping)
     {
         var count = 2 * map.BucketCount.Value;
-        if (plan.SplitBytes == 0 || count == 2 || count > plan.BucketLimit || map.Topology.FindRestore(map.Keyspace) is not null
-            || local.Now < _refusedUntil.GetValueOrDefault(map.Keyspace))
+        if (plan.SplitBytes == 0 || count == 2 || count > plan.BucketLimit || map.Topology.FindRestore(map.Keyspace) is not null)
         {
             return;
         }
 
-        // Hashing keeps buckets even, so the local ones are a fair sample. Most must be large, because no split divides one large partition key.
+        // Most buckets must be large, because no split divides one large partition key. That is then also true of those on some silo.
         var own = map.Buckets.Where(bucket => map.IsHeldBy(bucket, local.Local)).ToList();
         if (own.Count(bucket => local.RecordBytesOf(bucket, plan.Done) > plan.SplitBytes) <= own.Count / 2)
+        {
+            return;
+        }
+
+        var loads = await LoadSurvey.AskAsync(local, map.Topology.Silos);
+        var sizes = loads.SelectMany(static load => load.Value.Replicas.Select(replica => KeyValuePair.Create((load.Key, replica.Bucket), replica.Bytes)))
+            .ToDictionary();
+        var large = map.Buckets.Count(bucket => map.SilosOf(bucket).ToArray().Any(silo => sizes.GetValueOrDefault((silo, bucket.Packed)) > plan.SplitBytes));
+        if (large <= map.BucketCount.Value / 2)
         {
             return;
         }
@@ -63,13 +96,21 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         var name = map.KeyspaceOf(map.Buckets.First())?.Name ?? Keyspace.DefaultName;
         try
         {
-            await control.SplitAsync(name, count, isDryRun: false, stopping);
-            LogOrdered(logger, name, count);
+            // The proposal holds only for this epoch, so it cannot cancel a larger split that an operator has just ordered.
+            SplitControl.RequireSpace(map.Topology, map.Keyspace, loads);
+            var next = SplitControl.Order(map.Topology, name, count);
+            if (next.Equals(await agreement.ProposeAsync(next, stopping)))
+            {
+                LogOrdered(logger, name, count);
+            }
         }
         catch (StoreException refusal) when (!refusal.IsTransient)
         {
-            _refusedUntil[map.Keyspace] = local.Now + RefusalInterval;
-            LogRefused(logger, name, refusal.Message);
+            if (local.Now >= _quietUntil.GetValueOrDefault(map.Keyspace))
+            {
+                _quietUntil[map.Keyspace] = local.Now + RefusalInterval;
+                LogRefused(logger, name, refusal.Message);
+            }
         }
     }
 

@@ -42,6 +42,7 @@ internal static class BucketHandler
         var replica = await exchange.ExecuteAsync(request, isWrite: false);
         await Reply.JsonAsync(exchange, new BucketAnswer(
             replica.Bucket, replica.Keyspace, replica.Datacenter, replica.Role, replica.Leader, replica.Primary, replica.Voters, replica.Learners, replica.Term,
-            replica.Commit, replica.Applied, replica.Snapshot, replica.Revision, replica.Records, replica.Bytes, replica.Witness, replica.Silo));
+            replica.Commit, replica.Applied, replica.Snapshot, replica.Revision, replica.Records, replica.Bytes, replica.Witness, replica.Silo,
+            replica.ApplyWaitsFor));
     }
 }

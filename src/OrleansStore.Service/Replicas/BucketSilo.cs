@@ -484,6 +484,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     /// <summary>Returns the last known size of a replica that has passed a number of splits; otherwise 0.</summary>
     internal long RecordBytesOf(BucketId bucket, int splits) => StatusOf(bucket) is { } status && status.Splits == splits ? status.RecordBytes : 0;
 
+    internal (ProgressGauge Splits, ProgressGauge Moves) Growth => (_parts.SplitProgress, _parts.MoveProgress);
+
     internal bool HasSettled(PlacementMap keyspace) => _parts.Rebalancer.HasSettled(keyspace);
 
     internal void Announce(CutMessage message) => _parts.CutAnnouncer.Announce(message);

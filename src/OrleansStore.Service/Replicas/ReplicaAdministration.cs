@@ -198,7 +198,10 @@ internal sealed class ReplicaAdministration : IBucketAdministration
             status.Leader == ReplicaId.None ? null : NameOf(status.Leader), NameOf(_placement.PrimaryOf(_bucket)),
             [.. status.Config.Voters.Select(NameOf)], [.. status.Config.Learners.Select(NameOf)],
             status.Stateless.Witness == ReplicaId.None ? null : NameOf(status.Stateless.Witness),
-            status.Term.Value, status.Commit.Value, status.Applied.Value, view.Snapshot.Value, view.Revision.Value, view.Records, view.Bytes);
+            status.Term.Value, status.Commit.Value, status.Applied.Value, view.Snapshot.Value, view.Revision.Value, view.Records, view.Bytes)
+        {
+            ApplyWaitsFor = status.ApplyWaitsFor,
+        };
     }
 
     private string NameOf(ReplicaId replica) => NameOf(new DatacenterId(replica.Datacenter));

@@ -73,7 +73,7 @@ internal sealed class SiloParts
         var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => logger.LogBadPayload(local, reason)) : null;
         Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
         Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, logger);
-        SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, environment.Members, Memory, Work, logger);
+        SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, Topology, Memory, Work, logger);
         var localPositions = new LocalPositions(Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
         PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
         PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);
@@ -100,7 +100,7 @@ internal sealed class SiloParts
         Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
         Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
         Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate);
-        Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, options.CapacityBytes);
+        Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
         Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);
@@ -109,6 +109,7 @@ internal sealed class SiloParts
             new WatchedBuckets(Caller, PeerPositions, localPositions, Waker, Topology, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
         Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);
         Metrics.ObserveTables(() => Storage.Current?.Tables?.Statistics ?? default, () => TableBudget.UsedBytes);
+        Metrics.ObserveGrowth(SplitProgress = new ProgressGauge(Clock), MoveProgress = new ProgressGauge(Clock));
         Metrics.ObserveWork(Work.Supervisor);
     }
 
@@ -182,6 +183,10 @@ internal sealed class SiloParts
 
     public BucketWaker Waker { get; }
 
+    public ProgressGauge SplitProgress { get; }
+
+    public ProgressGauge MoveProgress { get; }
+
     public Divisions Divisions { get; }
 
     public SplitDriver Splits { get; }
@@ -233,13 +238,14 @@ internal sealed class SiloParts
         Scheduler = Scheduler,
         Loaded = Loaded,
         Activations = new LoadHolds(new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations)),
-        OnSplitDue = (bucket, range) => Divisions.Renew(bucket, range),
+        OnSplitOrder = (bucket, order) => Divisions.Run(bucket, order),
+        OnSplitStage = (bucket, stage) => Divisions.OnStageChanged(bucket, stage),
         Replicas = new ReplicaFactory(options, Topology, Random, Clock),
         DueTimes = DueTimes,
         LogReader = new StoredLogReader(Work, failures, options.Raft.MaxAppendBytes),
         Retention = new RetentionBudget(() => Storage.Opened.Statistics.Space),
         RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Topology, Clock),
-        SnapshotSaver = new SnapshotSaver(Storage, Work, options.MaxConcurrentSnapshots, environment.Logger),
+        SnapshotSaver = new SnapshotSaver(Storage, Topology, Work, options.MaxConcurrentSnapshots, environment.Logger),
         SnapshotLoader = SnapshotLoader,
         TableBudget = TableBudget,
         TableThreads = TableThreads,

@@ -9,4 +9,8 @@ namespace OrleansStore.Service.Silos;
 /// <param name="IsArriving">Whether it is being copied to its silo.</param>
 /// <param name="IsRecent">Whether it has moved within the last hour.</param>
 /// <param name="IsStuck">Whether its group has no reachable majority, which a move needs.</param>
-internal sealed record PlannedReplica(BucketId Bucket, long Bytes, Vector2 Weight, bool IsArriving, bool IsRecent, bool IsStuck);
+internal sealed record PlannedReplica(BucketId Bucket, long Bytes, Vector2 Weight, bool IsArriving, bool IsRecent, bool IsStuck)
+{
+    /// <summary>An estimate of its size on disk.</summary>
+    public long StoredBytes { get; init; }
+}

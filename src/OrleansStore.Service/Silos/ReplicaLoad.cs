@@ -6,6 +6,12 @@ namespace OrleansStore.Service.Silos;
 /// <param name="Rate">The requests and log entries per second, as a mean over five minutes.</param>
 internal readonly record struct ReplicaLoad(ulong Bucket, long Bytes, float Rate)
 {
+    /// <summary>The size of its snapshot and tables.</summary>
+    public long StoredBytes { get; init; }
+
+    /// <summary>The reason why this leader has not split the bucket.</summary>
+    public string? SplitWaitsFor { get; init; }
+
     public bool Leads { get; init; }
 
     /// <summary>Whether the topology assigns it to this silo, but it is not a full member of its group yet.</summary>

@@ -10,6 +10,15 @@ namespace OrleansStore.Service.Silos;
 /// <param name="Replicas">The replicas that it has or should have.</param>
 internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes, double FilledShare, ImmutableArray<ReplicaLoad> Replicas)
 {
+    /// <summary>The free space of its volume, including the reserve. It and the reserves are 0 in a report of release 0.4.</summary>
+    public long AvailableBytes { get; init; }
+
+    /// <summary>The free space below which it refuses writes.</summary>
+    public long ReserveBytes { get; init; }
+
+    /// <summary>The part of that reserve that is kept for rewriting its largest bucket.</summary>
+    public long RewriteBytes { get; init; }
+
     public bool IsJoining { get; init; }
 
     /// <summary>The silos to which it has no link.</summary>

@@ -3,7 +3,7 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Silos;
 
-/// <summary>Plans the next moves between the silos of one datacenter: rebuilds first, then drains, then an even size and load. Does no IO.</summary>
+/// <summary>Plans the next moves between the silos of one datacenter: rebuilds, drains, relief of full disks, and then balance. Does no IO.</summary>
 /// <remarks>Each move for balance lowers the sum of the squared sizes and loads, so the moves end as long as those stay the same.</remarks>
 internal sealed class SiloPlanner
 {
@@ -20,7 +20,6 @@ internal sealed class SiloPlanner
     private const float MinGain = 0.02f;
 
     private readonly List<(BucketId Bucket, SiloId Silo)> _moves = [];
-    private readonly bool _isSplitting;
 
     /// <param name="map">The placement.</param>
     /// <param name="datacenter">The datacenter.</param>
@@ -28,7 +27,6 @@ internal sealed class SiloPlanner
     /// <param name="isReachable">Whether a silo can be reached.</param>
     public SiloPlanner(PlacementMap map, DatacenterId datacenter, IReadOnlyDictionary<SiloId, SiloLoad> loads, Func<SiloId, bool> isReachable)
     {
-        _isSplitting = map.AllBuckets.Any(map.IsSplitting);
         Shares = [.. map.Topology.SilosIn(datacenter).Select(silo => new SiloShare(silo, loads.GetValueOrDefault(silo.Id)))];
         var receivers = Shares.FindAll(static share => share.CanReceive);
         var capacity = receivers.Sum(static share => (double)share.Load!.CapacityBytes);
@@ -51,11 +49,12 @@ internal sealed class SiloPlanner
             Empty(share);
         }
 
+        Shares.FindAll(static share => share.Silo.IsServing && share.MissingBytes > 0).ForEach(Relieve);
         if (Shares.Find(static share => share is { Silo.IsServing: true, Load: null }) is { } silent && Shares.Count > 1)
         {
             silent.WaitsFor = "It does not answer. Its replicas are rebuilt after --silo-absence, or at once after `ostore silo lost`.";
         }
-        else if (leaving.Count == 0 && !_isSplitting)
+        else if (leaving.Count == 0)
         {
             var isMoving = Shares.Exists(static share => share.Replicas.Exists(static replica => replica.IsArriving));
             while (TryBalance(isMoving ? EndDeviation : StartDeviation))
@@ -103,9 +102,11 @@ internal sealed class SiloPlanner
                 var factor = voters[0] == silo ? 2 : 1;
                 var rate = (BaseRate / map.AllBuckets.Length * factor)
                     + (own is { IsArriving: true } or { IsRecent: true, Rate: 0 } ? known.Max(static each => each.Load.Rate) / 2 * factor : own.Rate);
+                var stored = bytes == 0 ? 0 : Math.Max(bytes, own is { IsArriving: false } ? own.StoredBytes : known.Max(static each => each.Load.StoredBytes));
+                Shares.FindAll(share => share.Silo.Id != silo && known.Any(each => each.Silo == share.Silo.Id)).ForEach(share => share.LeavingBytes += stored);
                 var isStuck = voters.Count(isReachable) <= voters.Length / 2 && !known.Any(static each => each.Load.Leads);
                 yield return (Shares.Find(share => share.Silo.Id == silo)!,
-                    new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck));
+                    new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck) { StoredBytes = stored });
             }
         }
     }
@@ -128,6 +129,27 @@ internal sealed class SiloPlanner
         }
     }
 
+    /// <summary>Moves buckets away from a silo that nears its reserve, whatever its share is. Other files or blocks may have taken its space.</summary>
+    private void Relieve(SiloShare source)
+    {
+        var isBlocked = false;
+        var movable = source.Replicas.FindAll(static each => each is { IsStuck: false, IsArriving: false });
+        foreach (var replica in movable.OrderByDescending(static each => each.StoredBytes).TakeWhile(_ => source.MissingBytes > 0))
+        {
+            var target = Shares.Where(share => share.CanReceive && share.CanKeep(replica)).MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
+            isBlocked |= target is null;
+            if (target is { HasFreeSlot: true })
+            {
+                Move(replica, source, target);
+            }
+        }
+
+        source.WaitsFor ??= source.MissingBytes <= 0 ? null
+            : isBlocked ? "Its disk is nearly full, and no other silo of its datacenter has room for its buckets. Add a silo."
+            : source.Replicas.Exists(static each => each.IsArriving) ? "Its disk is nearly full, which may stop the copies to it. Free space, or drain it."
+            : null;
+    }
+
     private bool TryBalance(float deviation)
     {
         var pairs =
@@ -143,7 +165,7 @@ internal sealed class SiloPlanner
 
             // The margin is for silos that share a volume, and have measured it at different moments.
             var isFull = target.Load!.FilledShare > Math.Max(MaxFilledShare, source.Load!.FilledShare + 0.01);
-            if (!isFull && useful.Where(target.HasRoomFor).MaxBy(replica => GainOf(replica, source, target)) is { } best)
+            if (!isFull && useful.Where(target.CanKeep).MaxBy(replica => GainOf(replica, source, target)) is { } best)
             {
                 Move(best, source, target);
                 return true;

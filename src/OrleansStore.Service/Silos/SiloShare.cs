@@ -13,7 +13,14 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     private const double LargeBytes = 16 << 20;
     private const double SmallestCopy = 1.0 / 16;
 
+    // Buckets leave a silo whose free space falls below this multiple of its reserve, so that they move before it refuses writes.
+    private const double ReserveMargin = 1.25;
+
+    // The reserve is at least this multiple of the largest bucket.
+    private const double RewriteFactor = 1.5;
+
     private double _copies;
+    private long _incomingStoredBytes;
     private long _incomingBytes;
 
     public StoreSilo Silo => silo;
@@ -35,10 +42,21 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     /// <inheritdoc cref="SiloStatus.WaitsFor"/>
     public string? WaitsFor { get; set; }
 
+    /// <summary>The space that it must free to be clear of its reserve, beyond that of the replicas that are leaving already.</summary>
+    public double MissingBytes => load is null ? 0 : (ReserveMargin * load.ReserveBytes) - load.AvailableBytes - LeavingBytes;
+
+    /// <summary>The size on disk of the replicas that it still has, but that are assigned to a sibling.</summary>
+    public long LeavingBytes { get; set; }
+
     private Vector2 Held { get; set; }
 
     /// <summary>A copy needs twice its size while it is converted to tables.</summary>
     public bool HasRoomFor(PlannedReplica replica) => 2 * (_incomingBytes + replica.Bytes) < load?.FreeBytes;
+
+    /// <summary>Whether it has room for a copy, and would not have to give up buckets afterwards.</summary>
+    public bool CanKeep(PlannedReplica replica) => HasRoomFor(replica)
+        && load!.FreeBytes + load.ReserveBytes - _incomingStoredBytes - replica.StoredBytes
+            > ReserveMargin * Math.Max(load.ReserveBytes, RewriteFactor * replica.StoredBytes);
 
     /// <summary>Returns how much its term in the sum of squares grows if it gets this much more.</summary>
     public Vector2 CostOf(Vector2 change) => ((2 * Held) + change) * change / Fair;
@@ -53,6 +71,7 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
         {
             _copies += Math.Clamp(replica.Bytes / LargeBytes, SmallestCopy, 1);
             _incomingBytes += replica.Bytes;
+            _incomingStoredBytes += replica.StoredBytes;
         }
     }
 
@@ -60,5 +79,6 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     {
         Replicas.Remove(replica);
         Held -= replica.Weight;
+        LeavingBytes += replica.StoredBytes;
     }
 }

@@ -91,10 +91,10 @@ internal sealed class LargeRevisions(IWatchedBuckets buckets, Func<long> maxByte
         }
     }
 
-    // All replicas have the events of a revision in the same order, so the pieces may come from different ones.
+    // All replicas have the events of a revision in the same order, so the pieces may come from different ones. Only a split changes the offsets.
     private async Task<HistoryAnswer> ReadPiecesAsync(Selection selection, HistoryAnswer piece, LinkedListNode<long> bytes)
     {
-        var changes = piece.Changes[0].Changes.ToBuilder();
+        var (changes, splits) = (piece.Changes[0].Changes.ToBuilder(), piece.Lineage.Count);
         while (piece.NextOffset > 0)
         {
             if (Count(piece, bytes) is { } refusal)
@@ -108,7 +108,7 @@ internal sealed class LargeRevisions(IWatchedBuckets buckets, Func<long> maxByte
                 OmitsPrevious = selection.OmitsPrevious,
             };
             piece = await buckets.ReadAsync(selection.Bucket, request, CancellationToken.None);
-            if (piece.Changes is not [var next] || next.Revision != selection.Revision)
+            if (piece.Changes is not [var next] || next.Revision != selection.Revision || piece.Lineage.Count != splits)
             {
                 return piece.Status == HistoryAnswerStatus.Compacted ? piece : HistoryAnswer.Unavailable;
             }

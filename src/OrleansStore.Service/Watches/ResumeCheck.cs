@@ -64,7 +64,7 @@ internal sealed class ResumeCheck(IWatchedBuckets buckets, List<FeedStart> start
             return time > limit;
         }
 
-        var answer = await RevisionTimes.ReadAsync(buckets, feed.Bucket, position, cancellationToken);
+        var answer = await RevisionTimes.ReadAsync(buckets, feed.Lineage.RecorderOf(feed.Bucket, position), position, cancellationToken);
         if (answer.Status == HistoryAnswerStatus.Unavailable || answer.Through < position)
         {
             throw new StoreException(ErrorCode.Unavailable, $"Bucket {feed.Bucket} cannot be read now to check the token.", isTransient: true);

@@ -51,7 +51,7 @@ internal sealed class StartPlanner(KeyRange range, ResumePoint? point, Func<Buck
         return true;
     }
 
-    /// <summary>Begins in the bucket that has the keys now, even at an earlier revision: it has inherited the history.</summary>
+    /// <summary>Begins in the bucket that has the keys now, even at an earlier revision: it has inherited their history.</summary>
     private FeedStart? PlanOne(BucketFeed feed)
     {
         var splits = CountInherited(feed);
@@ -70,7 +70,7 @@ internal sealed class StartPlanner(KeyRange range, ResumePoint? point, Func<Buck
         for (var passed = Math.Min(splits, lineage.Count); passed >= 0; passed--)
         {
             var ancestor = feed.Bucket with { Number = lineage.AncestorOf(feed.Bucket, passed).Number };
-            if (point.PositionIn(ancestor, feed.Through) is { } position && (position != Revision.None || passed == 0))
+            if (point.PositionIn(ancestor, feed.Through) is { } position && (position != Revision.None || passed == 0 || point.Positions is [_]))
             {
                 // The later revisions of an ancestor say nothing about the keys that have left it.
                 return new FeedStart(feed, splits, ancestor != feed.Bucket && position > lineage.Revisions[passed] ? lineage.Revisions[passed] : position);

@@ -148,7 +148,11 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         var request = new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious };
         var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
         feed.Learn(answer.Lineage);
-        if (answer.Status == HistoryAnswerStatus.Compacted)
+        if (HasPassedOnHistory(feed, cursor))
+        {
+            watch.Finish(new WatchEvent(WatchEventKind.Unavailable) { Detail = "A split has moved the keys to another bucket. Resume from the token." });
+        }
+        else if (answer.Status == HistoryAnswerStatus.Compacted)
         {
             yield return Compacted(feed, answer);
         }
@@ -170,6 +174,10 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             feed.Advance(cursor, answer.Through < known ? answer.Through : known);
         }
     }
+
+    /// <summary>Whether the watch still needs events that its bucket had inherited, and has passed on to a child together with the keys.</summary>
+    private bool HasPassedOnHistory(BucketFeed feed, WatchCursor cursor) => cursor.Next < feed.Lineage.BirthOf(feed.Bucket.Number)
+        && Enumerable.Range(cursor.Splits, feed.Lineage.Count).Any(passed => feed.FindSplit(passed)?.Moves(watch.Range) == true);
 
     private WatchEvent Compacted(BucketFeed feed, HistoryAnswer answer)
     {

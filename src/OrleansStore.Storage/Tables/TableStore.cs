@@ -58,6 +58,8 @@ internal sealed class TableStore : ITableStore
         }
     }
 
+    public long BytesOf(BucketId bucket) => Catalog.CommittedOf(bucket).Chain.Sum(static table => table.Bytes);
+
     /// <inheritdoc cref="TableCatalog.Attach"/>
     public void Attach(BucketId id, IEnumerable<TableName> listed, ulong? mark, ulong lastNumber) =>
         Catalog.Attach(id, [.. listed.Select(CreateTable)], mark, lastNumber).ForEach(static gone => gone.Close());

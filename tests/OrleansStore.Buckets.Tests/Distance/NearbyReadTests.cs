@@ -88,9 +88,7 @@ public sealed class NearbyReadTests
         _group[1].Replica.SplitGate.Begin(new HashRange(Number: 0, FoundingBits: 1, Splits: 0), _group.Time.Now);
         _group.Tick(2);
         var token = _group.SubmitWaiting(2, _group.Reading("x"));
-        var barrier = _group[2].Replica.SplitBarrier;
-        var order = barrier.CreateOrder();
-        barrier.Complete(order, order.Work.Run(new BucketId(0), null, null).Parent);
+        _group[2].Divide();
         _group.Settle();
 
         Assert.Equal(ReadStatus.NotLeader, _group[2].TakeReply(token).Read!.Status);

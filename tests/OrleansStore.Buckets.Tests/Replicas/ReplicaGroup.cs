@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
@@ -187,6 +188,8 @@ internal sealed class ReplicaGroup
         private readonly ushort _featureLevel;
         private byte[] _snapshot = [];
 
+        private SplitOrder? _split;
+
         public Member(BucketReplicaOptions options, GroupConfig config, ReplicaTime time, ushort featureLevel = FeatureLevels.Initial)
             : this(options, new RaftStartState { Config = config }, time, featureLevel)
         {
@@ -243,6 +246,12 @@ internal sealed class ReplicaGroup
             time,
             _featureLevel);
 
+        /// <summary>Does the driver's work for a committed split, and discards the child.</summary>
+        public void Divide()
+        {
+            Replica.Split.Complete(_split!, hasSucceeded: true, _split!.Commit!.Work.Run(new BucketId(0), null, null).Parent);
+        }
+
         public bool HasReply(ulong token) => _replies.ContainsKey(token);
 
         public BucketReply TakeReply(ulong token)
@@ -275,6 +284,7 @@ internal sealed class ReplicaGroup
                 var writes = effects.Writes.ToArray();
                 var order = effects.Snapshot;
                 Errands.AddRange(effects.Errands);
+                _split = effects.Split ?? _split;
                 Settlements.AddRange(effects.Settlements);
                 effects.Clear();
                 Writes.AddRange(writes);

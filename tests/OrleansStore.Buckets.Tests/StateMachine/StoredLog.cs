@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tests.Ordered;
 

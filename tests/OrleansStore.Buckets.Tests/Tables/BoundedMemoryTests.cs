@@ -104,9 +104,10 @@ public sealed class BoundedMemoryTests
         List<string> excesses = [];
         foreach (var rows in Rows.GroupBy(static row => row.IsRestoring))
         {
-            var flush = (rows.Key ? Load(count, valueBytes) : Fill(count, valueBytes)).BeginFlush();
+            var filled = rows.Key ? Load(count, valueBytes) : Fill(count, valueBytes);
+            var (flush, history) = (filled.BeginFlush(), HistoryShare.Of(filled, Whole));
             var (tables, whole) = (new ListTables(flush.ToTableFlush()), FlushTests.Encode(flush.View));
-            _halves = [new(Whole.Child, isChild: false), new(Whole.Child, isChild: true)];
+            _halves = [new(Whole.Child, history.Kept), new(Whole.Child, history.Moved)];
             Array.ForEach(_halves, half => half.Pin = new ListTables(half.ToTableFlush(tables, flush.View.Totals)).TakeFirstPin());
             foreach (var row in rows)
             {

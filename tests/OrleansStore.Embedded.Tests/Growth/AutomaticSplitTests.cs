@@ -37,11 +37,14 @@ public sealed class AutomaticSplitTests
         Assert.All(keys, key => Assert.Equal(Value, Read(store, 1, name, key)));
     }
 
-    [Fact]
-    public void OneLargePartition_CausesNoSplit()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void OneLargePartition_CausesNoSplit(int addedSilos)
     {
-        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Spares = addedSilos });
         Put(store, 1, new KeyspaceWish(Orders) { Buckets = 2, Policy = Small });
+        store.Numbers.Skip(1).ToList().ForEach(number => store.AddSilo(number, seed: 1));
         for (var key = 0; key < 24; key++)
         {
             Write(store, 1, Orders, $"{{one}}{key}", Value);

@@ -137,6 +137,46 @@ public sealed class SplitReplicaTests
         store.AssertAll("old");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void History_IsKeptAtMostTwice_HoweverOftenTheKeyspaceDoubles(bool usesTables)
+    {
+        using var store = new SplittingStore(datacenters: 1, usesTables);
+        store.WriteAll(new string('x', 20_000));
+        var before = CountHistory();
+        store.Order(32);
+        store.AwaitCount(32);
+        Assert.InRange(CountHistory(), before, 2.1 * before);
+
+        Crash(store, 1);
+        store.AssertAll(new string('x', 20_000));
+
+        long CountHistory() => store.Map.Buckets.Sum(bucket => store.Cluster[1].Buckets.ViewOf(bucket)!.Totals.EventBytes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Keyspace_LeavesNoTable_WhenItIsDeletedDuringASave(bool isOfAChild)
+    {
+        using var store = new SplittingStore(datacenters: 1);
+        var (held, folder) = (new TaskCompletionSource(), $"snapshots/{store.Parent.Keyspace}-");
+        var (saved, isHeld) = ($"{folder}{(isOfAChild ? store.Child : store.Parent).Number}", false);
+        store.Cluster.DiskOf(1).Latency =
+            operation => !isHeld && (isHeld = operation.Path.Contains(saved, StringComparison.Ordinal)) ? new ValueTask(held.Task) : default;
+        store.WriteAll(new string('x', 500));
+        store.Order(isOfAChild ? 4 : 2);
+        store.Cluster.RunUntil(() => isHeld);
+
+        Delete(store.Cluster, 1, SplittingStore.Name);
+        store.Cluster.World.RunFor(While);
+        held.SetResult();
+        store.Cluster.World.RunFor(3 * While);
+        Assert.Null(OrphanedTables.Find(store.Cluster[1].Buckets));
+        Assert.DoesNotContain(store.Cluster.DiskOf(1).Files(), file => file.Path.Contains(folder, StringComparison.Ordinal));
+    }
+
     private static void Crash(SplittingStore store, int number)
     {
         store.Cluster.Kill(number);

@@ -13,11 +13,12 @@ internal sealed class SplittingStore : IDisposable
     public const string Name = "orders";
     public const int Records = 24;
 
-    public SplittingStore(int datacenters = 3, bool usesTables = true, KeyspacePolicy? policy = null)
+    public SplittingStore(int datacenters = 3, bool usesTables = true, KeyspacePolicy? policy = null, int spares = 0)
     {
         Cluster = new VirtualCluster(new()
         {
             Datacenters = datacenters,
+            Spares = spares,
             BucketCount = 1,
             Buckets = new() { Tables = usesTables ? new() { ChangeBytes = 2_048 } : new(), MinSnapshotLogBytes = 1_024, TrailingLogBytes = 0 },
         });
@@ -51,6 +52,13 @@ internal sealed class SplittingStore : IDisposable
     }
 
     public void AssertAll(string value) => Assert.All(Enumerable.Range(0, Records), key => Assert.Equal(value, Read(Cluster, Through, Name, $"key{key}")));
+
+    /// <summary>Lets other files take all but some bytes of a disk, and waits until its silo has noticed.</summary>
+    public void LeaveFree(int number, long bytes)
+    {
+        Cluster.DiskOf(number).ForeignBytes = Cluster.DiskOf(number).CapacityBytes - Cluster.DiskOf(number).UsedBytes - bytes;
+        Cluster.World.RunFor(TimeSpan.FromSeconds(2));
+    }
 
     /// <summary>Keeps the snapshots of a bucket from being written in some datacenters, until the result is completed.</summary>
     public TaskCompletionSource HoldSnapshots(BucketId bucket, params int[] numbers)

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 using static OrleansStore.Embedded.Tests.Watches.WatchScenario;
@@ -159,6 +160,38 @@ public sealed class SplitWatchTests : IDisposable
             var page = In(_store, 2, Name, (store, context) => store.ScanAsync(scan, context, CancellationToken.None));
             Assert.Equal(ByKey(_written), page.Records.Select(static record => (record.Key.GetText(), record.ModifyRevision)));
         }
+    }
+
+    [Fact]
+    public void SlowWatch_MissesNothing_WhenItsBucketPassesTheInheritedHistoryOn()
+    {
+        var key = Enumerable.Range(0, 100).Select(static number => $"{{k{number}}}")
+            .First(static each => new HashRange(Number: 6, FoundingBits: 1, Splits: 2).Contains(NamespaceId.Default, StoreKey.FromText(each).Bytes.Span));
+        var request = WatchRequest.ForKey(key) with { From = TakeToken() };
+        _written.Add((key, Write(_store, 1, Name, key, "v").Revision));
+        Split(4);
+        var keyspace = _store.Run(3, (store, _) => store.OpenKeyspaceAsync(Name, CancellationToken.None));
+        var events = keyspace.WatchAsync(request, new ClaimsPrincipal(), CancellationToken.None).GetAsyncEnumerator();
+        _store.Run(3, (_, _) => events.MoveNextAsync());
+
+        Split(8);
+        _store.Run(3, (_, _) => events.MoveNextAsync());
+        Assert.Equal(WatchEventKind.Unavailable, events.Current.Kind);
+        AssertDelivers(Watch(_store, request with { From = events.Current.Token }, 3, Name), _written);
+    }
+
+    [Fact]
+    public void ReadOfThePast_ReachesAsFarInTheChildren_AfterACompaction()
+    {
+        WriteAll();
+        _store.World.RunFor(StoreLimits.MaxHistoryAge + TimeSpan.FromSeconds(5));
+        var (expected, scan) = (ByKey(_written), new ScanRequest(NamespaceId.Default).WithMoment(ReadMoment.At(_store[1].Buckets.Wall)));
+        _store.World.RunFor(TimeSpan.FromSeconds(2));
+        WriteAll();
+        Split(8);
+
+        var page = In(_store, 2, Name, (store, context) => store.ScanAsync(scan, context, CancellationToken.None));
+        Assert.Equal(expected, page.Records.Select(static record => (record.Key.GetText(), record.ModifyRevision)));
     }
 
     private static IEnumerable<(string Key, Revision Revision)> ChangesOf(IEnumerable<WatchEvent> events) =>

@@ -71,7 +71,7 @@ public sealed class SnapshotOfferTests
         storage.Attach(lone.Silo.Storage);
         await (isStopping ? work.StopAsync() : Task.CompletedTask);
 
-        new SnapshotSaver(storage, work, maxConcurrent: 1, lone.Environment.Logger)
+        new SnapshotSaver(storage, lone.Silo.Topology, work, maxConcurrent: 1, lone.Environment.Logger)
             .Save(lone.Silo.HostOf(LoneSilo.Bucket)!.Snapshots, writer: default, new(lone.Silo.ViewOf(LoneSilo.Bucket)!, metadata));
         await Task.Delay(TimeSpan.FromMilliseconds(50), _time);
 

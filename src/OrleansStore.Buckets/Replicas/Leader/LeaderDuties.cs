@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Leader;
@@ -17,10 +18,10 @@ internal sealed class LeaderDuties
 
     public LeaderDuties(
         RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked, Responder responder, ReplicaEffects effects,
-        BucketReplicaOptions options)
+        PendingSplit split, BucketReplicaOptions options)
     {
         (_core, _applied, _clock, _proposals, _effects) = (core, applied, clock, proposals, effects);
-        Tenure = new LeaderTenure(core, applied, clock);
+        Tenure = new LeaderTenure(core, applied, clock, split);
         Settings = new SettingsProposer(core, applied, clock, proposals);
         Locks = new LockKeeper(Tenure, applied, clock, proposals, responder, options.Raft.TickInterval);
         Leases = new LeaseKeeper(Tenure, applied, clock, proposals, responder, options.MaxClockDifference);

@@ -1,10 +1,14 @@
 using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Leader;
 
 /// <summary>The period in which this replica leads and has applied an entry of its term. Only then is its state current enough for a leader's duties.</summary>
-internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaClock clock)
+/// <remarks>
+/// A tenure knows only its own proposals, so it must begin with none outstanding. A split therefore ends it when it is appended, not when it is applied.
+/// </remarks>
+internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaClock clock, PendingSplit split)
 {
     // The term for which the handlers of Began have run; None if this replica may not serve.
     private Term _term;
@@ -27,7 +31,7 @@ internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaC
     /// <summary>Returns whether this replica is in a tenure now, and raises the events if that has changed.</summary>
     public bool Check()
     {
-        if (core.Role != RaftRole.Leader || applied.Term != core.Term)
+        if (core.Role != RaftRole.Leader || applied.Term != core.Term || split.Exists)
         {
             End();
         }

@@ -18,11 +18,22 @@ internal sealed class DeferredReplay(RaftCore core, AppliedState applied, Replic
     // The commit index at activation. Invariant: while this is not None and the applied index is below it, the state is stale and no decision is based on it.
     private LogIndex _target;
     private long _bytesPerTick;
+    private long? _allowanceBytes;
 
     public bool IsActive => _target != LogIndex.None;
 
     /// <summary>The last deferred entry; <see cref="LogIndex.None"/> if nothing is deferred.</summary>
     public LogIndex Target => _target;
+
+    /// <summary>Whether the next flush must call <see cref="TakeAllowance"/>.</summary>
+    public bool HasNewAllowance => _allowanceBytes is not null;
+
+    /// <summary>Returns the bytes of entries that may be applied from now on, or null if the last allowance still counts.</summary>
+    public long? TakeAllowance()
+    {
+        (var allowance, _allowanceBytes) = (_allowanceBytes, null);
+        return allowance;
+    }
 
     /// <summary>Defers the recovered log, unless it is short or changes the membership.</summary>
     public void Begin(RaftStartState start)
@@ -48,7 +59,7 @@ internal sealed class DeferredReplay(RaftCore core, AppliedState applied, Replic
         {
             _target = start.HardState.Commit;
             _bytesPerTick = (bytes / ReplayTicks) + 1;
-            core.ApplyAllowanceBytes = 0;
+            _allowanceBytes = 0;
         }
     }
 
@@ -57,7 +68,7 @@ internal sealed class DeferredReplay(RaftCore core, AppliedState applied, Replic
     {
         if (IsActive)
         {
-            core.ApplyAllowanceBytes = _bytesPerTick;
+            _allowanceBytes = _bytesPerTick;
         }
     }
 
@@ -78,6 +89,6 @@ internal sealed class DeferredReplay(RaftCore core, AppliedState applied, Replic
     public void End()
     {
         _target = LogIndex.None;
-        core.ApplyAllowanceBytes = long.MaxValue;
+        _allowanceBytes = long.MaxValue;
     }
 }

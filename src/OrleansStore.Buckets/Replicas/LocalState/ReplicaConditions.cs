@@ -26,4 +26,7 @@ internal sealed class ReplicaConditions
 
     /// <summary>Whether the bucket counts as in use without requests, because waking it would cost a distant caller round trips.</summary>
     public bool StaysAwake { get; set; }
+
+    /// <summary>Whether the driver can send a snapshot that is not in its storage.</summary>
+    public bool SendsUnsavedState { get; set; }
 }

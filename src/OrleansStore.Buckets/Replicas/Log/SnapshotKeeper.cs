@@ -10,6 +10,9 @@ internal sealed class SnapshotKeeper(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, LogCompactor compactor, ReplicaEffects effects,
     long minLogBytes, RaftSnapshot? loaded)
 {
+    /// <summary>The handle of a snapshot that the driver must take from the applied state as it sends it.</summary>
+    public const ulong UnsavedHandle = ulong.MaxValue;
+
     // A sleeping replica keeps a log of at most its state size divided by this number. The request that wakes it waits for that log to be applied, and a
     // snapshot loads faster.
     private const int SleepingLogDivisor = 4;
@@ -50,6 +53,9 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether flushes wait, because the driver is dividing the present tables for a split.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>Whether a snapshot with tables was requested and has not been ordered.</summary>
+    public bool WantsTables => _wantsTables;
+
     /// <summary>Whether a received snapshot waits to be installed.</summary>
     public bool IsReceiving => _received.Count > 0;
 
@@ -58,6 +64,9 @@ internal sealed class SnapshotKeeper(
 
     /// <summary>Whether a snapshot has failed recently, so that a later flush must order it again.</summary>
     public bool AwaitsRetry => clock.Now < _retryAt;
+
+    /// <summary>The position that a snapshot of the applied state would have.</summary>
+    public SnapshotMetadata Position => new(applied.Index, applied.Term, core.Config);
 
     private LogIndex LatestIndex => Latest?.Metadata.Index ?? LogIndex.None;
 
@@ -83,7 +92,7 @@ internal sealed class SnapshotKeeper(
     public void RequestTables() => _wantsTables = true;
 
     /// <summary>Makes a snapshot due that follows any running one.</summary>
-    public void RequestAfterSplit() => (IsPaused, _logBytesSinceSnapshot) = (false, Math.Max(minLogBytes, applied.State.RecordBytes));
+    public void RequestAfterSplit() => _logBytesSinceSnapshot = Math.Max(minLogBytes, applied.State.RecordBytes);
 
     /// <summary>Has a flush order a snapshot as soon as it can, however short the log is.</summary>
     public void Request() => _isWanted = true;
@@ -102,6 +111,12 @@ internal sealed class SnapshotKeeper(
         if (Latest is { } latest && LatestIndex != Damaged && LatestIndex >= core.CatchUpIndex && LatestIndex >= minIndex)
         {
             return latest;
+        }
+
+        // A bucket must be able to leave a full disk, so the driver sends the applied state without saving it.
+        if ((conditions.IsSpaceShort || AwaitsRetry) && conditions.SendsUnsavedState && applied.Index >= core.CatchUpIndex && applied.Index >= minIndex)
+        {
+            return new RaftSnapshot(Position, UnsavedHandle);
         }
 
         Request();
@@ -214,7 +229,7 @@ internal sealed class SnapshotKeeper(
         _logBytesSinceSnapshot = 0;
         var flush = state.HasTables || _wantsTables ? state.BeginFlush() : null;
         _wantsTables = false;
-        effects.Snapshot = new SnapshotOrder(flush?.View ?? state.TakeView(), new SnapshotMetadata(applied.Index, applied.Term, core.Config))
+        effects.Snapshot = new SnapshotOrder(flush?.View ?? state.TakeView(), Position)
         {
             Flush = flush,
             Basis = state.Tables.Pin(),

@@ -17,7 +17,7 @@ namespace OrleansStore.Buckets.Replicas.Raft;
 /// <summary>Applies committed entries and received snapshots to the state, and informs the parts of the replica that depend on it.</summary>
 internal sealed class EntryApplier(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked,
-    RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members, SplitBarrier splits,
+    RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members, ReplicaSplit split,
     ForwardedWrites forwarded)
 {
     private bool _hasNewConfig;
@@ -98,7 +98,7 @@ internal sealed class EntryApplier(
     /// <summary>Deadlines start again as under a new leader. The snapshot frees the old tables, and saves a restart from dividing them again.</summary>
     private void ApplySplit()
     {
-        splits.Apply();
+        split.Apply();
         duties.Tenure.End();
         duties.Locks.OnSnapshotInstalled();
         dueTime.OnCommandApplied();

@@ -13,7 +13,7 @@ namespace OrleansStore.Buckets.Replicas.Splits;
 /// The leader proposes only when it has applied its whole log, so it knows the state that the split divides. No leader admits a request behind a split that it
 /// has not applied. An entry therefore needs no count of splits, and a replica without records knows that every split takes effect.
 /// </remarks>
-internal sealed class SplitGate(RaftCore core, AppliedState applied, ReplicaClock clock, SplitBarrier barrier, ProposalQueue proposals, Responder responder)
+internal sealed class SplitGate(RaftCore core, AppliedState applied, ReplicaClock clock, PendingSplit pending, ProposalQueue proposals, Responder responder)
 {
     // The longest time for which requests wait while the bucket does not come to rest.
     private static readonly TimeSpan MaxDrainTime = TimeSpan.FromSeconds(1);
@@ -30,7 +30,7 @@ internal sealed class SplitGate(RaftCore core, AppliedState applied, ReplicaCloc
     public bool IsDraining => _wanted is not null;
 
     // While parts or outbox messages remain, the writes that end them must pass.
-    private bool HoldsAll => barrier.IsPending || (_wanted is { } wanted && StateSplit.CanSplit(applied.State, wanted.Range));
+    private bool HoldsAll => pending.Exists || (_wanted is { } wanted && StateSplit.CanSplit(applied.State, wanted.Range));
 
     /// <summary>Whether a request is a decision or a delivery, which is meant for the bucket itself.</summary>
     public static bool NamesNoKeys(BucketRequest request) =>
@@ -40,7 +40,7 @@ internal sealed class SplitGate(RaftCore core, AppliedState applied, ReplicaCloc
     public bool Fits(BucketRequest request) => request.Splits == applied.State.Range.Splits || NamesNoKeys(request);
 
     /// <summary>Starts an attempt to split, which ends by itself.</summary>
-    public void Begin(HashRange range, MonotonicTime now) => _wanted ??= barrier.IsPending ? null : (range, now + MaxDrainTime);
+    public void Begin(HashRange range, MonotonicTime now) => _wanted ??= pending.Exists ? null : (range, now + MaxDrainTime);
 
     /// <summary>Returns whether a leader may handle a request now. Otherwise it is held or refused.</summary>
     public bool TryAdmit(ulong token, BucketRequest request)

@@ -1,12 +1,11 @@
 using OrleansStore.Buckets.Replicas.LocalState;
-using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>While the disk is slow, reads what new entries need in the background, and holds back their apply until then.</summary>
 /// <remarks>The reads begin when an entry is appended, so they overlap its replication. Heartbeats and acknowledgements do not wait for them.</remarks>
-internal sealed class Prefetcher(RaftCore core, AppliedState applied, BackgroundReads reads, SplitBarrier splits)
+internal sealed class Prefetcher(RaftCore core, AppliedState applied, BackgroundReads reads)
 {
     private const int MaxRunning = 16;
 
@@ -22,19 +21,12 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
     /// <summary>Lets the next flush apply all committed entries, even if that blocks.</summary>
     public void Hurry() => _urgent = core.CommitIndex;
 
-    /// <summary>Sets the last entry that may be applied now.</summary>
-    public void Advance()
-    {
-        ReadAhead();
-        splits.Advance();
-    }
-
-    private void ReadAhead()
+    /// <summary>Starts the reads for new entries, and returns the last entry that may be applied now; null for no limit.</summary>
+    public LogIndex? ReadAhead()
     {
         if (!applied.State.Tables.IsSlow || core.FirstIndex > applied.Index.Next)
         {
-            core.ApplyLimit = null;
-            return;
+            return null;
         }
 
         var last = Min(core.LastEntry.Index, applied.Index + MaxEntriesAhead);
@@ -45,7 +37,7 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
             Examine(core.Entries(_examined, _examined).Span[0]);
         }
 
-        core.ApplyLimit = _running.Count == 0 ? _examined : Max(new LogIndex(_running.Min().Value - 1), _urgent);
+        return _running.Count == 0 ? _examined : Max(new LogIndex(_running.Min().Value - 1), _urgent);
     }
 
     private static LogIndex Min(LogIndex left, LogIndex right) => left < right ? left : right;

@@ -8,7 +8,7 @@ namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>The inputs with which a driver moves the state of a replica to tables. Without them, the state stays in memory.</summary>
 internal sealed class ReplicaTables(
-    AppliedState applied, UncommittedState uncommitted, ReplicaConditions conditions, SnapshotKeeper snapshots, SplitBarrier splits, ReplicaEffects effects)
+    AppliedState applied, UncommittedState uncommitted, ReplicaConditions conditions, SnapshotKeeper snapshots, ReplicaSplit split, ReplicaEffects effects)
 {
     /// <summary>An estimate of the memory that a flush would free; 0 if the bucket cannot have tables yet.</summary>
     public long FlushableBytes => applied.State.FeatureLevel >= FeatureLevels.Tables ? applied.State.Tables.FlushableBytes : 0;
@@ -17,7 +17,7 @@ internal sealed class ReplicaTables(
     public bool IsSaving => snapshots.IsTaking;
 
     /// <inheritdoc cref="SnapshotKeeper.IsPaused"/>
-    public bool IsPaused { get => snapshots.IsPaused; set => snapshots.IsPaused = value; }
+    public bool IsPaused => snapshots.IsPaused;
 
     /// <summary>The most memory that the ranges of one transaction may load. See <see cref="RangeMemory"/>.</summary>
     public long MaxRangeBytes { get => conditions.MaxRangeBytes; set => conditions.MaxRangeBytes = value; }
@@ -48,6 +48,9 @@ internal sealed class ReplicaTables(
         applied.State.Tables.Complete(flush, tables);
     }
 
+    /// <summary>Returns the applied state as a snapshot that is only sent. The caller releases its pin.</summary>
+    public SnapshotOrder TakeUnsaved() => new(applied.State.TakeView(), snapshots.Position) { Basis = applied.State.Tables.Pin() };
+
     /// <inheritdoc cref="StateTables.FollowMerges"/>
     public void FollowMerges()
     {
@@ -63,7 +66,7 @@ internal sealed class ReplicaTables(
         effects.Snapshot?.Basis?.Dispose();
         effects.Snapshot = null;
         snapshots.ReleaseReceived();
-        splits.Release();
+        split.Reset();
         applied.State.Tables.Release();
     }
 }

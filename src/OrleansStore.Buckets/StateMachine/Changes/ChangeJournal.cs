@@ -62,9 +62,6 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
     /// <summary>Returns a copy with the history, to which no command may be applied.</summary>
     public ChangeJournal Freeze(BucketSettings forkedSettings) => new(forkedSettings, Time, Revision) { History = History.Freeze() };
 
-    /// <summary>Returns an independent copy with the history.</summary>
-    public ChangeJournal Copy(BucketSettings copiedSettings) => new(copiedSettings, Time, Revision) { History = History.Copy() };
-
     /// <summary>Discards the events of the last command, which would keep its values alive.</summary>
     public void ClearEvents()
     {

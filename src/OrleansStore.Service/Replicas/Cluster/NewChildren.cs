@@ -4,23 +4,57 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Replicas.Cluster;
 
-/// <summary>Tracks which silos have the children of the open doublings, so that no parent gives up the last copies of their records.</summary>
+/// <summary>Tracks which silos have the buckets that came from splits, so that no parent gives up the last copies of their records.</summary>
 internal sealed class NewChildren
 {
     private volatile Dictionary<BucketId, SiloId[]> _holders = [];
+    private volatile bool _isUpdateWanted;
+
+    /// <summary>Whether a replica waits for descendants that were missing at the last <see cref="Update"/>.</summary>
+    public bool IsUpdateWanted => _isUpdateWanted;
 
     /// <summary>The number of a keyspace's children that exist on some silo.</summary>
     public int CountIn(PlacementMap map) => _holders.Count(each => each.Key.Keyspace == map.Keyspace && map.IsNewChild(each.Key) && each.Value.Length > 0);
 
     public bool Exists(BucketId child) => _holders.GetValueOrDefault(child) is [_, ..];
 
-    public void Update(PlacementMap map, Func<SiloId, PositionReport?> reportOf) => _holders = map.AllBuckets.Where(map.IsNewChild).ToDictionary(
-        static child => child,
-        child => map.Topology.Silos.Select(static silo => silo.Id).Where(silo => reportOf(silo)?[child].Last > LogIndex.None).ToArray());
+    public void Update(PlacementMap map, Func<SiloId, PositionReport?> reportOf)
+    {
+        _isUpdateWanted = false;
+        _holders = map.AllBuckets.Where(map.IsChild).ToDictionary(
+            static child => child,
+            child => map.Topology.Silos.Select(static silo => silo.Id).Where(silo => reportOf(silo)?[child].Last > LogIndex.None).ToArray());
+    }
 
-    /// <summary>A snapshot replaces a voter's undivided records. It must have the child first, from its own split or from the child's leader.</summary>
+    /// <summary>Whether a local replica may give up its records, to a snapshot or after a move.</summary>
+    /// <remarks>An asynchronous copy may have missed doublings. It then holds its datacenter's only copy of each descendant that has not arrived.</remarks>
+    public bool AllowsDrop(PlacementMap map, BucketId bucket, SiloId local, ReplicaStatus status)
+    {
+        if (status.IsHollow || status.Commit == LogIndex.None || !map.Contains(bucket))
+        {
+            return true;
+        }
+
+        var (home, stride) = (map.Topology.HomeOf(local), 1u << (map.RangeOf(bucket).FoundingBits + status.Splits));
+        for (var heir = bucket with { Number = bucket.Number + stride }; map.Contains(heir); heir = heir with { Number = heir.Number + stride })
+        {
+            var (holders, sibling) = (_holders.GetValueOrDefault(heir, []), map.SiloOf(heir, home));
+            var hasArrived = holders.Contains(local)
+                || (map.IsHeldBy(heir, sibling) ? holders.Contains(sibling) : !map.LearnersOf(heir).ContainsAnyExcept(holders));
+            if (!hasArrived && (holders.Length > 0 || !map.IsNewChild(heir)))
+            {
+                _isUpdateWanted = true;
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>A snapshot replaces a member's undivided records. It must have the child first, from its own split or from the child's leader.</summary>
     public bool AllowsSnapshot(PlacementMap map, BucketId bucket, BucketReplica leader, ReplicaId recipient) =>
-        FindHolders(map, bucket, leader) is not { } holders || !leader.Config.IsVoter(recipient) || holders.Contains(new SiloId(recipient.Datacenter));
+        FindHolders(map, bucket, leader) is not { } holders || holders.Contains(new SiloId(recipient.Datacenter))
+        || (!leader.Config.IsVoter(recipient) && leader.State.Stateless.Contains(recipient));
 
     /// <summary>A member that is removed from the parent may never apply the split, so a majority must have the child's records first.</summary>
     public bool AllowsMove(PlacementMap map, BucketId bucket, BucketReplica leader) => FindHolders(map, bucket, leader) is not { } holders

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus;
 using OrleansStore.Service.Engine;
@@ -110,15 +112,22 @@ internal sealed class LogWriter(
     public StoreException? RetryBlocked()
     {
         // Entries that a snapshot or a compaction has made obsolete are queued ahead of the write that frees their space.
-        var freesSpace = HasBlockedWrites && _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
+        var freesSpace = HasBlockedWrites && _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null
+            || MemoryMarshal.ToEnumerable(write.Entries).Any(MovesBucket));
         StoreException? failure = null;
-        while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace, out failure))
+        while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace || BeginsTerm(write), out failure))
         {
             _blocked.Dequeue();
         }
 
         return failure;
     }
+
+    // A bucket must be able to leave a full disk. That takes a leader and a few changes of the members.
+    private static bool MovesBucket(Entry entry) => entry is { Type: EntryType.ConfigChange } or { Data.Span: [_, (byte)CommandKind.SetStateless, ..] };
+
+    private static bool BeginsTerm(in ReplicaWrite write) => MemoryMarshal.ToEnumerable(write.Entries)
+        .All(static entry => entry.Data.Span is [] or [_, (byte)CommandKind.RaiseFeatureLevel or (byte)CommandKind.SetPolicy, ..]);
 
     /// <returns>False if the write must wait for queue capacity or disk space.</returns>
     private bool TryAppend(in ReplicaWrite write, bool freesSpace, out StoreException? failure)

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.Log;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
@@ -50,18 +51,28 @@ internal sealed class RaftSender(PeerMessenger messenger, SnapshotSender snapsho
             return;
         }
 
-        if (message.Type == RaftMessageType.InstallSnapshot && !topology.Children.AllowsSnapshot(topology.Placement, source.Bucket, replica, message.To))
+        if (message.Type == RaftMessageType.InstallSnapshot)
         {
-            source.ReportNotSent(message);
-        }
-        else if (message.Type == RaftMessageType.InstallSnapshot)
-        {
-            snapshots.Send(source, message);
+            SendSnapshot(replica, source, message);
         }
         else if (heartbeats?.TryAdd(source.Bucket, message) != true && !messenger.TrySend(source.Bucket, message))
         {
             ReportDropped(replica, source, message);
         }
+    }
+
+    private void SendSnapshot(BucketReplica replica, BucketSnapshots source, in RaftMessage message)
+    {
+        var isUnsaved = message.Snapshot!.Handle == SnapshotKeeper.UnsavedHandle;
+        if (!topology.Children.AllowsSnapshot(topology.Placement, source.Bucket, replica, message.To)
+            || (isUnsaved && (replica.State.IsHollow || replica.Status.Term != message.Term)))
+        {
+            source.ReportNotSent(message);
+            return;
+        }
+
+        source.Splits = replica.State.Range.Splits;
+        snapshots.Send(source, message, isUnsaved ? replica.Tables.TakeUnsaved() : null);
     }
 
     private void ReportDropped(BucketReplica replica, BucketSnapshots source, in RaftMessage message)

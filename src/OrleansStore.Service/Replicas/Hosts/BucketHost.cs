@@ -330,6 +330,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             case HostInput.Snapshotted snapshotted:
                 Snapshots.OnSaved(replica, time, snapshotted, _log.Writer);
                 break;
+            case HostInput.Divided divided:
+                replica.Split.Complete(divided.Order, divided.HasSucceeded, divided.Half);
+                break;
             case HostInput.Unneeded unneeded when _log.HoldsClaim:
                 replica.DeclineSnapshot(time, unneeded.Content);
                 break;
@@ -524,27 +527,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             _replies.Complete(replica, holdsClaim);
         }
 
-        foreach (var delivery in effects.Errands)
-        {
-            _services.Outbox.Deliver(Bucket, Mailbox, delivery);
-        }
-
-        foreach (var settlement in effects.Settlements)
-        {
-            _services.Outbox.Settle(Bucket, settlement);
-        }
-
-        _services.Contents.Report(Bucket, effects.ContentChanges);
-        if (effects.TableReads.Count > 0)
-        {
-            _services.TableThreads.Read(effects.TableReads, Mailbox);
-        }
-
-        if (effects.Snapshot is { } order)
-        {
-            _services.SnapshotSaver.Save(Snapshots, _log.Writer, order);
-        }
-
+        _services.StartBackgroundWork(effects, Snapshots, _log.Writer);
         effects.Clear();
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
-using OrleansStore.Placement.Hashing;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cluster;
@@ -12,6 +13,7 @@ using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
+using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Hosts;
 
@@ -86,6 +88,39 @@ internal sealed class HostServices
     /// </summary>
     public TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxSharedUnloadDelay ? MaxSharedUnloadDelay : Options.UnloadAfter;
 
-    /// <summary>Starts the work for a committed split, unless it is running.</summary>
-    public required Action<BucketId, HashRange> OnSplitDue { get; init; }
+    /// <summary>Starts the work for a step of a split.</summary>
+    public required Action<BucketId, SplitOrder> OnSplitOrder { get; init; }
+
+    /// <summary>Called when the published status of a replica has another stage, or the replica is dropped during a split.</summary>
+    public required Action<BucketId, SplitStage> OnSplitStage { get; init; }
+
+    /// <summary>Hands the effects that outlast a turn to the collaborators that perform them.</summary>
+    public void StartBackgroundWork(ReplicaEffects effects, BucketSnapshots source, WriterEpoch writer)
+    {
+        foreach (var delivery in effects.Errands)
+        {
+            Outbox.Deliver(source.Bucket, source.Mailbox, delivery);
+        }
+
+        foreach (var settlement in effects.Settlements)
+        {
+            Outbox.Settle(source.Bucket, settlement);
+        }
+
+        Contents.Report(source.Bucket, effects.ContentChanges);
+        if (effects.TableReads.Count > 0)
+        {
+            TableThreads.Read(effects.TableReads, source.Mailbox);
+        }
+
+        if (effects.Snapshot is { } snapshot)
+        {
+            SnapshotSaver.Save(source, writer, snapshot);
+        }
+
+        if (effects.Split is { } split)
+        {
+            OnSplitOrder(source.Bucket, split);
+        }
+    }
 }

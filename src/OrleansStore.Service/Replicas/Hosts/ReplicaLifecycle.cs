@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cuts;
 using OrleansStore.Service.Replicas.Effects;
@@ -29,6 +30,7 @@ internal sealed class ReplicaLifecycle(
     // The lease promise of the last activation, which the next one must keep (invariant "lease safety").
     private MonotonicTime _promisedUntil;
     private LogIndex? _leftUpTo;
+    private SplitStage _splitStage;
 
     public HostState State { get; private set; } = HostState.Inactive;
 
@@ -64,7 +66,7 @@ internal sealed class ReplicaLifecycle(
                 snapshots.Reset(loaded.State.IsHollow ? null : loaded.Opened.State.Snapshot);
                 Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
-                Replica.LeftUpTo = _leftUpTo;
+                (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
                 State = HostState.Active;
                 break;
             case (_, StoreException error) when error.IsTransient || IsTakenOver(error):
@@ -102,10 +104,7 @@ internal sealed class ReplicaLifecycle(
     {
         Repair.EndIfDone(replica);
         Share.Publish(replica);
-        if (replica.SplitBarrier.Due is { } range)
-        {
-            services.OnSplitDue(bucket, range);
-        }
+        ReportSplitStage(replica.Split.Stage);
     }
 
     /// <summary>Ends a turn, and schedules the next one if it has work.</summary>
@@ -254,8 +253,19 @@ internal sealed class ReplicaLifecycle(
         ReleasePermission();
     }
 
+    private void ReportSplitStage(SplitStage stage)
+    {
+        if (stage != _splitStage)
+        {
+            services.OnSplitStage(bucket, _splitStage = stage);
+        }
+    }
+
     private void DropReplica()
     {
+        // A turn that has failed may have given an order without reporting its stage.
+        ReportSplitStage(Replica?.Split.Stage ?? SplitStage.None);
+        ReportSplitStage(SplitStage.None);
         Replica?.Tables.Release();
         Replica = null;
         Share.Publish(null);

@@ -3,13 +3,15 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Splits;
 using OrleansStore.Service.Silos;
 
 namespace OrleansStore.Service.Replicas.Moves;
 
 /// <summary>Measures the size and the load of the local replicas, without waking any. Safe for concurrent use.</summary>
 internal sealed class LoadMeter(
-    HostTable hosts, SettledReplicas settled, SiloTopology topology, PeerFeatures peers, SiloStorage storage, SiloClock clock, long? capacityBytes)
+    HostTable hosts, SettledReplicas settled, SiloTopology topology, PeerFeatures peers, SiloStorage storage, SiloClock clock, SplitDriver splits,
+    long? capacityBytes)
 {
     // Sixty samples cover five minutes.
     private const int MaxSamples = 60;
@@ -54,6 +56,9 @@ internal sealed class LoadMeter(
             placement.Topology.Epoch, capacityBytes ?? volume, Math.Max(0, space.AvailableBytes - space.ReserveBytes),
             1 - ((double)space.AvailableBytes / volume), [.. buckets.Select(bucket => Measure(placement, bucket, commits))])
         {
+            AvailableBytes = space.AvailableBytes,
+            ReserveBytes = space.ReserveBytes,
+            RewriteBytes = space.RewriteBytes,
             IsJoining = topology.Members.IsJoining(topology.Local),
             Unreachable = [.. placement.Topology.Silos.Select(static silo => silo.Id).Where(silo => !peers.IsReachable(silo))],
         };
@@ -64,8 +69,13 @@ internal sealed class LoadMeter(
     private ReplicaLoad Measure(PlacementMap placement, BucketId bucket, Dictionary<BucketId, LogIndex> commits)
     {
         var (status, sample) = (hosts.StatusOf(bucket), _samples.GetValueOrDefault(bucket));
-        return new ReplicaLoad(bucket.Packed, status?.RecordBytes ?? storage.SnapshotBytesOf(bucket), sample.Rate)
+
+        // A child moves with its parent until the doubling is closed.
+        BucketId[] halves = placement.IsSplitting(bucket) ? [bucket, bucket with { Number = placement.RangeOf(bucket).Child.Number }] : [bucket];
+        return new ReplicaLoad(bucket.Packed, halves.Sum(half => hosts.StatusOf(half)?.RecordBytes ?? storage.SnapshotBytesOf(half)), sample.Rate)
         {
+            StoredBytes = halves.Sum(storage.StoredBytesOf),
+            SplitWaitsFor = status?.Role == RaftRole.Leader ? splits.ObstacleOf(bucket) : null,
             Leads = status?.Role == RaftRole.Leader,
             IsRecent = sample == default ? HasArrivedSinceStart(bucket) : clock.Now < sample.RecentUntil,
             IsArriving = placement.LearnersOf(bucket).Contains(topology.Local)

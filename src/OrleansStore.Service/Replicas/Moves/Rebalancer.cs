@@ -36,6 +36,8 @@ internal sealed class Rebalancer(
     /// </summary>
     public IReadOnlySet<BucketId>? StillVoting => Progress is null ? null : _stillVoting;
 
+    private bool NeedsCheck => Progress is not { IsComplete: true } || topology.Children.IsUpdateWanted;
+
     /// <summary>Whether all buckets of a keyspace have arrived under its topology.</summary>
     public bool HasSettled(PlacementMap map) => Progress?.Epoch == map.Topology.Epoch && !_moving.Contains(map.Keyspace);
 
@@ -47,7 +49,7 @@ internal sealed class Rebalancer(
         // A check exchanges the positions of all buckets, so a long move is checked less often than a short one.
         var isDue = topology.Placement.HasChanged && _worker.IsRested
             && (Progress is not { } last || clock.Now - _checkedAt >= CheckInterval + MoveEstimate.ExtraDelayAfter(last));
-        if (isDue && (_worker.HasFailed || Progress is not { IsComplete: true } || topology.Departed.Any(loaded.IsAwake)))
+        if (isDue && (_worker.HasFailed || NeedsCheck || topology.Departed.Any(loaded.IsAwake)))
         {
             _worker.Wake();
         }
@@ -73,7 +75,7 @@ internal sealed class Rebalancer(
 
     private async Task<TimeSpan> StepAsync(CancellationToken stopping)
     {
-        await (Progress is { IsComplete: true } ? CloseDepartedAsync() : CheckAsync());
+        await (NeedsCheck ? CheckAsync() : CloseDepartedAsync());
         _checkedAt = clock.Now;
         return CheckInterval;
     }
@@ -107,6 +109,12 @@ internal sealed class Rebalancer(
                 continue;
             }
 
+            if (!placement.IsHeldBy(bucket, topology.Local) && hosts.StatusOf(bucket) is { } left
+                && !topology.Children.AllowsDrop(placement, bucket, topology.Local, left))
+            {
+                continue;
+            }
+
             arrived++;
             if (topology.RecordArrival(placement, bucket) && hasLog)
             {
@@ -134,7 +142,10 @@ internal sealed class Rebalancer(
             topology.RecordVoters(bucket, voters.ToArray());
         }
 
-        if (voters.IsEmpty || voters.Contains(topology.Local))
+        // A child that does not exist yet will have the voters of its parent, which comes earlier in the order of buckets.
+        if (placement.IsNewChild(bucket) && !topology.Children.Exists(bucket)
+            ? stillVoting.Contains(placement.ParentOf(bucket))
+            : voters.IsEmpty || voters.Contains(topology.Local))
         {
             stillVoting.Add(bucket);
         }

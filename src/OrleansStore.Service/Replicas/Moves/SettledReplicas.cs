@@ -19,7 +19,7 @@ internal sealed class SettledReplicas(HostTable hosts, Rebalancer rebalancer, Mo
     {
         var commits = storage.ListCommits();
         var (settled, total) = (0, 0);
-        foreach (var bucket in topology.ListOwnBuckets().Union(StillVoting))
+        foreach (var bucket in topology.ListOwnBuckets().Union(StillVoting).Where(bucket => !IsInLocalParent(bucket)))
         {
             total++;
             settled += IsSettledOrUnneeded(bucket, commits) ? 1 : 0;
@@ -38,6 +38,10 @@ internal sealed class SettledReplicas(HostTable hosts, Rebalancer rebalancer, Mo
     /// <summary>The voters of a bucket's group, packed as in <see cref="ReplicaPosition.Voters"/>.</summary>
     public ulong VotersOf(BucketId bucket, Dictionary<BucketId, LogIndex> commits) =>
         FindVotingConfig(bucket, commits) is { } config && hosts.StatusOf(bucket) is not { HasNewerConfig: true } ? KnownVoters.Pack(config.Voters) : 0;
+
+    /// <summary>Whether a bucket is a child that the local replica of its parent has yet to create. A join must not wait for a split.</summary>
+    private bool IsInLocalParent(BucketId bucket) => topology.Placement is var map && map.IsNewChild(bucket) && !topology.Children.Exists(bucket)
+        && hosts.StatusOf(map.ParentOf(bucket))?.Splits < map.RangeOf(bucket).Splits;
 
     private bool IsSettled(BucketId bucket, Dictionary<BucketId, LogIndex> commits) =>
         FindVotingConfig(bucket, commits) is { } config

@@ -103,6 +103,14 @@ internal sealed class SiloMetrics : IDisposable
         Count("orleansstore.tables.written", "By", "Bytes that flushes and merges have written.", () => tables().WrittenBytes);
     }
 
+    public void ObserveGrowth(ProgressGauge splits, ProgressGauge moves)
+    {
+        Observe("orleansstore.splits.left", "{bucket}", "Buckets that the ordered splits have yet to complete.", () => splits.Left);
+        Observe("orleansstore.splits.stalled", "s", "Time since the ordered splits last created a bucket.", () => (long)splits.StalledFor.TotalSeconds);
+        Observe("orleansstore.balancer.moves_left", "{replica}", "Replicas that must move, on the silo that balances the datacenter.", () => moves.Left);
+        Observe("orleansstore.balancer.stalled", "s", "Time since those moves last copied or completed anything.", () => (long)moves.StalledFor.TotalSeconds);
+    }
+
     public void CountElection() => Interlocked.Increment(ref _elections);
 
     public void CountProposed(ulong entries) => Interlocked.Add(ref _proposed, (long)entries);

@@ -47,4 +47,7 @@ internal sealed class SiloStorage
 
     /// <summary>The size of a bucket's newest snapshot; 0 if it has none.</summary>
     public long SnapshotBytesOf(BucketId bucket) => Current?.Snapshots.Newest(bucket)?.SizeBytes ?? 0;
+
+    /// <summary>The size of that snapshot together with its tables.</summary>
+    public long StoredBytesOf(BucketId bucket) => SnapshotBytesOf(bucket) + (Current?.Tables?.BytesOf(bucket) ?? 0);
 }

@@ -21,6 +21,9 @@ internal sealed class BucketSnapshots(BucketId bucket, Mailbox mailbox)
     /// <summary>The newest durable snapshot that can be sent; null if there is none. Invariant: it is never a snapshot without records.</summary>
     public SnapshotDescriptor? Sendable { get; private set; }
 
+    /// <summary>The splits that the replica had passed at its last save or transfer. <see cref="Sendable"/> has passed no more.</summary>
+    public byte Splits { get; set; }
+
     /// <summary>Begins a new activation.</summary>
     /// <param name="loaded">The snapshot that was loaded; null if there is none or it has no records.</param>
     public void Reset(SnapshotDescriptor? loaded) => (Sendable, _receivedIndex) = (loaded, LogIndex.None);
@@ -35,6 +38,7 @@ internal sealed class BucketSnapshots(BucketId bucket, Mailbox mailbox)
         var saved = result.Snapshot?.Metadata.Index == result.Metadata.Index ? result.Snapshot : null;
         if (saved is not null && !result.IsHollow)
         {
+            Splits = replica.State.Range.Splits;
             KeepNewest(saved);
         }
 

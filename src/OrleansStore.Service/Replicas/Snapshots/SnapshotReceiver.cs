@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Snapshots;
-using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
@@ -15,7 +15,7 @@ namespace OrleansStore.Service.Replicas.Snapshots;
 /// <summary>Receives snapshots from other datacenters: stages the chunks, verifies and commits the file, loads it, and passes it to the replica.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed class SnapshotReceiver(
-    SiloStorage storage, SnapshotLoader loader, PeerMessenger messenger, IMemberDirectory members, MemoryMonitor memory, WorkGroup work, ILogger logger)
+    SiloStorage storage, SnapshotLoader loader, PeerMessenger messenger, SiloTopology topology, MemoryMonitor memory, WorkGroup work, ILogger logger)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
@@ -32,7 +32,7 @@ internal sealed class SnapshotReceiver(
     {
         var (bucket, transfer, snapshot) = (offer.Snapshot.Bucket, offer.TransferId, offer.Snapshot);
         if (recipient is null || work.IsStopping || !storage.Opened.Snapshots.HasRoomFor(loader.SpaceFor(snapshot)) || !HasMemoryFor(snapshot)
-            || offer.To != recipient.Id || offer.From != members.Current(from))
+            || offer.To != recipient.Id || offer.From != topology.Members.Current(from) || WouldDropDescendants(offer, recipient))
         {
             // The snapshot is unwanted, or there is no space for it. The remaining space is reserved for the log (invariant "a failed fsync is final").
             messenger.TrySendProgress(from, bucket, transfer, 0, SnapshotTransferStatus.Refused);
@@ -114,6 +114,16 @@ internal sealed class SnapshotReceiver(
         }
     }
 
+    /// <summary>Whether the snapshot may lack keys that only the present records have here. The topology of the sender tells which splits count.</summary>
+    private bool WouldDropDescendants(SnapshotOffer offer, SnapshotRecipient recipient)
+    {
+        var (map, bucket) = (topology.Placement, offer.Snapshot.Bucket);
+        return recipient.Status is { } status
+            ? !status.Stateless.Contains(recipient.Id)
+                && ((offer.Epoch > map.Topology.Epoch && status.RecordBytes > 0) || !topology.Children.AllowsDrop(map, bucket, topology.Local, status))
+            : storage.FoundAtStart.ContainsKey(bucket) && (offer.Epoch > map.Topology.Epoch || map.RangeOf(bucket).Splits > 0);
+    }
+
     /// <summary>If memory is critical, a snapshot must be no larger than the one that it replaces.</summary>
     private bool HasMemoryFor(SnapshotDescriptor snapshot) =>
         memory.State < MemoryState.Critical || snapshot.SizeBytes <= storage.SnapshotBytesOf(snapshot.Bucket);
@@ -135,6 +145,7 @@ internal sealed class SnapshotReceiver(
             _receptions.TryRemove(new KeyValuePair<BucketId, SnapshotReception>(bucket, reception));
             reception.EndNow();
             messenger.TrySendProgress(reception.From, bucket, reception.Transfer, reception.Snapshot.SizeBytes, status);
+            await (topology.IsDeleted(bucket) ? storage.Opened.Snapshots.RemoveAsync(bucket) : default);
         }
     }
 

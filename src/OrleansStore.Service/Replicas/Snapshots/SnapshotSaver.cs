@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
@@ -10,7 +11,7 @@ namespace OrleansStore.Service.Replicas.Snapshots;
 
 /// <summary>Streams snapshots to storage while their buckets keep running. Safe for concurrent use.</summary>
 /// <remarks>Only a few are written at a time. The others wait in a queue, at most one for each bucket.</remarks>
-internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int maxConcurrent, ILogger logger)
+internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, WorkGroup work, int maxConcurrent, ILogger logger)
 {
     private readonly Lock _gate = new();
     private readonly Queue<Job> _waiting = new();
@@ -97,6 +98,11 @@ internal sealed class SnapshotSaver(SiloStorage storage, WorkGroup work, int max
         {
             logger.LogSnapshotNotTaken(bucket, reason);
             throw;
+        }
+        finally
+        {
+            // The bucket may have been erased before this save ended.
+            await (topology.IsDeleted(bucket) ? storage.Opened.Snapshots.RemoveAsync(bucket) : default);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
@@ -36,17 +37,22 @@ internal sealed class SnapshotSender(
     private ulong _lastTransferId = lastTransferId;
 
     /// <summary>Starts to send a leader's snapshot, and posts the result to its mailbox. One transfer per bucket and receiver runs at a time.</summary>
-    public void Send(BucketSnapshots source, RaftMessage message)
+    /// <param name="source">The bucket.</param>
+    /// <param name="message">The message of the core.</param>
+    /// <param name="unsaved">The state to send, whose pin this releases; null for the newest saved snapshot.</param>
+    public void Send(BucketSnapshots source, RaftMessage message, SnapshotOrder? unsaved = null)
     {
         var peer = new DatacenterId(message.To.Datacenter);
         var sending = new SnapshotSending(Interlocked.Increment(ref _lastTransferId), message);
         var key = new TransferKey(source.Bucket, peer);
-        if (source.Sendable is null || !_transfers.TryAdd(key, sending))
+        if ((unsaved is null && source.Sendable is null) || !_transfers.TryAdd(key, sending))
         {
+            unsaved?.Basis?.Dispose();
             source.ReportNotSent(message);
             return;
         }
 
+        var splits = source.Splits;
         work.RunBlocking("snapshot-send", async () =>
         {
             var isDelivered = false;
@@ -57,13 +63,18 @@ internal sealed class SnapshotSender(
             var snapshot = source.Sendable;
             try
             {
-                isDelivered = snapshot is not null && await SendAsync(source.Bucket, peer, snapshot, sending);
+                // A snapshot from after a split needs a new decision on whether the receiver may have it.
+                await using var reader = unsaved is not null ? OutgoingSnapshot.Of(storage.Opened, source.Bucket, unsaved)
+                    : snapshot is not null && source.Splits == splits ? await OutgoingSnapshot.CreateAsync(storage.Opened, snapshot)
+                    : null;
+                snapshot = reader?.Descriptor;
+                isDelivered = reader is not null && await SendAsync(source.Bucket, peer, reader, sending);
             }
             catch (Exception reason) when (reason is StoreException or CorruptionException or IOException)
             {
                 logger.LogTransferEnded(source.Bucket, peer, reason);
                 failures.ReportIfDamage(reason);
-                if (reason is CorruptionException)
+                if (reason is CorruptionException && unsaved is null)
                 {
                     source.Mailbox.Post(new HostInput.Visit(replica => replica?.DamagedSnapshot = snapshot!.Metadata.Index));
                 }
@@ -120,9 +131,8 @@ internal sealed class SnapshotSender(
         }
     }
 
-    private async Task<bool> SendAsync(BucketId bucket, DatacenterId peer, SnapshotDescriptor stored, SnapshotSending sending)
+    private async Task<bool> SendAsync(BucketId bucket, DatacenterId peer, OutgoingSnapshot reader, SnapshotSending sending)
     {
-        await using var reader = await OutgoingSnapshot.CreateAsync(storage.Opened, stored);
         var snapshot = reader.Descriptor;
         await OfferAsync(peer, snapshot, sending);
         if (sending.Read().IsEnded)

@@ -1,20 +1,26 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Service.Replicas.Splits;
 
 /// <summary>Runs at most one <see cref="Division"/> for each local replica. Safe for concurrent use.</summary>
 internal sealed class Divisions(SplitServices services, IActivationGate gate)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    // A request to prepare is answered after this time at the latest, so that the leader renews those of the other voters.
+    private static readonly TimeSpan MaxAnswerDelay = TimeSpan.FromMilliseconds(250);
 
-    // Any turn reports a split that is still due.
-    private static readonly HostInput Recheck = new HostInput.IfLoaded(static _ => { });
+    private readonly Lock _gate = new();
 
-    private readonly ConcurrentDictionary<BucketId, Division> _running = new();
+    // The orders that wait for the worker of each bucket. Null ends the present division.
+    private readonly Dictionary<BucketId, Queue<SplitOrder?>> _orders = [];
+
+    // The disk space that each admitted preparation has still to write.
+    private readonly Dictionary<BucketId, (long Bytes, MonotonicTime At)> _admitted = [];
 
     /// <summary>Encodes a leader's request to prepare: bucket 8, little-endian | splits so far 1.</summary>
     public static byte[] EncodeRequest(BucketId bucket, HashRange range)
@@ -26,47 +32,176 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
     }
 
     /// <summary>Answers that request with one byte, which is 1 if the replica is ready.</summary>
-    public Task<byte[]> PrepareAsync(ReadOnlyMemory<byte> request)
+    /// <exception cref="StoreException">This silo cannot prepare the split now.</exception>
+    public async Task<byte[]> PrepareAsync(ReadOnlyMemory<byte> request)
     {
-        var map = services.Topology.Placement;
-        if (request.Length != sizeof(ulong) + 1 || !BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(request.Span), out var bucket)
-            || !services.Storage.IsOpen || !map.IsSplitting(bucket) || map.RangeOf(bucket).Splits != request.Span[^1])
+        if (request.Length != sizeof(ulong) + 1 || !BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(request.Span), out var bucket))
         {
-            throw new StoreException(ErrorCode.Unavailable, "It does not know the split yet.", isTransient: true);
+            throw new StoreException(ErrorCode.BadRequest, "The request is malformed.");
+        }
+
+        // The request can arrive before the topology that has the split.
+        var map = services.Topology.Placement;
+        if (!services.Storage.IsOpen || !map.IsSplitting(bucket) || map.RangeOf(bucket).Splits != request.Span[^1])
+        {
+            return [0];
         }
 
         // Another process of a shared database divides its replica when it meets the split.
-        return Task.FromResult<byte[]>([!gate.IsHere(bucket) || Renew(bucket, map.RangeOf(bucket)) ? (byte)1 : (byte)0]);
-    }
-
-    /// <inheritdoc cref="Division.Renew"/>
-    public bool Renew(BucketId bucket, HashRange range)
-    {
-        if (!_running.TryGetValue(bucket, out var division) && !services.Work.IsStopping && _running.TryAdd(bucket, division = new(bucket, range, services)))
+        if (!gate.IsHere(bucket))
         {
-            services.Work.RunBlocking("bucket-split", () => RunAsync(bucket, range, division));
+            return [1];
         }
 
-        return division?.Renew(range) == true;
+        var range = map.RangeOf(bucket);
+        if (StageOf(bucket) == SplitStage.None && !IsReady())
+        {
+            Admit(bucket);
+        }
+
+        services.Hosts.GetOrAdd(bucket)?.Post(new HostInput.Visit(replica =>
+        {
+            replica?.Wake(services.Clock.Read());
+            replica?.Split.Prepare(range, services.Clock.Now, canFlush: services.Storage.Opened.Tables is not null);
+        }));
+        return [await services.StageChanged.TryWaitUntilAsync(IsReady, MaxAnswerDelay, CancellationToken.None) ? (byte)1 : (byte)0];
+
+        bool IsReady() => services.Hosts.StatusOf(bucket) is { } status
+            && (status.Splits > range.Splits || ((status.IsHollow || status.Splits == range.Splits) && StageOf(bucket) >= SplitStage.Prepared));
     }
 
-    private async Task RunAsync(BucketId bucket, HashRange range, Division division)
+    /// <summary>Carries out an order after the earlier ones, and posts the result to the replica.</summary>
+    public void Run(BucketId bucket, SplitOrder order)
     {
-        var hasEnded = false;
+        bool isFirst;
+        lock (_gate)
+        {
+            isFirst = _orders.TryAdd(bucket, []);
+            _orders[bucket].Enqueue(order);
+        }
+
+        services.StageChanged.Set();
+        if (isFirst)
+        {
+            services.Work.RunBlocking("bucket-split", () => WorkAsync(bucket));
+        }
+    }
+
+    public void OnStageChanged(BucketId bucket, SplitStage stage)
+    {
+        if (stage < SplitStage.Preparing)
+        {
+            lock (_gate)
+            {
+                _orders.GetValueOrDefault(bucket)?.Enqueue(null);
+            }
+        }
+
+        services.StageChanged.Set();
+    }
+
+    private SplitStage StageOf(BucketId bucket) =>
+        services.Hosts.Find(bucket) is { State: HostState.Active, LastStatus: { } status } ? status.SplitStage : SplitStage.None;
+
+    /// <summary>Refuses a preparation whose second copy of the bucket would use up the reserve.</summary>
+    private void Admit(BucketId bucket)
+    {
+        var (space, now) = (services.Storage.Opened.Statistics.Space, services.Clock.Now);
+        var bytes = Math.Max(services.Storage.StoredBytesOf(bucket), services.Hosts.StatusOf(bucket)?.RecordBytes ?? 0);
+        lock (_gate)
+        {
+            foreach (var (other, admission) in _admitted)
+            {
+                if (other == bucket || (StageOf(other) is not (SplitStage.Flushing or SplitStage.Preparing) && now - admission.At > MaxAnswerDelay))
+                {
+                    _admitted.Remove(other);
+                }
+            }
+
+            // A single split may use the space that is kept for rewriting the largest bucket, because it halves that need.
+            var free = space.AvailableBytes - (_admitted.Count == 0 ? space.MinReserveBytes : space.ReserveBytes + _admitted.Values.Sum(each => each.Bytes));
+            if (space.VolumeBytes > 0 && bytes > free)
+            {
+                throw new StoreException(
+                    ErrorCode.DiskFull, $"It needs {ByteText.Of(bytes - free)} more disk space. Free some, or add a silo to its datacenter.");
+            }
+
+            _admitted[bucket] = (bytes, now);
+        }
+    }
+
+    /// <summary>Runs one division, until its commit, its failure, or the replica's return to an earlier stage.</summary>
+    private async Task WorkAsync(BucketId bucket)
+    {
+        Division? division = null;
         try
         {
-            // The entry can arrive before the topology that has the child.
-            if (services.Topology.Placement.Contains(bucket with { Number = range.Child.Number }))
+            while (await TakeOrderAsync(bucket) is { } order)
             {
-                await division.RunAsync();
-                hasEnded = true;
+                division ??= new Division(bucket, order.Range, services);
+                if (!await TryRunAsync(bucket, division, order) || order.Commit is not null)
+                {
+                    return;
+                }
             }
         }
         finally
         {
-            await services.DelayAsync(hasEnded ? TimeSpan.Zero : RetryDelay);
-            _running.TryRemove(bucket, out _);
-            services.Hosts.Find(bucket)?.Post(Recheck);
+            division?.Dispose();
+            if (!TryRetire(bucket))
+            {
+                services.Work.RunBlocking("bucket-split", () => WorkAsync(bucket));
+            }
+        }
+    }
+
+    private async Task<bool> TryRunAsync(BucketId bucket, Division division, SplitOrder order)
+    {
+        var result = new HostInput.Divided(order, HasSucceeded: false, Half: null);
+        try
+        {
+            // The entry can arrive before the topology that has the child.
+            if (division.Range == order.Range && services.Topology.Placement.Contains(bucket with { Number = order.Range.Child.Number }))
+            {
+                result = new HostInput.Divided(order, HasSucceeded: true, await division.RunAsync(order));
+            }
+
+            return result.HasSucceeded;
+        }
+        finally
+        {
+            order.Tables?.Dispose();
+            if (services.Hosts.Find(bucket) is { } host)
+            {
+                host.Post(result);
+            }
+            else
+            {
+                result.Discard();
+            }
+        }
+    }
+
+    private async Task<SplitOrder?> TakeOrderAsync(BucketId bucket)
+    {
+        SplitOrder? order = null;
+        await services.StageChanged.WaitUntilAsync(TryTake, services.Work.Stopping);
+        return order;
+
+        bool TryTake()
+        {
+            lock (_gate)
+            {
+                return _orders[bucket].TryDequeue(out order);
+            }
+        }
+    }
+
+    private bool TryRetire(BucketId bucket)
+    {
+        lock (_gate)
+        {
+            return (_orders[bucket].Count == 0 || services.Work.IsStopping) && _orders.Remove(bucket);
         }
     }
 }

@@ -1,12 +1,15 @@
 using System.Collections.Concurrent;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
+using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Wire;
 
@@ -20,14 +23,21 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
 
     // Large buckets are divided one at a time, because each needs its size again on the disk.
     private const long LargeBytes = 64 << 20;
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
+    // Voters of release 0.4 answer at once if they are not ready.
+    private static readonly TimeSpan CallPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<BucketId, int> _slots = new();
     private readonly ConcurrentDictionary<BucketId, MonotonicTime> _retryAt = new();
+
+    // The reason why the last attempt for a bucket has ended, and the voter that has refused it.
+    private readonly ConcurrentDictionary<BucketId, (string Reason, SiloId Voter)> _obstacles = new();
     private (PlacementMap? Map, List<BucketId> Parents) _open = (null, []);
     private MonotonicTime _nextWake;
+
+    /// <summary>Returns the reason why this silo has not split a bucket that it leads; null if it knows none.</summary>
+    public string? ObstacleOf(BucketId bucket) => _obstacles.GetValueOrDefault(bucket).Reason;
 
     public void Tick()
     {
@@ -36,6 +46,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         {
             _open = (map, [.. map.AllBuckets.Where(map.IsSplitting)]);
             _retryAt.Clear();
+            _obstacles.Clear();
         }
 
         var wakes = now >= _nextWake;
@@ -45,6 +56,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
             var (host, range) = (services.Hosts.Find(bucket), map.RangeOf(bucket));
             if (host?.LastStatus?.Splits > range.Splits)
             {
+                _obstacles.TryRemove(bucket, out _);
                 WakeChild(bucket with { Number = range.Child.Number }, wakes);
             }
             else if (host is { IsAwake: true, LastStatus: { Role: RaftRole.Leader } status })
@@ -80,7 +92,8 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
                 }
                 finally
                 {
-                    _retryAt[bucket] = services.Clock.Now + RetryDelay;
+                    // The delays differ, or two leaders could take the space of each other's voters again and again.
+                    _retryAt[bucket] = services.Clock.Now + (RetryDelay * (1 + (bucket.Number % 7 / 7.0)));
                     _slots.TryRemove(bucket, out _);
                 }
             });
@@ -89,54 +102,90 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
 
     private async Task SplitAsync(BucketId bucket, HashRange range)
     {
-        var (request, nextAttempt) = (Divisions.EncodeRequest(bucket, range), services.Clock.Now);
-        for (var attempts = 0; await services.VisitAsync(bucket, replica => ListVoters(replica, range)) is { } voters; await services.DelayAsync(PollInterval))
+        for (var attempts = 0; attempts < MaxAttempts;)
         {
-            var areReady = true;
-            foreach (var call in voters.ConvertAll(voter => calls.CallAsync(voter, SiloTopic.PrepareSplit, request, CallTimeout)))
+            if (services.Hosts.Find(bucket) is not { LastStatus: { } status } host || !CanSplit(bucket, range, status)
+                || await PrepareAsync(bucket, range, status.Config) is not { } areReady)
             {
-                areReady &= (await call).Body.Span is [1];
+                return;
             }
 
-            if (areReady && services.Clock.Now >= nextAttempt)
+            if (areReady)
             {
-                // Prepared replicas do not flush, so they must not wait for long for a bucket that does not come to rest.
-                if (++attempts > MaxAttempts)
+                attempts++;
+                host.Post(new HostInput.IfLoaded(replica =>
                 {
-                    await services.DelayAsync(3 * RetryDelay);
-                    return;
-                }
-
-                nextAttempt = services.Clock.Now + RetryDelay;
-                await services.VisitAsync(bucket, replica => Begin(replica, range));
+                    if (replica.CanChangeMembers && CanSplit(bucket, range, replica.Status))
+                    {
+                        replica.SplitGate.Begin(range, services.Clock.Now);
+                    }
+                }));
             }
+
+            var pause = areReady ? RetryDelay : CallPause;
+            await services.StageChanged.TryWaitUntilAsync(() => host.LastStatus?.Splits > range.Splits, pause, services.Work.Stopping);
+        }
+
+        if (services.Hosts.StatusOf(bucket) is { } last && last.Splits == range.Splits)
+        {
+            // Prepared replicas do not flush, so they must not wait for long for a bucket that does not come to rest.
+            _obstacles[bucket] = (last.ApplyWaitsFor is null
+                ? $"Bucket {bucket.Number} has transactions or leases that wait for other buckets."
+                : $"The leader of bucket {bucket.Number} has not stored its halves yet. Check its disk.", SiloId.None);
+            await services.DelayAsync(3 * RetryDelay);
         }
     }
 
-    /// <summary>Returns the voters if this replica can lead them through the split now, and keeps it awake for that. Otherwise returns null.</summary>
-    private List<SiloId>? ListVoters(BucketReplica replica, HashRange range)
+    /// <summary>Asks the voters to prepare. Returns whether all are ready, or null if one refuses.</summary>
+    private async Task<bool?> PrepareAsync(BucketId bucket, HashRange range, GroupConfig config)
     {
-        var (config, view) = (replica.Config, cluster.View);
-        var voters = config.Voters.Select(static voter => new SiloId(voter.Datacenter)).ToList();
-        if (!replica.IsAwakeLeader || replica.State.IsHollow || replica.State.Range.Splits != range.Splits || config.IsJoint || replica.IsChangingMembers
-            || contents.BackupTime is not null || view.FindUnreachable(config).Exists(config.IsVoter)
-            || voters.Exists(voter => view.ConditionOf(voter) != DatacenterCondition.None))
+        // The others would copy their tables in vain while one voter refuses.
+        var request = Divisions.EncodeRequest(bucket, range);
+        var (voters, refuser) = (config.Voters.Select(static voter => new SiloId(voter.Datacenter)).ToList(), _obstacles.GetValueOrDefault(bucket).Voter);
+        if (voters.Contains(refuser) && await AskAsync(refuser) is null)
         {
             return null;
         }
 
-        replica.Wake(services.Clock.Read());
-        return voters;
+        _obstacles.TryRemove(bucket, out _);
+        var answers = await Task.WhenAll(voters.ConvertAll(AskAsync));
+        return answers.Contains(null) ? null : !answers.Contains(false);
+
+        async Task<bool?> AskAsync(SiloId voter)
+        {
+            var (body, failure) = await calls.CallAsync(voter, SiloTopic.PrepareSplit, request, CallTimeout);
+            if (failure is not null)
+            {
+                _obstacles[bucket] = ($"{services.Topology.Placement.Topology.NameOf(voter)} cannot divide bucket {bucket.Number}. {failure}", voter);
+            }
+
+            return failure is null ? body.Span is [1] : null;
+        }
     }
 
-    private bool Begin(BucketReplica replica, HashRange range)
+    /// <summary>Whether a replica can lead its voters through the split now.</summary>
+    private bool CanSplit(BucketId bucket, HashRange range, ReplicaStatus status)
     {
-        var isDue = replica.CanChangeMembers && ListVoters(replica, range) is not null;
-        if (isDue)
+        if (status is not { Role: RaftRole.Leader, IsHollow: false } || status.Splits != range.Splits)
         {
-            replica.SplitGate.Begin(range, services.Clock.Now);
+            return false;
         }
 
-        return isDue;
+        // A voter checks its own disk, unless it may run release 0.4. A check here would end a preparation because of the space that it uses itself.
+        var (config, view) = (status.Config, cluster.View);
+        var lacks = DatacenterCondition.MemoryFull | (view.FeatureFloor < FeatureLevels.Growth ? DatacenterCondition.DiskFull : DatacenterCondition.None);
+        var reason = contents.BackupTime is not null ? "A backup is running."
+            : Describe(view.FindUnreachable(config).Find(member => config.IsVoter(member) || status.IsChangingMembers), "cannot be reached")
+            ?? Describe(config.Voters.FirstOrDefault(voter => (view.ConditionOf(new SiloId(voter.Datacenter)) & lacks) != 0), "is short of space or memory")
+            ?? (config.IsJoint || status.IsChangingMembers ? $"Bucket {bucket.Number} is moving." : null);
+        if (reason is not null)
+        {
+            _obstacles[bucket] = (reason, SiloId.None);
+        }
+
+        return reason is null;
+
+        string? Describe(ReplicaId member, string problem) =>
+            member == ReplicaId.None ? null : $"{services.Topology.Placement.Topology.NameOf(new SiloId(member.Datacenter))} {problem}.";
     }
 }

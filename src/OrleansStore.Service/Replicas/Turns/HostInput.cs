@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
@@ -128,6 +129,12 @@ internal abstract record HostInput
         public (StateFlush Flush, TablePin Tables)? Flushed { get; init; }
 
         public override void Discard() => Flushed?.Tables.Dispose();
+    }
+
+    /// <summary>The work for a split has ended. It has a half if the split was committed.</summary>
+    public sealed record Divided(SplitOrder Order, bool HasSucceeded, BucketState? Half) : HostInput
+    {
+        public override void Discard() => Half?.Tables.Release();
     }
 
     public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered, LogIndex Index = default) : HostInput;

@@ -1,10 +1,10 @@
-namespace OrleansStore.Buckets.StateMachine;
+namespace OrleansStore.Buckets.Records;
 
 /// <summary>The write that advances the revision of a bucket to the Unix time in microseconds, so that a restore never repeats a revision.</summary>
 /// <remarks>
 /// No bucket makes a million revisions a second, so the result is above every revision that any store has made before, and it stays below 2^53.
 /// The write puts a system record, so the history has an event at the new revision and watches continue across the gap.
-/// Below <see cref="FeatureLevels.Restore"/> it is an ordinary put.
+/// Below feature level 3 it is an ordinary put.
 /// </remarks>
 internal static class RevisionAdvance
 {

@@ -1,0 +1,26 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Buckets.Replicas.Tables;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Raft;
+
+/// <summary>Decides how far the committed entries may be applied. Nothing else sets the limits of the core.</summary>
+internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSplit split, Prefetcher prefetcher, DeferredReplay replay)
+{
+    /// <summary>The reason why the next committed entry is not applied; null if none is held back.</summary>
+    public string? WaitsFor => applied.Index >= core.CommitIndex ? null
+        : split.ApplyLimit <= applied.Index ? "split"
+        : core.ApplyLimit <= applied.Index ? "table-reads"
+        : replay.IsActive ? "replay"
+        : null;
+
+    /// <summary>Call this before the core is asked for entries to apply.</summary>
+    public void Advance()
+    {
+        split.Advance();
+        var prefetched = prefetcher.ReadAhead();
+        core.ApplyLimit = prefetched < split.ApplyLimit ? prefetched : split.ApplyLimit ?? prefetched;
+        core.ApplyAllowanceBytes = replay.TakeAllowance() ?? core.ApplyAllowanceBytes;
+    }
+}

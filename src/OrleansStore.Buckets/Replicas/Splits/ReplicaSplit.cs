@@ -1,0 +1,142 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Buckets.Splits;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+using OrleansStore.Diagnostics;
+using OrleansStore.Placement.Hashing;
+
+namespace OrleansStore.Buckets.Replicas.Splits;
+
+/// <summary>Takes a replica through the <see cref="SplitStage"/>s, and orders the driver's work for each.</summary>
+/// <remarks>
+/// The preparation only saves time. A replica that meets the split unprepared does the same work then, with the same result.
+/// <code>
+///   None --Prepare--> Flushing --> Preparing --Complete--> Prepared
+///   any of these --the split is due--> Dividing --Complete--> Divided --Apply--> None
+///   any stage --an order fails, the state is replaced, or the leader stops asking--> None
+/// </code>
+/// </remarks>
+internal sealed class ReplicaSplit(
+    RaftCore core, AppliedState applied, ReplicaClock clock, PendingSplit pending, SnapshotKeeper snapshots, ReplicaEffects effects)
+{
+    private const long MaxUnflushedBytes = 2 << 20;
+
+    // A leader repeats its request while it still wants the split.
+    private static readonly TimeSpan WantedFor = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private (HashRange Range, MonotonicTime Until) _wanted;
+    private MonotonicTime _retryAt;
+    private bool _mayFlush;
+
+    // The last order, and the state that it divides. Invariant: both are set from the stage Preparing on.
+    private (SplitOrder Order, BucketState Source)? _running;
+    private BucketState? _half;
+
+    public SplitStage Stage { get; private set; }
+
+    /// <summary>Whether the log holds a split that is not applied, committed or not.</summary>
+    public bool IsPending => pending.Exists;
+
+    public bool IsActive => Stage != SplitStage.None || IsPending;
+
+    /// <summary>The last entry that may be applied. The split waits until the child is durable, so that no later state of the parent outlives it.</summary>
+    public LogIndex? ApplyLimit => IsPending ? new LogIndex(pending.Index.Value - (Stage == SplitStage.Divided ? 0UL : 1)) : null;
+
+    /// <summary>Starts the preparation, or keeps it for some more seconds.</summary>
+    /// <param name="range">The hashes of the bucket before the split.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="canFlush">Whether the storage has tables.</param>
+    public void Prepare(HashRange range, MonotonicTime now, bool canFlush)
+    {
+        if (applied.State.IsHollow || applied.State.Range.Splits == range.Splits)
+        {
+            _wanted = (range, now + WantedFor);
+            if (Stage == SplitStage.None && now >= _retryAt)
+            {
+                (Stage, _mayFlush) = (SplitStage.Flushing, canFlush);
+            }
+        }
+    }
+
+    /// <summary>Makes the transitions that follow from the log, the state and the time.</summary>
+    public void Advance()
+    {
+        pending.Advance();
+        if (Stage != SplitStage.None && ((_running is { } running && running.Source != applied.State) || (!IsPending && clock.Now >= _wanted.Until)))
+        {
+            Reset();
+        }
+
+        if (pending.IsDue && Stage < SplitStage.Dividing && clock.Now >= _retryAt)
+        {
+            var (range, position) = (pending.Range!.Value, new SnapshotMetadata(pending.Index, core.TermAt(pending.Index)!.Value, core.Config));
+            Order(range, new SplitCommit(new StateSplit(applied.State, range), position, CreatesChild: !applied.State.IsHollow || applied.IsWitness));
+        }
+        else if (Stage == SplitStage.Flushing && !snapshots.IsTaking && !snapshots.WantsTables)
+        {
+            FlushOrPrepare();
+        }
+    }
+
+    /// <summary>Takes the result of an order. It is discarded if the replica has moved on.</summary>
+    /// <param name="order">The order.</param>
+    /// <param name="hasSucceeded">False if the work has failed, for example for lack of space. It is ordered again after a delay.</param>
+    /// <param name="half">The parent's half after a commit; otherwise null.</param>
+    public void Complete(SplitOrder order, bool hasSucceeded, BucketState? half)
+    {
+        if (!ReferenceEquals(order, _running?.Order))
+        {
+            half?.Tables.Release();
+        }
+        else if (hasSucceeded)
+        {
+            (Stage, _half) = (half is null ? SplitStage.Prepared : SplitStage.Divided, half);
+        }
+        else
+        {
+            Reset();
+            _retryAt = clock.Now + RetryDelay;
+        }
+    }
+
+    /// <summary>Replaces the state with the parent's half.</summary>
+    public void Apply()
+    {
+        Invariant.Check(_half is not null && _running?.Source == applied.State, "a split is applied only with its result");
+        applied.KeepHalf(_half);
+        _half = null;
+        Reset();
+    }
+
+    /// <summary>Returns to <see cref="SplitStage.None"/>, and releases all pins.</summary>
+    public void Reset()
+    {
+        _half?.Tables.Release();
+        effects.Split?.Tables?.Dispose();
+        (Stage, _running, _half, effects.Split, snapshots.IsPaused) = (SplitStage.None, null, null, null, false);
+    }
+
+    // A busy bucket always has new changes, so it flushes only once.
+    private void FlushOrPrepare()
+    {
+        if (_mayFlush && applied.State is { FeatureLevel: >= FeatureLevels.Tables, Tables.FlushableBytes: > MaxUnflushedBytes })
+        {
+            _mayFlush = false;
+            snapshots.RequestTables();
+        }
+        else
+        {
+            Order(_wanted.Range, commit: null);
+        }
+    }
+
+    private void Order(HashRange range, SplitCommit? commit)
+    {
+        Reset();
+        var state = applied.State;
+        effects.Split = new SplitOrder(range, state.Tables.Pin(), state.Tables.Totals, HistoryShare.Of(state, range), commit);
+        (Stage, _running, snapshots.IsPaused) = (commit is null ? SplitStage.Preparing : SplitStage.Dividing, (effects.Split, state), true);
+    }
+}

@@ -1,0 +1,84 @@
+using OrleansStore.Service.Silos;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+/// <summary>Splits, joins and moves beside full disks and dead datacenters, where they could wait for each other.</summary>
+[Trait("Category", "Simulation")]
+public sealed class FullSiloTests
+{
+    // The disks of the tests have a reserve of 4 GiB. The log refuses entries below a quarter of it, and snapshots fail below an eighth.
+    private const long BelowReserve = 2L << 30;
+    private const long BelowEverything = 64 << 20;
+
+    [Theory]
+    [InlineData(1, BelowReserve, true)]
+    [InlineData(1, BelowEverything, true)]
+    [InlineData(1, BelowEverything, false)]
+    [InlineData(3, BelowEverything, true)]
+    public void AddedSilos_TakeAllBucketsFromFullOnes(int datacenters, long freeBytes, bool usesTables)
+    {
+        using var store = new SplittingStore(datacenters, usesTables, spares: datacenters);
+        var full = Enumerable.Range(1, datacenters).ToList();
+        full.ForEach(number => store.LeaveFree(number, freeBytes));
+        full.ForEach(number => store.Cluster.AddSilo(datacenters + number, seed: number));
+
+        store.Cluster.RunUntil(() => full.TrueForAll(number => store.Cluster[number].Buckets.Topology.Departed.Count() == 3));
+        full.ForEach(number => store.Cluster.Kill(number));
+        store.AssertAll("old");
+        store.WriteAll("new");
+    }
+
+    [Fact]
+    public void Split_WaitsForSpace_UntilAnAddedSiloProvidesIt()
+    {
+        using var store = new SplittingStore(spares: 1);
+        store.LeaveFree(3, BelowReserve);
+        store.Cluster.Stop(3);
+        store.Order(4);
+        store.Cluster.Start(3);
+        store.Cluster.RunUntil(() => store.Cluster[2].Splits.Describe(SplittingStore.Name).WaitsFor?.Contains("space", StringComparison.Ordinal) == true);
+
+        var progress = store.Cluster[2].Buckets.Growth.Splits;
+        store.Cluster.RunUntil(() => progress.StalledFor > TimeSpan.FromSeconds(10));
+        Assert.Equal(2, progress.Left);
+
+        store.Cluster.AddSilo(4, seed: 3);
+        store.Cluster.RunUntil(() => store.Cluster[3].Buckets.Growth.Moves.Left > 0);
+        store.AwaitCount(4);
+        store.Cluster.RunUntil(() => progress.Left + store.Cluster[3].Buckets.Growth.Moves.Left == 0);
+        store.AssertAll("old");
+    }
+
+    [Fact]
+    public void Silo_JoinsAndTakesBuckets_WhileASplitWaitsForADeadDatacenter()
+    {
+        using var store = new SplittingStore(spares: 1);
+        store.Cluster.Kill(3);
+        store.Order(4);
+        store.Cluster.AddSilo(4, seed: 2);
+        store.Cluster.AwaitReady();
+        store.Cluster.ChangeSilo(2, SiloChangeKind.Drain);
+        store.Cluster.RunUntil(() => store.StatusOf(4, store.Parent)?.Config.IsVoter(store.Cluster[4].Buckets.Topology.LocalReplica) == true);
+
+        store.Cluster.Start(3);
+        store.Cluster.AwaitReady();
+        store.AwaitCount(4);
+        store.AssertAll("old");
+    }
+
+    [Fact]
+    public void Doublings_AreCancelled_UnlessTheyHaveBegun()
+    {
+        using var store = new SplittingStore();
+        store.Cluster.Kill(3);
+        store.Order(64);
+        Assert.Equal(ErrorCode.BadRequest, Refuse(() => store.Order(2)));
+        Assert.Equal(4, store.Order(4).WantedBuckets);
+
+        store.Cluster.Start(3);
+        store.Cluster.AwaitReady();
+        store.AwaitCount(4);
+        Assert.Equal(4, store.Cluster[3].Splits.Describe(SplittingStore.Name).WantedBuckets);
+    }
+}

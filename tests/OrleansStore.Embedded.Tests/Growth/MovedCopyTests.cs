@@ -1,0 +1,75 @@
+using OrleansStore.Service.Silos;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+/// <summary>No move and no split drops a copy before its replacement exists.</summary>
+[Trait("Category", "Simulation")]
+public sealed class MovedCopyTests
+{
+    private static readonly TimeSpan While = TimeSpan.FromSeconds(15);
+
+    [Fact]
+    public void EachDatacenter_KeepsOneVoter_WhileMovesOverlap()
+    {
+        using var store = new SplittingStore(datacenters: 2, policy: new() { Synchronous = ["dc1", "dc2"] }, spares: 2);
+        var (first, second) = (BeginMove(store, from: 1, to: 3), BeginMove(store, from: 2, to: 4));
+        store.Cluster.World.RunFor(While);
+        first();
+        store.Cluster.World.RunFor(While);
+        Assert.Equal([2, 3], store.StatusOf(3, store.Parent)!.Value.Config.Voters.Select(static voter => (int)voter.Datacenter).Order());
+
+        second();
+        store.Cluster.AwaitBalance();
+        store.AssertAll("old");
+    }
+
+    [Fact]
+    public void AsynchronousCopy_FollowsTheLog_UntilItsReplacementHasTheRecords()
+    {
+        using var store = new SplittingStore(datacenters: 2, policy: new() { Synchronous = ["dc1"], Asynchronous = ["dc2"] }, spares: 1);
+        store.Cluster.World.RunFor(While);
+        AwaitCopy(store);
+        var finish = BeginMove(store, from: 2, to: 3);
+        store.Cluster.World.RunFor(While);
+        store.WriteAll("longer");
+        AwaitCopy(store);
+
+        finish();
+        store.Cluster.RunUntil(() => store.StatusOf(2, store.Parent) is { IsHollow: true });
+    }
+
+    [Theory]
+    [InlineData(4, 2)]
+    [InlineData(8, 6)]
+    public void AsynchronousCopy_KeepsItsUndividedRecords_UntilItHasEveryDescendant(int buckets, uint last)
+    {
+        using var store = new SplittingStore(usesTables: false, policy: new() { Synchronous = ["dc1"], Asynchronous = ["dc2"] });
+        store.Cluster.World.RunFor(While);
+        AwaitCopy(store);
+        store.Cluster.Stop(2);
+        "abcde".ToList().ForEach(letter => store.WriteAll(new string(letter, 1_000)));
+        store.Order(buckets);
+        store.AwaitCount(buckets);
+
+        store.Cluster.Start(2);
+        var held = store.HoldSnapshots(store.Parent with { Number = last }, 2);
+        store.Cluster.World.RunFor(While);
+        Assert.Equal(0, store.StatusOf(2, store.Parent)!.Value.Splits);
+
+        held.SetResult();
+        AwaitCopy(store);
+    }
+
+    private static void AwaitCopy(SplittingStore store) =>
+        store.Cluster.RunUntil(() => store.StatusOf(2, store.Parent)?.Applied == store.StatusOf(1, store.Parent)!.Value.Applied);
+
+    /// <summary>Drains a silo into a new one, which cannot store the first bucket until the result is called.</summary>
+    private static Action BeginMove(SplittingStore store, int from, int to)
+    {
+        store.Cluster.AddSilo(to, seed: from);
+        var held = store.HoldSnapshots(store.Parent, to);
+        store.Cluster.AwaitReady();
+        store.Cluster.ChangeSilo(from, SiloChangeKind.Drain);
+        return held.SetResult;
+    }
+}
