@@ -50,7 +50,7 @@ internal sealed class EvictedChanges
             Add(change);
         }
 
-        Trim();
+        _log.TrimMemory(_keptFrom, MaxBytes, _maxMemoryBytes);
     }
 
     /// <param name="now">The time.</param>

@@ -52,7 +52,7 @@ internal sealed class ReplicaParts
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
         Snapshots.CountReplayed(start.Entries.Span);
         Split = new ReplicaSplit(core, Applied, Clock, pendingSplit, Snapshots, effects);
-        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, Replay);
+        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, new FlushBarrier(Applied, Conditions, Snapshots), Replay);
         Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, Split, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);

@@ -13,9 +13,6 @@ namespace OrleansStore.Buckets.Steps;
 /// <param name="time">The applied time, from which expiries count.</param>
 internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf before, Revision next, WallTime time)
 {
-    /// <summary>The limit of <see cref="IEvaluatedBucket.MaxKeptBytes"/>. Such values become new records without having been in the command.</summary>
-    public const long MaxKeptBytes = 4 * StoreLimits.MaxValueBytes;
-
     // The content type that clients use for text. A counter is stored as text.
     private const string NumberContentType = "text/plain; charset=utf-8";
 

@@ -9,7 +9,7 @@ internal interface IEvaluatedBucket
     /// <summary>The revision below which reads of the past fail.</summary>
     Revision CompactionMark { get; }
 
-    /// <summary>The most bytes of values that the puts of one plan may take over from previous records.</summary>
+    /// <summary>The most bytes of values that the puts of one plan may take over from previous records, and so bring into memory.</summary>
     long MaxKeptBytes { get; }
 
     /// <summary>Returns the reason a key cannot be attached to a lease, or null if it can.</summary>

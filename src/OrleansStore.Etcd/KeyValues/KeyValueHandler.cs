@@ -126,6 +126,7 @@ internal static class KeyValueHandler
         StepOutcome.Compacted => EtcdErrors.Compacted(),
         StepOutcome.FutureRevision => EtcdErrors.FutureRevision(),
         _ => EtcdErrors.ResponseTooLarge(
-            $"the request examines more than {OrderedTransaction.MaxVisitedRecords} keys, or its lease has too many. Nothing was changed"),
+            $"the request examines more than {OrderedTransaction.MaxVisitedRecords} keys, or its lease has too many, " +
+            $"or it keeps more than {StoreLimits.MaxTransactionBytes} bytes of values with ignore_value. Nothing was changed"),
     };
 }

@@ -107,6 +107,7 @@ public sealed class FlushTests
         for (var i = 0; i < 150; i++)
         {
             var command = new TransactionCommand(Start + TimeSpan.FromMilliseconds(50 * i), default, NextBulkChange(random));
+            state.Tables.IsOverrun = random.Chance(20);
             state.Fork().Apply(new TransactionCommand(Start, default, NextBulkChange(random)));
             Assert.Equal(Describe(expected, expected.Apply(command)), Describe(state, state.Apply(command)));
             if (random.Chance(30))

@@ -42,7 +42,7 @@ internal sealed class ListTables : ITableSet
 
     public ulong Mark { get; }
 
-    public bool IsSlow => true;
+    public bool IsSlow => false;
 
     public int Pins { get; private set; } = 1;
 

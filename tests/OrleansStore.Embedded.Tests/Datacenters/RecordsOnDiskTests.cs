@@ -121,12 +121,18 @@ public sealed class RecordsOnDiskTests
         Assert.Equal(expected == WatchEventKind.Change ? count : 0, changes.Count(change => change.Previous is not null == includePrevious));
     }
 
-    [Fact]
-    public void LongLog_IsFlushedWhileItIsReplayed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void LongLog_IsFlushedWhileItIsReplayed(bool hasTables)
     {
         using var store = new VirtualCluster(Settings() with { Datacenters = 1, ReplicationFactor = 1 });
-        Fill(store);
-        store.DiskOf(1).Fails = static operation => operation.Kind == DiskOperationKind.Write && operation.Path.Contains(".table", StringComparison.Ordinal);
+        if (hasTables)
+        {
+            Fill(store);
+        }
+
+        store.DiskOf(1).Fails = static operation => operation.Kind == DiskOperationKind.Write && operation.Path.Contains("snapshots", StringComparison.Ordinal);
         Fill(store);
         store.Kill(1);
         HashSet<string> written = [];

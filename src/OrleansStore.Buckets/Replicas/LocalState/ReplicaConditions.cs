@@ -21,6 +21,9 @@ internal sealed class ReplicaConditions
 
     public long MaxRangeBytes { get; set; } = long.MaxValue;
 
+    /// <summary>Returns whether the changes of all buckets exceed their budget. That can change many times between two ticks.</summary>
+    public Func<bool> IsBudgetExceeded { get; set; } = static () => false;
+
     /// <summary>Whether the keyspace has local reads, so that a follower in use keeps a read lease.</summary>
     public bool ReadsLocally { get; set; }
 

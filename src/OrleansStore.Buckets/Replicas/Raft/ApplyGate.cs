@@ -6,11 +6,12 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas.Raft;
 
 /// <summary>Decides how far the committed entries may be applied. Nothing else sets the limits of the core.</summary>
-internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSplit split, Prefetcher prefetcher, DeferredReplay replay)
+internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSplit split, Prefetcher prefetcher, FlushBarrier flushes, DeferredReplay replay)
 {
     /// <summary>The reason why the next committed entry is not applied; null if none is held back.</summary>
     public string? WaitsFor => applied.Index >= core.CommitIndex ? null
         : split.ApplyLimit <= applied.Index ? "split"
+        : flushes.IsWaiting ? "flush"
         : core.ApplyLimit <= applied.Index ? "table-reads"
         : replay.IsActive ? "replay"
         : null;
@@ -19,8 +20,9 @@ internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSpli
     public void Advance()
     {
         split.Advance();
-        var prefetched = prefetcher.ReadAhead();
-        core.ApplyLimit = prefetched < split.ApplyLimit ? prefetched : split.ApplyLimit ?? prefetched;
+        core.ApplyLimit = Lower(Lower(prefetcher.ReadAhead(), flushes.Advance(prefetcher.Urgent)), split.ApplyLimit);
         core.ApplyAllowanceBytes = replay.TakeAllowance() ?? core.ApplyAllowanceBytes;
     }
+
+    private static LogIndex? Lower(LogIndex? left, LogIndex? right) => left < right ? left : right ?? left;
 }

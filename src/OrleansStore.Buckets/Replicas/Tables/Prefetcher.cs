@@ -18,6 +18,9 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
     // The entries up to here are applied without waiting. A new activation must not show an older state than the last one.
     private LogIndex _urgent = core.CommitIndex;
 
+    /// <summary>The last entry that is applied without waiting.</summary>
+    public LogIndex Urgent => _urgent;
+
     /// <summary>Lets the next flush apply all committed entries, even if that blocks.</summary>
     public void Hurry() => _urgent = core.CommitIndex;
 

@@ -20,7 +20,7 @@ internal sealed class TransactionRunner(
 
     public Revision CompactionMark => records.Own.CompactionMark;
 
-    long IEvaluatedBucket.MaxKeptBytes => settings.FeatureLevel >= FeatureLevels.Growth ? Evaluation.MaxKeptBytes : long.MaxValue;
+    long IEvaluatedBucket.MaxKeptBytes => settings.FeatureLevel >= FeatureLevels.Growth ? StoreLimits.MaxTransactionBytes : long.MaxValue;
 
     public WriteResult Run(Transaction transaction)
     {

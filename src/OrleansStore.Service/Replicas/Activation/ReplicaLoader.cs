@@ -73,7 +73,12 @@ internal sealed class ReplicaLoader(
             {
                 (state, snapshot) = await snapshots.LoadAsync(snapshot);
                 opened = opened with { State = opened.State with { Snapshot = snapshot } };
-                applied = state.HasTables ? await snapshots.ReplayAsync(state, opened.State) : snapshot.Metadata.Index;
+                applied = snapshot.Metadata.Index;
+            }
+
+            if (snapshots.NeedsReplay(state, opened.State, applied))
+            {
+                applied = await snapshots.ReplayAsync(bucket, state, opened.State, applied);
             }
 
             // Invariant "one writer per replica": do not start while an earlier activation may still hold the claim.

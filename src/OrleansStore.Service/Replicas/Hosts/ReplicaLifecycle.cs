@@ -66,6 +66,7 @@ internal sealed class ReplicaLifecycle(
                 snapshots.Reset(loaded.State.IsHollow ? null : loaded.Opened.State.Snapshot);
                 Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
+                Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
                 State = HostState.Active;
                 break;

@@ -45,19 +45,23 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
         }
     }
 
+    /// <summary>Whether a state has tables, or needs them for a log that was written with a higher memory limit.</summary>
+    public bool NeedsReplay(BucketState state, LogState log, LogIndex applied) => state.HasTables || (!state.IsHollow
+        && storage.Opened.Tables is not null && log.Entries.Sum(entry => entry.Index > applied ? entry.SizeBytes : 0L) > budget.ChangeBytes);
+
     /// <summary>Applies the committed entries of a log to the state of its snapshot, up to the first split or change of the members.</summary>
     /// <remarks>After a start, every entry may need a read from the disk. In a turn, that would delay the heartbeats of other buckets.</remarks>
     /// <returns>The index that the state has reached.</returns>
-    public Task<LogIndex> ReplayAsync(BucketState state, LogState log) => threads.Work.CallBlockingAsync(async () =>
+    public Task<LogIndex> ReplayAsync(BucketId bucket, BucketState state, LogState log, LogIndex applied) => threads.Work.CallBlockingAsync(async () =>
     {
-        var (applied, hasSpace) = (log.Snapshot!.Metadata.Index, true);
+        var hasSpace = true;
         var committed = log.Entries.SkipWhile(entry => entry.Index <= applied).TakeWhile(entry => entry.Index <= log.HardState.Commit);
         foreach (var entry in committed.TakeWhile(static entry => entry.Type != EntryType.ConfigChange && !SplitCommand.IsIn(entry)))
         {
             threads.Work.Stopping.ThrowIfCancellationRequested();
-            if (hasSpace && state.Tables.FlushableBytes > budget.ConversionBytes)
+            if (hasSpace && state.FeatureLevel >= FeatureLevels.Tables && state.Tables.FlushableBytes > budget.ConversionBytes)
             {
-                hasSpace = await TryFlushAsync(log.Snapshot.Bucket, state);
+                hasSpace = await TryFlushAsync(bucket, state);
             }
 
             state.Tables.IsOverrun = !hasSpace || budget.IsExceeded;
