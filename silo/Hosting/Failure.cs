@@ -17,8 +17,9 @@ internal readonly record struct Failure(ExitCode Code, string Message)
         MasterKeyException => new Failure(ExitCode.BadSettings, exception.Message),
         CorruptionException { File: not null } => new Failure(
             ExitCode.DamagedData,
-            $"Damaged data: {exception.Message}. None of the damaged data was served. If the other datacenters are healthy, remove this datacenter's folder " +
-            $"and restart it, and it will rejoin the store. Otherwise create a new store and import the last export."),
+            $"Damaged data: {exception.Message}. None of the damaged data was served. Do not delete the folder, because it may hold the last copy. " +
+            "If the other datacenters are healthy, move only this silo's folder aside and restart it, with --seed if it has siblings, and it will " +
+            "rejoin the store. Otherwise create a new store and restore a backup or import the last export."),
         CorruptionException => new Failure(ExitCode.DamagedData, $"Damaged data: {exception.Message}."),
         StoreException { Code: ErrorCode.DataFolderInUse } => new Failure(ExitCode.DataFolderInUse, exception.Message),
         StoreException { Code: ErrorCode.IdentityMismatch } => new Failure(ExitCode.BadSettings, exception.Message),

@@ -49,7 +49,7 @@ internal sealed partial class DatacenterMembership(BucketSilo silo, IDatacenterU
             return RemovalInterval;
         }
 
-        LogRemoved(logger, RemovalNotice.For(uplink.Local.Name));
+        LogRemoved(logger, RemovalNotice.For(uplink.Topology, uplink.Local.Id));
         await silo.StopAsync(TimeSpan.Zero);
         return Worker.UntilWoken;
     }

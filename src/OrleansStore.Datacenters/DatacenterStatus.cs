@@ -58,7 +58,7 @@ internal sealed class DatacenterStatus(
 
     public string? NotReadyReason => Readiness.NotReadyReason;
 
-    public string? Removal => uplink.IsRemoved ? RemovalNotice.For(uplink.Local.Name) : null;
+    public string? Removal => uplink.IsRemoved ? RemovalNotice.For(uplink.Topology, uplink.Local.Id) : null;
 
     public Readiness Readiness
     {

@@ -18,6 +18,7 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
     : ISiloControl
 {
     private static readonly TimeSpan AdviceTimeout = TimeSpan.FromSeconds(15);
+    private static readonly StopAdvice Unchecked = StopAdvice.Unknown("Its state has just changed.");
 
     private readonly DatacenterAddresses _addresses = new(options, local.Placement.Topology);
 
@@ -40,21 +41,24 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
     {
         RequireServing();
         var before = local.Placement.Topology;
-        var next = RulesOf(before).Apply(change);
+        var subject = SiloRules.Find(before, change.Name);
+        var loss = local.IsReachable(subject.Id) ? Unchecked : await local.AdviseLossAsync(subject.Id);
+        var next = RulesOf(before, loss).Apply(change);
         if (change.Kind == SiloChangeKind.Remove)
         {
-            await RequireUnneededAsync(before, SiloRules.Find(before, change.Name), cancellationToken);
+            await RequireUnneededAsync(before, subject, cancellationToken);
         }
         else if (change.Kind == SiloChangeKind.Lost)
         {
-            await files.RequireOtherCopiesAsync(SiloRules.Find(before, change.Name).Id, cancellationToken);
+            await RequireGoneAsync(before, subject);
+            await files.RequireOtherCopiesAsync(subject.Id, cancellationToken);
         }
 
         return await ListAsync(change.IsDryRun ? next : await AgreeAsync(Apply, cancellationToken));
 
         // The checks of a removal hold only for the epoch in which they were made.
         Topology Apply(Topology present) =>
-            change.Kind != SiloChangeKind.Remove ? RulesOf(present).Apply(change)
+            change.Kind != SiloChangeKind.Remove ? RulesOf(present, loss).Apply(change)
             : present.FindSilo(change.Name) is null ? present
             : present.Epoch == before.Epoch ? next
             : throw new StoreException(ErrorCode.Unsafe, $"Replicas are still moving. {change.Name} can be removed when they have arrived.");
@@ -75,7 +79,10 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
 
         RequireServing();
         await LevelGate.RequireAsync(status, local.Time, FeatureLevels.Trimming, "Adding a silo", cancellationToken);
-        var next = await AgreeAsync(present => RulesOf(present).Register(registration, local.Topology.Home, _addresses.Describe), cancellationToken);
+        var replaced = local.Placement.Topology.LivingSilos()
+            .FirstOrDefault(each => registration.Name is { } name ? each.Name == name : _addresses.Describe(each) == registration.Address);
+        var loss = replaced is null || registration.Store != StoreId.None ? Unchecked : await local.AdviseLossAsync(replaced.Id);
+        var next = await AgreeAsync(present => RulesOf(present, loss).Register(registration, local.Topology.Home, _addresses.Describe), cancellationToken);
         var silo = next.LivingSilos().First(each => _addresses.Describe(each) == registration.Address);
         return new SiloAdmission(silo.Id, silo.Name, TopologyText.Write(next));
     }
@@ -100,6 +107,16 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
             ? $"The address of a silo must be HOST:PORT, in at most {Datacenter.MaxAddressLength} ASCII characters."
         : options.Security.FindErrors([address]) is [var insecure, ..] ? insecure
         : null;
+
+    /// <summary>Refuses a silo that is cut off only from this one. It could still take over buckets after their voters were checked.</summary>
+    private async Task RequireGoneAsync(Topology topology, StoreSilo silo)
+    {
+        var loads = await LoadSurvey.AskAsync(local, topology.Silos);
+        if (silo.State != SiloState.Lost && loads.Keys.Where(other => !loads[other].Unreachable.Contains(silo.Id)).ToList() is [var linked, ..])
+        {
+            throw new StoreException(ErrorCode.Unsafe, $"{silo.Name} is running, because {topology.NameOf(linked)} reaches it. Drain it instead.");
+        }
+    }
 
     private async Task RequireUnneededAsync(Topology topology, StoreSilo silo, CancellationToken cancellationToken)
     {
@@ -130,7 +147,7 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
 
     private Task<ImmutableArray<SiloStatus>> ListAsync(Topology topology) => new SiloListing(local, _addresses).ListAsync(MapOf(topology));
 
-    private SiloRules RulesOf(Topology topology) => new(MapOf(topology), local.IsReachable, local.Topology.Members.Current);
+    private SiloRules RulesOf(Topology topology, StopAdvice loss) => new(MapOf(topology), local.IsReachable, local.Topology.Members.Current, loss);
 
     private PlacementMap MapOf(Topology topology) => local.Placement is var map && map.Topology.Hash == topology.Hash ? map : PlacementMap.Create(topology);
 }

@@ -1,5 +1,7 @@
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Silos;
 
 namespace OrleansStore.Datacenters.Growth;
@@ -8,7 +10,8 @@ namespace OrleansStore.Datacenters.Growth;
 /// <param name="map">The placement in force.</param>
 /// <param name="isReachable">Whether a silo can be reached.</param>
 /// <param name="replicaOf">Returns the last known incarnation of a silo.</param>
-internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable, Func<SiloId, ReplicaId> replicaOf)
+/// <param name="loss">Whether the existing copies can do without the silo in question.</param>
+internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable, Func<SiloId, ReplicaId> replicaOf, StopAdvice loss)
 {
     private readonly Topology _topology = map.Topology;
 
@@ -34,6 +37,13 @@ internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable
             throw Refuse(obstacle);
         }
 
+        if (known is not null && request.Store == StoreId.None && replicaOf(known.Id) != ReplicaId.None && !loss.IsSafe)
+        {
+            // Voters that are starting or catching up will soon count.
+            var isLasting = loss.Obstacles.Any(static each => each.Code is StopObstacle.Down or StopObstacle.TooFewReplicas);
+            throw new StoreException(ErrorCode.Unsafe, DescribeLoss(known), isTransient: !isLasting);
+        }
+
         // A registration that changes nothing must not make a store depend on the table of silos.
         return known?.Address == request.Address
             ? _topology
@@ -52,14 +62,14 @@ internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable
         return (change.Kind, silo.State) switch
         {
             (SiloChangeKind.Drain or SiloChangeKind.Lost, SiloState.Lost) => _topology,
-            (SiloChangeKind.Resume, SiloState.Lost) => throw Refuse($"{silo.Name} was declared lost. Remove it, and start it again with an empty folder."),
+            (SiloChangeKind.Resume, SiloState.Lost) when loss.IsSafe => throw Refuse($"{RemovalNotice.ForLost(silo.Name)}."),
             (SiloChangeKind.Resume, _) => _topology.PutSilos(silo with { State = SiloState.Active }),
             (SiloChangeKind.Remove, SiloState.Active) => throw Unsafe($"{silo.Name} is active. Drain it first, and remove it when its data has moved."),
+            _ when !isReachable(silo.Id) && !loss.IsSafe => throw Unsafe(DescribeLoss(silo)),
             (SiloChangeKind.Remove, _) => map.AllBuckets.Count(bucket => map.IsHeldBy(bucket, silo.Id)) is > 0 and var held
                 ? throw Unsafe($"{silo.Name} still holds {held} replicas. It can be removed when they have moved.")
                 : _topology.RemoveSilo(silo),
             (SiloChangeKind.Lost, _) when isReachable(silo.Id) => throw Unsafe($"{silo.Name} is running, so it is not lost. Drain it instead."),
-            _ when !isReachable(silo.Id) && DescribeLoss(silo) is { } loss => throw Unsafe(loss),
             _ => _topology.PutSilos(silo with { State = change.Kind == SiloChangeKind.Lost ? SiloState.Lost : SiloState.Draining }),
         };
     }
@@ -72,23 +82,17 @@ internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable
     {
         var (isEmpty, hasMoved, replica) = (request.Store == StoreId.None, known.Address != request.Address, replicaOf(known.Id));
         return known.Datacenter != home ? $"Silo {known.Name} belongs to datacenter {_topology.HomeNameOf(known.Id)}. Choose another name and address."
-            : known.State == SiloState.Lost ? $"Silo {known.Name} was declared lost. Run `ostore silo remove {known.Name}`, then start with an empty folder."
+            : known.State == SiloState.Lost ? $"{RemovalNotice.ForLost(known.Name)}."
             : replica == ReplicaId.None ? null
             : isEmpty && hasMoved && !known.IsAbsent ? $"The store already has a silo {known.Name}, at {known.Address}. Choose another name with --silo."
-            : isEmpty ? DescribeLoss(known)
-            : hasMoved && (isReachable(known.Id) || replica.Incarnation != request.Incarnation)
-                ? $"The data folder is a copy of that of silo {known.Name}, which runs at {known.Address}. Start a new silo with an empty folder."
+            : !isEmpty && hasMoved && (isReachable(known.Id) || replica.Incarnation != request.Incarnation)
+                ? $"The data folder is a copy of that of silo {known.Name}, which runs at {known.Address}. Give a new silo another, empty folder."
             : null;
     }
 
-    /// <summary>Returns a refusal if some buckets have no reachable majority without a silo.</summary>
-    private string? DescribeLoss(StoreSilo silo)
-    {
-        var count = map.AllBuckets.Select(bucket => map.SilosOf(bucket).ToArray())
-            .Count(voters => voters.Contains(silo.Id) && voters.Count(voter => voter != silo.Id && isReachable(voter)) <= voters.Length / 2);
-        return count == 0 ? null : $"{silo.Name} may hold the last copy of writes in {count} buckets, which have no reachable majority without it. "
-            + "Start it with its data, or start the other silos of these buckets.";
-    }
+    private string DescribeLoss(StoreSilo silo) =>
+        $"{silo.Name} may hold the last copy of writes, because {(loss.BucketCount > 0 ? loss.BucketCount : "some")} buckets have no confirmed majority "
+        + $"without it. {loss.Obstacles[0].Text} Start {silo.Name} with its data, or the other silos of these buckets.";
 
     private StoreSilo Create(SiloRegistration request, DatacenterId home)
     {

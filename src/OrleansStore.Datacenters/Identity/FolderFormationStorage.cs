@@ -14,7 +14,7 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
 
     public string RecordPath => _file.Path;
 
-    public string HowToStartAnew => "remove the whole folder";
+    public string HowToStartAnew => "move the whole folder aside";
 
     public StoreIdentity? Identity => folder.Identity;
 

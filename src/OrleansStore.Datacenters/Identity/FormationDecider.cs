@@ -74,7 +74,7 @@ internal static class FormationDecider
         if (holders.Find(other => other.StoreId != holder.StoreId) is { } other)
         {
             return FormationDecision.Wait(
-                $"store id differs: {holder.Name} has {holder.StoreId}, {other.Name} has {other.StoreId}; remove one of the two data folders");
+                $"store id differs: {holder.Name} has {holder.StoreId}, {other.Name} has {other.StoreId}; stop the one that has the wrong data folder");
         }
 
         var isPromisedElsewhere = own.Phase == FormationPhase.Promised && own.StoreId != holder.StoreId;
@@ -95,7 +95,7 @@ internal static class FormationDecider
             ? new FormationDecision(FormationStep.Form, holder.StoreId, holder.Founders, string.Empty)
             : FormationDecision.Wait(
                 $"{holder.Name} reports that this folder (incarnation {own.Incarnation}) founded store {holder.StoreId}, but the folder has no record of it; " +
-                $"wipe the folder, and the datacenter will rejoin");
+                $"move the folder aside, and the datacenter will rejoin");
     }
 
     private static FormationDecision Coordinate(PeerIdentity own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard)

@@ -82,8 +82,9 @@ internal sealed record Roster(StoreId StoreId, Epoch Epoch, RosterEntry Sender, 
     {
         if (Epoch > own.Epoch && own.StoreId == StoreId.None && !Datacenters.Contains(own.Sender))
         {
-            return $"the store of {Sender.Name} now has the datacenters {Join(Names)}; start {own.Sender.Name} with the --join text that " +
-                $"`ostore datacenter add {own.Sender.Name}` prints";
+            // A roster does not say to which datacenter a silo belongs.
+            return $"the store of {Sender.Name} now has the silos {Join(Names)}; if one of them is in this datacenter, name its gateway in --seed; " +
+                $"otherwise start {own.Sender.Name} with the --join text that `ostore datacenter add {own.Sender.Name}` prints";
         }
 
         string?[] surpluses = [DescribeSurplus(own), own.DescribeSurplus(this)];

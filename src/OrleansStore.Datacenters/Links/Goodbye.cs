@@ -11,6 +11,9 @@ internal readonly record struct Goodbye(bool IsRefusal, string Reason)
     /// <summary>The reason given when this process closes its links during shutdown.</summary>
     public const string OwnStop = "this process is stopping";
 
+    /// <summary>The end of the reason when one side has left the store. All releases send these words.</summary>
+    public const string Removal = " was removed from the store";
+
     private const byte Refusal = 1;
     private const byte Other = 2;
 

@@ -126,12 +126,20 @@ internal sealed partial class PeerAcceptor(
     private async Task<bool> AdmitAsync(IPeerConnection connection, Hello hello, CancellationToken cancellationToken)
     {
         var link = Array.Find(links(), link => link.Peer.Datacenter == hello.Identity.Datacenter);
+        var own = exchange.Own;
+        if (link is null && own.HoldsStore && own.StoreId == hello.Identity.StoreId && own.Epoch != hello.Identity.Epoch)
+        {
+            // The peer has just been added or removed, and one side has yet to learn that.
+            var goodbye = new Goodbye(IsRefusal: false, $"the topology of {name}, of epoch {own.Epoch}, does not have {hello.Identity.Name}");
+            await Handshake.SendGoodbyeAsync(connection, goodbye, cancellationToken);
+            return false;
+        }
+
         if (link is null)
         {
             return await RefuseAsync(connection, $"{name} does not know datacenter {hello.Identity.Datacenter} ({hello.Identity.Name})", cancellationToken);
         }
 
-        var own = exchange.Own;
         var answer = new Hello(hello.LinkClass, hello.Identity.Datacenter, hello.Session, own);
         if (link.Judge(hello, self, connection) is { } refusal)
         {

@@ -61,7 +61,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
             (control, bulk) = (null, null);
             if (link.IsOver)
             {
-                session.Close(new Goodbye(IsRefusal: true, $"{link.Peer.Name} was removed from the store"));
+                session.Close(new Goodbye(IsRefusal: true, link.Peer.Name + Goodbye.Removal));
             }
 
             return await RunSessionAsync(session, stop);

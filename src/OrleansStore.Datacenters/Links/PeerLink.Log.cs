@@ -23,6 +23,9 @@ internal sealed partial class PeerLink
     [LoggerMessage(6006, LogLevel.Warning, "Link {Own} - {Peer} is suspect: no heartbeat was answered in time. Requests avoid it until one is")]
     private static partial void LogSuspect(ILogger logger, string own, string peer);
 
+    [LoggerMessage(6007, LogLevel.Information, "Link {Own} - {Peer} has ended: {Reason}")]
+    private static partial void LogEnded(ILogger logger, string own, string peer, string? reason);
+
     // A peer that starts slightly later needs no warning. A peer that stays down does: its port is closed, or a certificate is not trusted.
     private static readonly TimeSpan AbsenceLogDelay = TimeSpan.FromSeconds(10);
 
@@ -58,6 +61,9 @@ internal sealed partial class PeerLink
             case LinkState.Up:
                 LogUp(logger, _isFailureLogged ? LogLevel.Information : LogLevel.Debug, _ownName, Peer.Name);
                 _isFailureLogged = false;
+                break;
+            case LinkState.Refused when IsOver || reason?.EndsWith(Goodbye.Removal, StringComparison.Ordinal) == true:
+                LogEnded(logger, _ownName, Peer.Name, reason);
                 break;
             case LinkState.Refused:
                 LogRefused(logger, _ownName, Peer.Name, reason);

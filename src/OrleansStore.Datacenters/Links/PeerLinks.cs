@@ -189,7 +189,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         ];
         foreach (var link in before.Except(_links))
         {
-            link.End($"{link.Peer.Name} was removed from the store");
+            link.End(link.Peer.Name + Goodbye.Removal);
             _transport.Forget(link.Peer);
             _probe?.Forget(link);
         }

@@ -28,7 +28,7 @@ internal sealed partial class RosterProbe(IPeerTransport transport, IRosterExcha
             }
             else if (exchange.IsRemoved)
             {
-                var reason = $"{exchange.Roster.Sender.Name} was removed from the store";
+                var reason = exchange.Roster.Sender.Name + Goodbye.Removal;
                 link.End(reason);
                 link.Explain(reason);
             }

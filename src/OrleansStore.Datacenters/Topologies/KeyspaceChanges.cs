@@ -54,10 +54,12 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     /// <summary>As <see cref="Service.IStoreService.DeleteKeyspaceAsync"/>.</summary>
     public Task DeleteAsync(string name, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
+        // A silo that has been emptied cannot help a bucket to a majority, so the deletion need not wait for it.
+        var emptied = uplink.Topology.Silos.All(static each => each.IsServing) ? [] : (await silo.SurveyCopiesAsync()).ListEmptied();
         var closed = await _agreement.ChangeAsync(topology => KeyspacePlan.Close(topology, name), token);
         var keyspace = KeyspacePlan.Find(closed, name);
         var others = await _agreement.UntilAsync(
-            closed.Epoch, holders => closed.DatacentersBeyond(holders).Count() <= FewestReplicas(closed, keyspace) / 2, token);
+            closed.Epoch, holders => closed.DatacentersBeyond(holders.Concat(emptied)).Count() <= FewestReplicas(closed, keyspace) / 2, token);
         if (others > 0)
         {
             // One of the other datacenters may be a leader, and can serve reads without a quorum round until its lease expires.
@@ -73,7 +75,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     public async ValueTask<Epoch> FindLatestEpochAsync()
     {
         var epochs = await silo.AskEpochsAsync();
-        return uplink.Topology.IsMajority(epochs.Keys)
+        return _agreement.IsMajority(uplink.Topology, epochs.Keys)
             ? epochs.Values.Max()
             : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters answered, so the list of keyspaces may be incomplete. Try again.",
                 isTransient: true);
@@ -82,7 +84,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     /// <summary>Waits until the caller's next request will see a chosen topology. The buckets and the routers adopt it in the background.</summary>
     private async Task AwaitAdoptionAsync(Topology chosen, CancellationToken cancellationToken)
     {
-        await _agreement.UntilAsync(chosen.Epoch, chosen.IsMajority, cancellationToken);
+        await _agreement.UntilAsync(chosen.Epoch, holders => _agreement.IsMajority(chosen, holders), cancellationToken);
         await _agreement.AwaitReachableAsync(chosen.Epoch, cancellationToken);
     }
 

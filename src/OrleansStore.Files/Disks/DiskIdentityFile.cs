@@ -43,7 +43,7 @@ internal static class DiskIdentityFile
         {
             throw new StoreException(
                 ErrorCode.IdentityMismatch,
-                $"The folder {root} holds blocks of store {store}, but this is store {environment.Store}. Use an empty folder, or delete this one's content.");
+                $"The folder {root} holds blocks of store {store}, but this is store {environment.Store}. Use another, empty folder.");
         }
 
         // A process that was killed may have created the file and its folders without syncing them.
@@ -99,7 +99,7 @@ internal static class DiskIdentityFile
         catch (Exception exception) when (exception is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
             throw new CorruptionException(
-                $"{path} is damaged. Restore it, or empty the folder to use it as a new disk; its blocks are then repaired from other copies.", exception);
+                $"{path} is damaged. Restore it, or use an empty folder as a new disk. Keep this one until `ostore file check` passes.", exception);
         }
     }
 

@@ -51,7 +51,7 @@ internal static class KnownVoters
         {
             if (reportOf(datacenter.Id)?[bucket].Voters is { } claimed and not 0)
             {
-                var voters = placement.Topology.Silos.Where(each => (BitOf(each.Id) & claimed) != 0).Select(static each => each.Id).ToArray();
+                var voters = Unpack(placement, claimed);
                 if (voters.Length == BitOperations.PopCount(claimed) && voters.Count(voter => reportOf(voter)?[bucket].Voters == claimed) > voters.Length / 2)
                 {
                     return voters;
@@ -61,6 +61,23 @@ internal static class KnownVoters
 
         return [];
     }
+
+    /// <summary>The most likely voters of a group whose voters are not confirmed. This serves reports, and must never permit anything.</summary>
+    public static SiloId[] Estimate(PlacementMap placement, BucketId bucket, Func<SiloId, PositionReport?> reportOf)
+    {
+        var topology = placement.Topology;
+        var claims = topology.Silos.Select(silo => reportOf(silo.Id)?[bucket] ?? default).Where(static position => position.Voters != 0);
+        return claims.DefaultIfEmpty().MaxBy(static position => position.Commit).Voters is not 0 and var claimed
+            ? Unpack(placement, claimed)
+            : Array.ConvertAll(placement.SilosOf(bucket).ToArray(), silo => FindSource(silo) ?? silo);
+
+        // An assigned silo that answers without a vote may be waiting for the bucket from a silent sibling.
+        SiloId? FindSource(SiloId assigned) => reportOf(assigned) is null || placement.IsNewChild(bucket) ? null
+            : topology.SilosIn(topology.HomeOf(assigned)).Where(silo => reportOf(silo.Id) is null).MaxBy(static silo => silo.State == SiloState.Draining)?.Id;
+    }
+
+    private static SiloId[] Unpack(PlacementMap placement, ulong voters) =>
+        [.. placement.Topology.Silos.Select(static each => each.Id).Where(each => (BitOf(each) & voters) != 0)];
 
     private static ulong BitOf(DatacenterId datacenter) => 1UL << ((datacenter.Value - 1) % Topology.MaxDatacenters);
 }

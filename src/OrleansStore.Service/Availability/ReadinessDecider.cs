@@ -101,12 +101,12 @@ public static class ReadinessDecider
             facts.OlderReleases.Length > 0,
             ReadinessCodes.OlderRelease,
             $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not report the state of its replicas.");
-        foreach (var (name, reason) in IsCutOff(facts.Buckets) || facts.WaitsFor is not null ? [] : facts.Unreachable.Take(MaxNamed))
+        foreach (var peer in IsCutOff(facts.Buckets) || facts.WaitsFor is not null ? [] : facts.Unreachable.Take(MaxNamed))
         {
             Warn(
                 true,
                 ReadinessCodes.DatacenterUnreachable,
-                $"Datacenter {name} cannot be reached{(reason is null ? string.Empty : $": {reason.TrimEnd('.')}")}.");
+                $"{peer.Title ?? $"Datacenter {peer.Name}"} cannot be reached{(peer.Reason is not { } reason ? string.Empty : $": {reason.TrimEnd('.')}")}.");
         }
 
         Warn(

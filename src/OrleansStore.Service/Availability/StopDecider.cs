@@ -46,11 +46,12 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             {
                 // The later topology may have buckets that depend on this datacenter and are unknown here.
                 var name = placement.Topology.FindSilo(datacenter)?.Name;
+                var title = placement.Topology.TitleOf(datacenter);
                 return new StopAdvice(
                     0,
                     [],
                     [new StopObstacle(
-                        StopObstacle.OtherTopology, name, 0, $"Datacenter {name} uses a newer topology, which this datacenter has not received yet.")]);
+                        StopObstacle.OtherTopology, name, 0, $"{title} uses a newer topology, which this datacenter has not received yet.")]);
             }
         }
 
@@ -67,12 +68,17 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
 
             // If the voters are unknown, the bucket is moving and may need every datacenter.
             var holders = voters.IsEmpty ? placement.SilosOf(bucket) : voters;
-            if ((!voters.IsEmpty && !voters.Contains(local)) || CanDoWithout(bucket, holders, committed.GetValueOrDefault(bucket), others, found: null))
+            if (!voters.IsEmpty && (!voters.Contains(local) || CanDoWithout(bucket, holders, committed.GetValueOrDefault(bucket), others, found: null)))
             {
                 continue;
             }
 
-            CanDoWithout(bucket, holders, committed.GetValueOrDefault(bucket), others, found);
+            // The assigned silos may explain why the voters are unknown, but they prove nothing.
+            if (CanDoWithout(bucket, holders, committed.GetValueOrDefault(bucket), others, found))
+            {
+                found[(DatacenterId.None, StopObstacle.Unknown)] = (found.GetValueOrDefault((DatacenterId.None, StopObstacle.Unknown)).Buckets + 1, 0);
+            }
+
             if (count++ < StopAdvice.MaxBuckets)
             {
                 buckets.Add(bucket);
@@ -148,15 +154,17 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
     private StopObstacle Describe(DatacenterId datacenter, string code, int buckets, ulong entries)
     {
         var name = placement.Topology.FindSilo(datacenter)?.Name;
+        var title = placement.Topology.TitleOf(datacenter);
         var text = code switch
         {
-            StopObstacle.Down => $"Datacenter {name} cannot be reached.",
-            StopObstacle.Joining => $"Datacenter {name} is not a voter in {buckets} buckets yet: it is joining, or has stopped replicas.",
-            StopObstacle.Behind => $"Datacenter {name} is behind in {buckets} buckets, by up to {entries} entries.",
-            StopObstacle.OtherTopology => $"Datacenter {name} has not yet received the topology that {buckets} buckets use.",
+            StopObstacle.Down => $"{title} cannot be reached.",
+            StopObstacle.Joining => $"{title} is not a voter in {buckets} buckets yet: it is joining, or has stopped replicas.",
+            StopObstacle.Behind => $"{title} is behind in {buckets} buckets, by up to {entries} entries.",
+            StopObstacle.OtherTopology => $"{title} has not yet received the topology that {buckets} buckets use.",
             StopObstacle.TooFewReplicas => $"{buckets} buckets have only {entries} replicas, so a majority needs all of them.",
-            _ when entries > 0 => $"Datacenter {name} runs an older release, which does not report the state of its replicas.",
-            _ => $"Datacenter {name} does not report the state of its replicas: it is starting, or is about to stop.",
+            _ when name is null => $"The voters of {buckets} buckets are changing, and are not confirmed yet.",
+            _ when entries > 0 => $"{title} runs an older release, which does not report the state of its replicas.",
+            _ => $"{title} does not report the state of its replicas: it is starting, or is about to stop.",
         };
         return new StopObstacle(code, name, buckets, text);
     }

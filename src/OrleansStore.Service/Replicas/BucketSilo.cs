@@ -479,6 +479,10 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> QueryPositionsAsync(MonotonicTime notBefore) => _parts.PeerPositions.QueryAsync(notBefore);
 
+    internal Task<CopyView> SurveyCopiesAsync() => _parts.StopAdvisor.SurveyAsync();
+
+    internal Task<StopAdvice> AdviseLossAsync(SiloId silo) => _parts.StopAdvisor.AdviseAsync(silo);
+
     internal SiloLoad MeasureLoad() => _parts.Load.Measure() with { ReceivedBytes = _parts.SnapshotReceiver.ReceivedBytes };
 
     /// <summary>Returns the last known size of a replica that has passed a number of splits; otherwise 0.</summary>

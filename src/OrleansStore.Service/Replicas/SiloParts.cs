@@ -104,7 +104,7 @@ internal sealed class SiloParts
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
         Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);
-        StopAdvisor = new StopAdvisor(PeerPositions, localPositions, Topology, Storage, Clock);
+        StopAdvisor = new StopAdvisor(PeerPositions, localPositions, PositionResponder, Topology, Storage, Clock);
         Watches = new WatchHub(
             new WatchedBuckets(Caller, PeerPositions, localPositions, Waker, Topology, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
         Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);

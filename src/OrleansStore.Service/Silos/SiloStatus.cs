@@ -5,7 +5,7 @@ internal sealed record SiloStatus(SiloId Id, string Name, string Datacenter, str
 {
     public string? Address { get; init; }
 
-    /// <summary>The replicas that the topology assigns to it, without those that are still being copied.</summary>
+    /// <summary>The replicas that it has, also if they are leaving. Those that are being copied or repaired do not count.</summary>
     public int Replicas { get; init; }
 
     /// <summary>The buckets that it leads, or led when they went to sleep.</summary>

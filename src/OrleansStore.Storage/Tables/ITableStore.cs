@@ -33,6 +33,9 @@ internal interface ITableStore
     /// <summary>Returns the size of the tables that the newest snapshot of a bucket refers to.</summary>
     long BytesOf(BucketId bucket);
 
+    /// <summary>Raises <see cref="Damaged"/> for each bucket whose newest snapshot lacks a table, or has one that failed to load. It reads nothing.</summary>
+    void CheckChains();
+
     /// <summary>Returns the pinned set of a snapshot that has a <see cref="SnapshotDescriptor.TableMark"/>.</summary>
     /// <exception cref="StoreException">A transient <see cref="ErrorCode.NotFound"/> if the snapshot has been replaced.</exception>
     /// <exception cref="CorruptionException">A table is damaged or missing.</exception>

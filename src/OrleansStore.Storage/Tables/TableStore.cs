@@ -150,8 +150,7 @@ internal sealed class TableStore : ITableStore
         return job.ExpectedBytes;
     }
 
-    /// <summary>Reads the tables of the newest snapshots. Damage raises <see cref="Damaged"/> and is not thrown, because it affects only one bucket.</summary>
-    public async Task ScrubAsync(ScrubPace pace)
+    public void CheckChains()
     {
         foreach (var bucket in Catalog.ListBuckets())
         {
@@ -160,8 +159,20 @@ internal sealed class TableStore : ITableStore
             {
                 ReportGap(bucket, mark.Value);
             }
+            else if (Array.Find(chain, static table => table.Damage is not null)?.Damage is { } damage)
+            {
+                Damaged?.Invoke(bucket, damage);
+            }
+        }
+    }
 
-            foreach (var table in chain)
+    /// <summary>Reads the tables of the newest snapshots. Damage raises <see cref="Damaged"/> and is not thrown, because it affects only one bucket.</summary>
+    public async Task ScrubAsync(ScrubPace pace)
+    {
+        CheckChains();
+        foreach (var bucket in Catalog.ListBuckets())
+        {
+            foreach (var table in Catalog.CommittedOf(bucket).Chain)
             {
                 try
                 {

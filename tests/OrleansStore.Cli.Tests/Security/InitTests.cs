@@ -38,6 +38,7 @@ public sealed class InitTests : IDisposable
         Assert.Equal(("10.0.1.1:5101", "10.0.1.1:5102"), (Setting("a", "Http"), Setting("a", "S3")));
         Assert.Equal(("10.0.1.1:5103", "10.0.1.1:5104"), (Setting("b", "Http"), Setting("b", "S3")));
         Assert.Equal("b=b.example:5202,c=[fd00::1]:5201", Setting("a", "Remotes"));
+        Assert.Equal("b.example:5202", Setting("b", "PublicGateway"));
         using var certificate = X509Certificate2.CreateFromPem(Read("b/http.pem"));
         Assert.True(certificate.MatchesHostname(new Uri(Setting("b", "PublicHttp")).Host));
     }

@@ -101,6 +101,28 @@ public sealed class TableRecoveryTests : IDisposable
     }
 
     [Fact]
+    public void MissingTablesOfASleepingBucket_AreFoundAtTheStart_AndForbidStoppingTheLastCopy()
+    {
+        Create();
+        _store.World.RunFor(TimeSpan.FromSeconds(30));
+        foreach (var number in (int[])[2, 3])
+        {
+            _store.Run(number, () => _store.DiskOf(number).DeleteAsync(FindTable(number).Path).AsTask());
+            _store.DiskOf(number).LacksRoom = operation => operation.Path.EndsWith(".part", StringComparison.Ordinal);
+        }
+
+        _store.Stop();
+        _store.Numbers.ToList().ForEach(Restart);
+        _store.RunUntil(() => WarningOf(2) is not null && WarningOf(3) is not null, Often);
+        _store.World.RunFor(Often);
+        Assert.False(_store.AdviseStop(1).IsSafe);
+
+        _store.DiskOf(2).LacksRoom = _store.DiskOf(3).LacksRoom = null;
+        AwaitRepair(2);
+        AwaitRepair(3);
+    }
+
+    [Fact]
     public void DamagedReplica_KeepsItsVote_AndForbidsStoppingAnother_AlsoAfterARestart()
     {
         Create(scrubInterval: Often);

@@ -64,6 +64,7 @@ public sealed class SiloGrowthTests
         store.Network.Cut(new(1), new(4));
         store.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.DoesNotContain(store[2].Buckets.Placement.Topology.Silos, static silo => silo.IsAbsent);
+        Assert.Contains("dc2 reaches it", Assert.Throws<StoreException>(() => store.ChangeSilo(1, SiloChangeKind.Lost)).Message, StringComparison.Ordinal);
         AssertRecords(store);
     }
 

@@ -284,7 +284,7 @@ public sealed class StoreFormationTests
         store.Start(store[3]);
         store.World.RunUntil(() => store[3].Failure is not null, TimeSpan.FromSeconds(1));
         var failure = Assert.IsType<CorruptionException>(store[3].Failure);
-        Assert.Contains(isRecordGone ? "found none" : "remove the whole folder", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(isRecordGone ? "found none" : "move the whole folder aside", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact, Trait("Category", "Durability")]

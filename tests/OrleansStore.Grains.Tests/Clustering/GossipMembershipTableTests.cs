@@ -61,6 +61,22 @@ public sealed class GossipMembershipTableTests
         Assert.Equal([sibling.Copy.Owner, after.Copy.Owner], sibling.Copy.Rows.Select(row => row.SiloAddress));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Restart_WithAnEarlierClock_EndsThePreviousProcess(bool hasLeft)
+    {
+        var (sibling, before, after) = (await StartAsync(1), await StartAsync(2, generation: 3600), await StartAsync(2));
+        Exchange(sibling, before);
+        if (hasLeft)
+        {
+            await KillAsync(sibling, before);
+        }
+
+        Exchange(sibling, after);
+        sibling.Merge(before.Copy);
+
+        Assert.All([sibling, after], table => Assert.Equal([sibling.Copy.Owner, after.Copy.Owner], table.Copy.Active.OrderBy(silo => silo.Endpoint.Port)));
+    }
+
     [Fact]
     public async Task Write_Fails_IfAMergeCameAfterItsRead()
     {

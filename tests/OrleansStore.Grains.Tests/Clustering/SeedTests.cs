@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 
@@ -44,7 +45,40 @@ public sealed class SeedTests : IDisposable
         Assert.Equal(("dc1", "dc1-2"), (first.SiloName, second.SiloName));
     }
 
+    [Fact]
+    public async Task Silos_FindEachOther_WhenAllHaveNewAddresses_AndRecordThem()
+    {
+        await using (var founder = await StartAsync(0, "a"))
+        {
+            await using var sibling = await StartAsync(1, "b");
+            await ClusteredAsync(founder, sibling);
+        }
+
+        // The sibling starts before its seed, and has the former address of that seed.
+        await using var second = await StartAsync(0, "b", seed: 2);
+        await using var first = await StartAsync(2, "a", seed: 2);
+
+        await ClusteredAsync(first, second);
+        await Until.TrueAsync("the topology has the new addresses", () =>
+            StoreOf(first).Uplink.Topology.Silos.Select(silo => silo.Address).SequenceEqual([$"localhost:{_port + 2}", $"localhost:{_port}"]));
+    }
+
+    [Fact]
+    public async Task EmptiedFounder_NeverGoesOnAsASecondStore()
+    {
+        await using var founder = await StartAsync(0, "a");
+        await using var sibling = await StartAsync(1, "b");
+        await ClusteredAsync(founder, sibling);
+        await founder.StopAsync();
+
+        //WAIT
+        await using var unaware = await StartAsync(0, "empty");
+        await Until.TrueAsync("the second store refuses requests", () => unaware.Store.NotReadyReason?.Contains("--seed", StringComparison.Ordinal) == true);
+    }
+
     public void Dispose() => _folder.Dispose();
+
+    private static StoreDatacenter StoreOf(OrleansDatacenter silo) => silo.Services.GetRequiredService<StoreEngine>().Datacenter;
 
     private static async Task RefusedAsync(string reason, Task start) =>
         Assert.Contains(reason, (await Assert.ThrowsAsync<StoreException>(() => start)).Message, StringComparison.Ordinal);
@@ -52,7 +86,8 @@ public sealed class SeedTests : IDisposable
     private static Task<TimeSpan> ClusteredAsync(params OrleansDatacenter[] silos) => Until.TrueAsync("the silos serve as one cluster", () => silos.All(silo =>
         silo.Store.NotReadyReason is null && silo.Services.GetRequiredService<ISiloStatusOracle>().GetActiveSilos().Length == silos.Length));
 
-    private Task<OrleansDatacenter> StartAsync(int machine, string folder, string? name = null, string datacenter = "dc1") => OrleansDatacenter.StartAsync(
+    private Task<OrleansDatacenter> StartAsync(
+        int machine, string folder, string? name = null, string datacenter = "dc1", int seed = 0) => OrleansDatacenter.StartAsync(
         new OrleansDatacenterOptions
         {
             GatewayPort = _port + machine,
@@ -64,7 +99,7 @@ public sealed class SeedTests : IDisposable
                 DataDirectory = _folder.Child(folder),
                 BucketCount = 4,
                 Silo = name,
-                Seeds = [new PeerEndpoint("localhost", _port)],
+                Seeds = [new PeerEndpoint("localhost", _port + seed)],
                 PublicGateway = new PeerEndpoint("localhost", _port + machine),
                 Security = _security[datacenter],
                 Links = new() { SilenceTimeout = TimeSpan.FromSeconds(15), BulkStallTimeout = TimeSpan.FromSeconds(15) },

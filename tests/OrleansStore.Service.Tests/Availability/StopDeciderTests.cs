@@ -66,6 +66,21 @@ public sealed class StopDeciderTests
         static PositionAnswer AnswerIn(ulong epoch) => new(new PositionReport(isJoining: false, []) { Epoch = new Epoch(epoch) });
     }
 
+    [Fact]
+    public void AssignedVoters_ProveNothing_WhileTheyDisagreeAboutTheGroup()
+    {
+        var topology = TopologyOf(3).PutSilos(new StoreSilo(new(4), new(2), "dc2-2"));
+        var answers = new Dictionary<DatacenterId, PositionAnswer> { [new(2)] = Claim(0b0111), [new(3)] = Claim(0b1101) };
+
+        var advice = new StopDecider(PlacementMap.Create(topology), new(1)).Decide(new Dictionary<BucketId, LogIndex>(), answers);
+
+        AssertForbidden(StopObstacle.Unknown, null, BucketCount, advice);
+
+        PositionAnswer Claim(ulong voters) => new(new PositionReport(
+            isJoining: false,
+            PlacementMap.Create(topology).AllBuckets.Select(bucket => new ReplicaPosition(bucket, true, new(1), new(1)) { Voters = voters })));
+    }
+
     private static Topology TopologyOf(int datacenters) => Topology.Create(new TopologyDraft
     {
         Datacenters = [.. Enumerable.Range(1, datacenters).Select(number => new Datacenter(new DatacenterId((ushort)number), $"dc{number}"))],

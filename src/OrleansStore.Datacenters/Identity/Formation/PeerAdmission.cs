@@ -6,24 +6,26 @@ namespace OrleansStore.Datacenters.Identity.Formation;
 /// <summary>Decides whether a peer may connect, and whether its link may carry payloads. Each refusal is a message for the operator.</summary>
 internal sealed class PeerAdmission(FormationState state, LocalHistory history, PeerReports peers, ProgramRelease program)
 {
+    private const string RejoinAdvice = "it can rejoin with an empty folder or database, but keep this one until it is ready again";
+
     /// <summary>Returns the reason why a peer must not connect; null if it may.</summary>
     public string? FindRefusal(PeerIdentity peer)
     {
         if (state.Incarnations.FindRetired(peer) is { } current)
         {
             return $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, which was replaced by {current}; " +
-                $"empty its folder or database, and it will rejoin";
+                RejoinAdvice;
         }
 
         if (peer.FeatureLevel < PeerIdentity.HistoryLevel && history.Current?.MarkerOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
         {
             // Later releases receive this in the history report and handle it themselves.
-            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it will rejoin";
+            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; {RejoinAdvice}";
         }
 
         if (state.Topology.FindSilo(peer.Datacenter) is { State: SiloState.Lost })
         {
-            return $"{peer.Name} was declared lost; run `ostore silo remove {peer.Name}`, and start it again with an empty folder";
+            return RemovalNotice.ForLost(peer.Name);
         }
 
         if (FindReleaseRefusal(peer) is { } tooOld)

@@ -123,7 +123,7 @@ internal sealed class TopologyRegister(FormationState state, LocalHistory histor
     /// <summary>Makes the removal durable, so that it is known after a restart even if no other datacenter can be reached.</summary>
     private async ValueTask<bool> RecordRemovalAsync()
     {
-        RefuseChange(new StoreException(ErrorCode.Unavailable, RemovalNotice.For(state.Own.Name), isTransient: true));
+        RefuseChange(new StoreException(ErrorCode.Unavailable, RemovalNotice.For(state.Topology, state.Own.Datacenter), isTransient: true));
         if (state.Record.IsRemoved)
         {
             return false;

@@ -16,6 +16,9 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
 
     // The last known voters of the buckets that are still moving.
     private readonly ConcurrentDictionary<BucketId, DatacenterId[]> _voters = new();
+
+    // The latest estimates, which count only for buckets whose voters have not been confirmed since the start.
+    private readonly ConcurrentDictionary<BucketId, SiloId[]> _likelyVoters = new();
     private volatile PlacementMap _placement = initial;
     private volatile ImmutableDictionary<KeyspaceId, DatacenterId> _claimants = [];
 
@@ -34,6 +37,9 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
 
     /// <summary>The target placement of the buckets; their logs define the actual members. It can be replaced at any time, so two reads may differ.</summary>
     public PlacementMap Placement => _placement;
+
+    /// <summary>Whether the voters of a bucket may differ from the assigned ones.</summary>
+    public bool HasMoves => !_voters.IsEmpty || !_likelyVoters.IsEmpty;
 
     /// <summary>The buckets that have moved away from this datacenter.</summary>
     public IEnumerable<BucketId> Departed => _departed.Keys;
@@ -71,9 +77,10 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
             _placement = next;
 
             // No move is pending for deleted buckets.
-            foreach (var bucket in _voters.Keys.Where(bucket => !next.Contains(bucket)))
+            foreach (var bucket in _voters.Keys.Concat(_likelyVoters.Keys).Where(bucket => !next.Contains(bucket)))
             {
                 _voters.TryRemove(bucket, out _);
+                _likelyVoters.TryRemove(bucket, out _);
             }
 
             complete();
@@ -104,6 +111,12 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     /// <summary>The last known voters of a bucket that is moving; null for other buckets.</summary>
     public DatacenterId[]? VotersWhileMoving(BucketId bucket) => _voters.GetValueOrDefault(bucket);
 
+    /// <summary>The voters of any bucket, as of the last check of the moves.</summary>
+    public ReadOnlySpan<SiloId> LastKnownVoters(BucketId bucket) =>
+        (VotersWhileMoving(bucket) ?? _likelyVoters.GetValueOrDefault(bucket)) is { } voters ? voters : Placement.SilosOf(bucket);
+
+    public void AssumeVoters(BucketId bucket, SiloId[] voters) => _likelyVoters[bucket] = voters;
+
     public void RecordVoters(BucketId bucket, DatacenterId[] voters) => _voters[bucket] = voters;
 
     /// <summary>Records that a bucket has reached its target in the given placement.</summary>
@@ -119,6 +132,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
             }
 
             _voters.TryRemove(bucket, out _);
+            _likelyVoters.TryRemove(bucket, out _);
             return !placement.IsHeldBy(bucket, local) && _departed.TryAdd(bucket, true);
         }
     }

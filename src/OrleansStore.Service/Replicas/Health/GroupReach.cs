@@ -25,16 +25,16 @@ internal static class GroupReach
         return (reachable, isLost);
     }
 
-    /// <summary>Checks a group, assuming that it has the members that the topology assigns.</summary>
-    public static bool HasMajority(ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, IMemberDirectory members)
+    /// <summary>Checks a group of which only the voting silos are known.</summary>
+    public static bool HasMajority(ReadOnlySpan<DatacenterId> voters, ClusterView cluster, IMemberDirectory members)
     {
         var reachable = 0;
-        foreach (var datacenter in wanted)
+        foreach (var datacenter in voters)
         {
             reachable += cluster.IsReachable(datacenter) && !members.IsJoining(datacenter) ? 1 : 0;
         }
 
-        return reachable > wanted.Length / 2;
+        return reachable > voters.Length / 2;
     }
 
     private static (bool HasMajority, bool IsLost) Look(ReadOnlySpan<ReplicaId> voters, ClusterView cluster, IMemberDirectory members)

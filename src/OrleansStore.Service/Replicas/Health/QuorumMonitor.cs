@@ -16,6 +16,7 @@ internal sealed class QuorumMonitor(HostTable hosts, SiloTopology topology, Clus
     private ClusterView? _countedView;
     private MonotonicTime _countedAt;
     private bool _isLossLogged;
+    private bool _wasMoving;
 
     /// <summary>The last counts; null before the silo is started.</summary>
     public BucketReach? Reach => _reach;
@@ -26,13 +27,13 @@ internal sealed class QuorumMonitor(HostTable hosts, SiloTopology topology, Clus
     public void Tick()
     {
         var view = cluster.View;
-        var isSteady = _reach is { WithoutMajority: 0, Lost: 0 } && !IsAnyJoining();
+        var isSteady = _reach is { WithoutMajority: 0, Lost: 0 } && !_wasMoving && !topology.HasMoves && !IsAnyJoining();
         if (ReferenceEquals(view, _countedView) && (isSteady || clock.Now - _countedAt < RecountInterval))
         {
             return;
         }
 
-        (_countedView, _countedAt) = (view, clock.Now);
+        (_countedView, _countedAt, _wasMoving) = (view, clock.Now, topology.HasMoves);
         var placement = topology.Placement;
         var (without, lost) = (0, 0);
         var pinned = (Total: 0, WithoutMajority: 0);
@@ -59,7 +60,7 @@ internal sealed class QuorumMonitor(HostTable hosts, SiloTopology topology, Clus
     private (bool HasMajority, bool IsLost) ReachOf(BucketId bucket, ClusterView view) =>
         hosts.StatusOf(bucket) is { Config: { } config } && config.IsMember(topology.LocalReplica) && !topology.HasDeparted(bucket)
             ? GroupReach.Of(config, view, topology.Members)
-            : (GroupReach.HasMajority(topology.Placement.SilosOf(bucket), view, topology.Members), false);
+            : (GroupReach.HasMajority(topology.LastKnownVoters(bucket), view, topology.Members), false);
 
     private bool IsAnyJoining()
     {

@@ -28,7 +28,8 @@ internal sealed class ReadinessReporter(
         FailedReplicas = failures.FailedReplicas,
         Unreachable =
         [
-            .. links.Status().Where(static link => link.State != LinkState.Up).Select(link => new UnreachableDatacenter(NameOf(link.Peer), link.Reason)),
+            .. links.Status().Where(static link => link.State != LinkState.Up)
+                .Select(link => new UnreachableDatacenter(NameOf(link.Peer), link.Reason) { Title = topology.Placement.Topology.TitleOf(link.Peer) }),
         ],
         IsDiskFull = storage.Space != DiskSpaceState.Ample,
         IsMemoryShort = cluster.View.IsMemoryShort,

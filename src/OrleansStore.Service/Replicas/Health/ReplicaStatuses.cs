@@ -62,7 +62,7 @@ internal sealed class ReplicaStatuses(HostTable hosts, SettledReplicas settled, 
         if (host?.LastStatus is not { } status)
         {
             var stored = storage.FoundAtStart.GetValueOrDefault(bucket);
-            var state = host?.State == HostState.Failed ? "failed" : "hibernated";
+            var state = host is { State: HostState.Failed } or { AwaitsRepair: true } ? "failed" : "hibernated";
             return new LocalReplicaStatus(DatacenterId.None, stored.HardState.Term, stored.HardState.Commit, LogIndex.None, state);
         }
 
@@ -72,6 +72,6 @@ internal sealed class ReplicaStatuses(HostTable hosts, SettledReplicas settled, 
             status.Term,
             status.Commit,
             isAwake ? status.Applied : LogIndex.None,
-            host.State == HostState.Failed || status.RepairIndex is not null ? "failed" : isAwake ? RoleOf(status) : "hibernated");
+            host.State == HostState.Failed || host.AwaitsRepair || status.RepairIndex is not null ? "failed" : isAwake ? RoleOf(status) : "hibernated");
     }
 }

@@ -5,8 +5,9 @@ using OrleansStore.Service.Replicas.Resources;
 
 namespace OrleansStore.Service.Replicas.Health;
 
-/// <summary>Finds out whether this datacenter can be stopped safely, by comparing its positions with the others'. Safe for concurrent use.</summary>
-internal sealed class StopAdvisor(PeerPositions peerPositions, LocalPositions localPositions, SiloTopology topology, SiloStorage storage, SiloClock clock)
+/// <summary>Finds out whether the store can do without a silo, by comparing the positions of all silos. Safe for concurrent use.</summary>
+internal sealed class StopAdvisor(
+    PeerPositions peerPositions, LocalPositions localPositions, PositionResponder responder, SiloTopology topology, SiloStorage storage, SiloClock clock)
 {
     // Followers learn the commit index with the next heartbeat, and seem to be behind until then.
     private static readonly TimeSpan MaxLagWait = TimeSpan.FromSeconds(1);
@@ -17,23 +18,26 @@ internal sealed class StopAdvisor(PeerPositions peerPositions, LocalPositions lo
 
     public ValueTask<StopAdvice> AdviseAsync()
     {
-        if (!storage.IsOpen)
-        {
-            return new(StopAdvice.Unknown("The storage of this datacenter is not open yet."));
-        }
-
         lock (_gate)
         {
             // Concurrent callers share one check.
-            return new(_current is { IsCompleted: false } running ? running : _current = CheckAsync());
+            return new(_current is { IsCompleted: false } running ? running : _current = AdviseAsync(topology.Local));
         }
     }
 
-    private async Task<StopAdvice> CheckAsync()
+    public async Task<CopyView> SurveyAsync() => new(topology.Placement, await QueryAsync(SiloId.None, clock.Now));
+
+    /// <summary>Checks any silo, which need not be running.</summary>
+    public async Task<StopAdvice> AdviseAsync(SiloId subject)
     {
+        if (!storage.IsOpen)
+        {
+            return StopAdvice.Unknown("The storage of this datacenter is not open yet.");
+        }
+
         try
         {
-            return await CompareAsync(clock.Now + MaxLagWait);
+            return await CompareAsync(subject, clock.Now + MaxLagWait);
         }
         catch (Exception reason) when (SiloStorage.IsTransient(reason))
         {
@@ -41,40 +45,51 @@ internal sealed class StopAdvisor(PeerPositions peerPositions, LocalPositions lo
         }
     }
 
-    private async Task<StopAdvice> CompareAsync(MonotonicTime deadline)
+    /// <summary>Queries the peers. The local replicas count for another silo as they would if that silo had asked.</summary>
+    private async Task<IReadOnlyDictionary<SiloId, PositionAnswer>> QueryAsync(SiloId subject, MonotonicTime notBefore)
+    {
+        var answers = await peerPositions.QueryAsync(notBefore);
+        return subject == topology.Local ? answers : new Dictionary<SiloId, PositionAnswer>(answers)
+        {
+            [topology.Local] = new(responder.IsDependable ? await localPositions.GetRecentAsync() : null),
+        };
+    }
+
+    private async Task<StopAdvice> CompareAsync(SiloId subject, MonotonicTime deadline)
     {
         var placement = topology.Placement;
-        var decider = new StopDecider(placement, topology.Local);
+        var decider = new StopDecider(placement, subject);
 
         // A refusal may use recent positions, which limits the cost of tight polling. An approval needs fresh ones, because another datacenter may have begun
         // to stop.
         var isFresh = false;
-        var others = await peerPositions.QueryAsync(new MonotonicTime(clock.Now.Ticks - peerPositions.ComparisonInterval.Ticks));
+        var others = await QueryAsync(subject, new MonotonicTime(clock.Now.Ticks - peerPositions.ComparisonInterval.Ticks));
         var own = await localPositions.GetRecentAsync();
         var committed = StopDecider.FindCommitted(own, others);
         while (true)
         {
             if (placement != topology.Placement)
             {
-                return clock.Now < deadline ? await CompareAsync(deadline) : StopAdvice.Unknown("The topology is changing.");
+                return clock.Now < deadline ? await CompareAsync(subject, deadline) : StopAdvice.Unknown("The topology is changing.");
             }
 
-            var advice = decider.Decide(committed, others, own);
+            var advice = decider.Decide(committed, others, subject == topology.Local ? own : null);
             if (advice.IsSafe && !isFresh)
             {
-                (others, isFresh) = (await peerPositions.QueryAsync(), true);
+                (others, isFresh) = (await QueryAsync(subject, clock.Now), true);
                 continue;
             }
 
-            if (advice.IsSafe || clock.Now >= deadline
-                || !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology))
+            // The buckets of a dead silo may be changing their voters, which report no vote for a moment.
+            if (advice.IsSafe || clock.Now >= deadline || (subject == topology.Local
+                && !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology)))
             {
                 return advice;
             }
 
             await Task.Delay(PollInterval, clock.Time);
             var answered = others.Where(static other => other.Value.Report is not null).Select(static other => other.Key).ToHashSet();
-            (others, isFresh) = (await peerPositions.QueryAsync(), true);
+            (others, isFresh) = (await QueryAsync(subject, clock.Now), true);
             if (others.Any(other => other.Value.Report is not null && !answered.Contains(other.Key)))
             {
                 // A datacenter has responded for the first time, so include its commit indexes.

@@ -95,6 +95,9 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     /// <summary>Whether the replica is in memory and its group does not sleep, as of the end of its last turn.</summary>
     public bool IsAwake => State == HostState.Active && LastStatus is { Hibernation: not HibernationPhase.Asleep };
 
+    /// <inheritdoc cref="TableRepair.IsPending"/>
+    public bool AwaitsRepair => _lifecycle.Repair.IsPending;
+
     /// <summary>The prepared transaction that has held its locks longest, as of the last turn; null if there is none.</summary>
     public OldestPrepared? OldestPrepared => State == HostState.Active ? _status.OldestPrepared : null;
 

@@ -57,6 +57,6 @@ internal sealed class TableRepair(BucketId bucket, SiloTopology topology, Failur
         var placement = topology.Placement;
         return replica is not null
             ? replica.Config.Voters.Any(voter => voter.Datacenter != topology.Local.Value && !replica.State.Stateless.Contains(voter))
-            : placement.Contains(bucket) && placement.SilosOf(bucket).ContainsAnyExcept(topology.Local, placement.WitnessOf(bucket));
+            : placement.Contains(bucket) && topology.LastKnownVoters(bucket).ContainsAnyExcept(topology.Local, placement.WitnessOf(bucket));
     }
 }

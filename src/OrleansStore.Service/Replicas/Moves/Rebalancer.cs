@@ -141,6 +141,10 @@ internal sealed class Rebalancer(
         {
             topology.RecordVoters(bucket, voters.ToArray());
         }
+        else
+        {
+            topology.AssumeVoters(bucket, KnownVoters.Estimate(placement, bucket, reportOf));
+        }
 
         // A child that does not exist yet will have the voters of its parent, which comes earlier in the order of buckets.
         if (placement.IsNewChild(bucket) && !topology.Children.Exists(bucket)

@@ -15,12 +15,15 @@ internal sealed class PositionResponder(LocalPositions positions, PeerMessenger 
     /// <summary>Whether this datacenter may be about to give up its data. It then reports no positions either.</summary>
     public bool IsWithdrawing { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether other silos may count on the local replicas.</summary>
+    public bool IsDependable => !IsLeaving && !IsWithdrawing && storage is { IsOpen: true, Failure: null };
+
     /// <param name="to">The datacenter that sent the query.</param>
     /// <param name="id">The correlation id of the query.</param>
     /// <param name="allowCached">Whether positions that were read shortly before the query may be returned.</param>
     public void Respond(DatacenterId to, ulong id, bool allowCached) => work.Run("position-report", async () =>
     {
-        if (IsLeaving || IsWithdrawing || storage.Failure is not null)
+        if (!IsDependable)
         {
             RespondUnknown(to, id);
             return;

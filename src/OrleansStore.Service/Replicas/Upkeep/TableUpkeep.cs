@@ -59,6 +59,9 @@ internal sealed class TableUpkeep(
         tables.WorkDue += () => _isMergeDue = true;
         tables.Replaced += bucket => hosts.Find(bucket)?.Post(FollowMerges);
         tables.Damaged += (bucket, damage) => hosts.GetOrAdd(bucket)?.Post(new HostInput.Damaged(damage));
+
+        // A sleeping bucket would otherwise count as a copy until its first read.
+        tables.CheckChains();
         return tables;
     }
 

@@ -1,0 +1,158 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Placement;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Silos;
+using OrleansStore.Service.Status;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+/// <summary>Decisions about a silo follow the copies that exist, also while the topology assigns them elsewhere.</summary>
+[Trait("Category", "Simulation")]
+public sealed class RealCopiesTests
+{
+    private const int Records = 24;
+    private const int Buckets = 4;
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void SiloThatDiesInItsDrain_IsStillShownAndKeptAsTheOnlyCopy(bool othersRestart)
+    {
+        using var store = InterruptDrain();
+        foreach (var number in othersRestart ? [1, 2] : Array.Empty<int>())
+        {
+            store.Stop(number);
+            store.Start(number);
+        }
+
+        store.RunUntil(() => store.Find(2)?.Store.Readiness.Reasons.Any(static each => each.Code == ReadinessCodes.BucketsWithoutMajority) == true);
+        store.RunUntil(() => store[2].Buckets.IsReachable(new(1)) && store[2].Buckets.GatherFacts().Buckets!.WithoutMajority == 1);
+        var listed = store.ListSilos()[2];
+        Assert.Equal((1, 1), (listed.Replicas, listed.MovesLeft));
+        Assert.Contains("last copy", listed.WaitsFor, StringComparison.Ordinal);
+        Action[] refused = [() => store.ChangeSilo(3, SiloChangeKind.Lost), () => store.ChangeSilo(3, SiloChangeKind.Remove), () => store.Register(3, 1)];
+        Assert.All(refused, each => Assert.Contains("last copy", Assert.Throws<StoreException>(each).Message, StringComparison.Ordinal));
+
+        store.Start(3);
+        Assert.Equal(0, store.AwaitBalance()[2].Replicas);
+        AssertRecords(store);
+    }
+
+    [Fact]
+    public void LostSilo_CanBeResumed_IfItHasTheOnlyCopy()
+    {
+        using var store = InterruptDrain();
+        Force(store, static topology => topology.PutSilos(topology.Silos[2] with { State = SiloState.Lost }));
+
+        store.ChangeSilo(3, SiloChangeKind.Resume);
+
+        store.Start(3);
+        store.AwaitBalance();
+        AssertRecords(store);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void SiloThatDiesBeforeItIsFilled_CanBeRemovedOrReplaced(bool isReplaced)
+    {
+        using var store = Create(datacenters: 1, spares: 1);
+        store.AddSilo(2, seed: 1);
+        store.RunUntil(() => store[1].Buckets.Placement is var map && map.AllBuckets.Any(bucket => map.IsHeldBy(bucket, new(2))));
+        Kill(store, 2);
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+
+        Assert.Equal([Buckets, 0], store.ListSilos().Select(static silo => silo.Replicas));
+        Put(store, 1, new KeyspaceWish("later") { Buckets = 1 });
+        if (isReplaced)
+        {
+            store.MachineOf(2).Wipe();
+            store.AddSilo(2, seed: 1);
+            Assert.NotEqual(0, store.AwaitBalance()[1].Replicas);
+        }
+        else
+        {
+            store.ChangeSilo(2, SiloChangeKind.Lost);
+            store.AwaitBalance();
+            store.ChangeSilo(2, SiloChangeKind.Remove);
+        }
+
+        AssertRecords(store);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void EmptiedSilo_IsNotNeededForKeyspaces_WhenAnotherDatacenterFails(bool isDrained)
+    {
+        using var store = Create(datacenters: 3, spares: 1);
+        store.AddSilo(4, seed: 2);
+        store.AwaitBalance();
+        if (isDrained)
+        {
+            store.ChangeSilo(4, SiloChangeKind.Drain);
+            store.AwaitBalance();
+        }
+
+        Kill(store, 4);
+        store.RunUntil(() => !store[3].Buckets.Placement.Topology.Silos[3].IsServing);
+        store.AwaitBalance();
+        Assert.True(store.AdviseStop(1).IsSafe);
+        Kill(store, 1);
+
+        Put(store, 3, new KeyspaceWish("later") { Buckets = 1 });
+        Write(store, 3, "later", "a", "b");
+        Delete(store, 3, "later");
+    }
+
+    [Fact]
+    public void Removal_LogsNoError_AndCallsTheSiloASilo()
+    {
+        using var store = Create(datacenters: 1, spares: 1);
+        store.AddSilo(2, seed: 1);
+        store.AwaitBalance();
+        store.ChangeSilo(1, SiloChangeKind.Drain);
+        store.AwaitBalance();
+        store.ChangeSilo(1, SiloChangeKind.Remove);
+        store.RunUntil(() => store[1].Uplink.IsRemoved);
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.DoesNotContain(store.Numbers.SelectMany(number => store.LogOf(number).Lines), static line => line.Level >= LogLevel.Error);
+        Assert.StartsWith("Silo dc1 was removed", store[1].Store.NotReadyReason, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns a datacenter whose third silo has died after its buckets were assigned to the first, and before any has moved.</summary>
+    private static VirtualCluster InterruptDrain()
+    {
+        var store = Create(datacenters: 1, spares: 2);
+        store.AddSilo(2, seed: 1);
+        store.AddSilo(3, seed: 1);
+        Assert.Equal(1, store.AwaitBalance()[2].Replicas);
+        Kill(store, 3);
+        var map = store[1].Buckets.Placement;
+        Force(store, static topology => topology.PutSilos(topology.Silos[2] with { State = SiloState.Draining }));
+        Force(store, topology => topology.Assign(map.AllBuckets.Where(each => map.IsHeldBy(each, new(3))).Select(each => (each, VirtualCluster.IdOf(1)))));
+        return store;
+    }
+
+    private static void Force(VirtualCluster store, Func<Topology, Topology> change)
+    {
+        var next = change(store[1].Uplink.Topology);
+        Assert.Equal(next.Encode(), store.Run(1, () => store[1].ProposeTopologyAsync(next.Encode(), default)));
+        store.RunUntil(() => store.Running.All(number => store[number].Buckets.Epoch >= next.Epoch));
+    }
+
+    private static void Kill(VirtualCluster store, int silo)
+    {
+        store.Kill(silo);
+        store.RunUntil(() => !store.Running.Any(number => store[number].Buckets.IsReachable(VirtualCluster.IdOf(silo))));
+    }
+
+    private static VirtualCluster Create(int datacenters, int spares)
+    {
+        var options = new SiloOptions { SiloAbsence = TimeSpan.FromSeconds(15), CapacityBytes = 1 << 30 };
+        var store = new VirtualCluster(new() { Datacenters = datacenters, Spares = spares, BucketCount = Buckets, Buckets = options });
+        Enumerable.Range(0, Records).ToList().ForEach(i => Write(store, 1, Keyspace.DefaultName, $"k{i}", $"v{i}"));
+        return store;
+    }
+
+    private static void AssertRecords(VirtualCluster store) =>
+        Assert.All(Enumerable.Range(0, Records), i => Assert.Equal($"v{i}", Read(store, 1, Keyspace.DefaultName, $"k{i}")));
+}
