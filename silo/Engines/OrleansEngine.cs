@@ -32,7 +32,7 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter, bool hasOwnDis
         BackupStorage.CreateFolders(settings.Engine.Store.Backup);
         try
         {
-            var started = await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers));
+            var started = await OrleansDatacenter.StartAsync(settings.Engine, new QuietOrleansLoggers(loggers));
             return new OrleansEngine(started, hasOwnDisks: settings.Engine.Store.Postgres is null);
         }
         catch (DbException reason) when (settings.Engine.Clustering is not null)
