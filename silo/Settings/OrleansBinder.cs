@@ -16,6 +16,9 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
     private const int DefaultGatewayPort = 5201;
     private const int PortStep = 100;
 
+    // A running sibling reconnects within a second, and calls twice a second.
+    private static readonly TimeSpan SiblingWait = TimeSpan.FromSeconds(3);
+
     private readonly ValueReader _values = new(raw);
 
     /// <summary>Creates the settings for several clusters in this process, on loopback.</summary>
@@ -68,7 +71,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             raw.Errors.Add($"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Postgres.Flag} {SettingDefinitions.Postgres.Placeholder}.");
         }
 
-        return Create(
+        var settings = Create(
             name,
             http,
             _values.IpAddress(SettingDefinitions.Advertise) ?? IPAddress.Loopback,
@@ -76,6 +79,8 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             gateway,
             _values.Gateways(SettingDefinitions.Remotes),
             clustering);
+        settings.Engine.Store.SiblingWait = SiblingWait;
+        return settings;
     }
 
     /// <summary>Gives a further silo of a datacenter its name, its seed and its own folders. All silos of the process share the root token.</summary>

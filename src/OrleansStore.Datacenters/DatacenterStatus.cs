@@ -58,7 +58,10 @@ internal sealed class DatacenterStatus(
 
     public string? NotReadyReason => Readiness.NotReadyReason;
 
-    public string? Removal => uplink.IsRemoved ? RemovalNotice.For(uplink.Topology, uplink.Local.Id) : null;
+    /// <summary>Why this silo refuses all requests until its restart: it runs in the place of a silo of another store. Otherwise null.</summary>
+    public string? Conflict { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public string? Removal => uplink.IsRemoved ? RemovalNotice.For(uplink.Topology, uplink.Local.Id) : Conflict;
 
     public Readiness Readiness
     {
@@ -66,7 +69,7 @@ internal sealed class DatacenterStatus(
         {
             if (Removal is { } removal)
             {
-                return new Readiness([new ReadinessReason(ReadinessCodes.Removed, removal, IsBlocking: true)]);
+                return new Readiness([new ReadinessReason(uplink.IsRemoved ? ReadinessCodes.Removed : ReadinessCodes.NotFormed, removal, IsBlocking: true)]);
             }
 
             var readiness = ReadinessDecider.Decide(silo.GatherFacts() with

@@ -46,6 +46,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly TaskScheduler _background;
     private readonly DatacenterEncryption _encryption;
     private readonly DamageResponse _damage;
+    private readonly DatacenterStatus _status;
     private readonly WorkGroup _work;
     private readonly SplitUpkeep _splitUpkeep;
 
@@ -90,7 +91,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _access = new DatacenterAccess(options, environment, uplink, _silo, _topology);
         _encryption = new DatacenterEncryption(options.Datacenter, uplink.Local.Name, options.Encryption, keys);
         _damage = new DamageResponse(_silo, uplink, home, _work, environment);
-        var status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, _topology, environment.Time);
+        var status = _status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, _topology, environment.Time);
         var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, _silo.Supervisor) };
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
@@ -138,6 +139,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     /// <summary>The silos of the store.</summary>
     internal SiloControl Silos { get; }
+
+    /// <inheritdoc cref="DatacenterStatus.Conflict"/>
+    internal string? Conflict { get => _status.Conflict; set => _status.Conflict = value; }
 
     internal Balancer Balancer { get; }
 

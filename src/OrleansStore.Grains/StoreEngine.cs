@@ -45,6 +45,7 @@ internal sealed partial class StoreEngine(
     private StoreDatacenter? _datacenter;
     private RemoteGateways? _gateways;
     private WorkGroup? _work;
+    private SiloFinder? _finder;
 
     /// <summary>The store.</summary>
     /// <exception cref="StoreException">The silo has not started it yet: <see cref="ErrorCode.Unavailable"/>, transient.</exception>
@@ -109,6 +110,8 @@ internal sealed partial class StoreEngine(
             _work = new WorkGroup(datacenter.Buckets.Supervisor, time, TaskScheduler.Default, TaskScheduler.Default);
             services.GetService<MembershipGossip>()?.Start(_work, datacenter.Uplink, gateways);
             ConnectToPeers(datacenter.Uplink, gateways);
+            _finder = start.Gateway is { } own ? CreateFinder(datacenter, gateways, own) : null;
+            _finder?.Start(_work);
             (_datacenter, _gateways) = (datacenter, gateways);
             datacenter.Backups.RunSchedules(new BackupGrains(services.GetRequiredService<IGrainFactory>()), BackupGrains.ReminderTimeout);
             _ = Task.Factory.StartNew(() => WatchAsync(datacenter), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
@@ -123,11 +126,13 @@ internal sealed partial class StoreEngine(
             Task.FromResult<IPeerTransport>(new GatewayTransport(map, gateways, streams, new CryptographicRandomSource()));
     }
 
-    /// <summary>Registers the silo with a seed if it is new or has moved, and returns the settings with which its store starts.</summary>
+    /// <summary>Registers the silo with a seed if it must, and returns the settings with which its store starts.</summary>
     private async Task<DatacenterOptions> RegisterAsync(SiloStart start, CancellationToken cancellationToken)
     {
-        var (name, join) = (start.Name!, _options.Join);
-        if (start.CreateRequest() is { } request)
+        var (name, join) = (start.Name ?? _options.Datacenter, _options.Join);
+        var request = await start.CreateRequestAsync(
+            services.GetRequiredService<Introductions>(), services.GetRequiredService<ClusterClients>(), cancellationToken);
+        if (request is not null)
         {
             (name, join) = await services.GetRequiredService<SeedClient>().RegisterAsync(start.Seeds, request, cancellationToken);
         }
@@ -139,9 +144,21 @@ internal sealed partial class StoreEngine(
             addresses[name] = [own];
         }
 
-        var settings = _options.ToDatacenter(start.Seeds.Count > 0 ? name : _options.Silo, join);
+        var settings = _options.ToDatacenter(request is not null ? name : _options.Silo, join);
         settings.Addresses = addresses;
         return settings;
+    }
+
+    private SiloFinder CreateFinder(StoreDatacenter datacenter, RemoteGateways gateways, PeerEndpoint own)
+    {
+        var seeds = _options.Seeds.Where(seed => seed != own).Select(seed => (_options.Datacenter, $"{seed}")).ToList();
+        var (introductions, clients) = (services.GetRequiredService<Introductions>(), services.GetRequiredService<ClusterClients>());
+        return new SiloFinder(datacenter, gateways, introductions, clients.TryDial, loggers.CreateLogger<SiloFinder>())
+        {
+            Gateway = $"{own}",
+            IsGatewayPublic = _options.PublicGateway is not null || seeds.Count > 0,
+            Configured = [.. seeds, .. _options.Remotes.Select(static remote => (remote.Key, string.Join(',', remote.Value)))],
+        };
     }
 
     /// <summary>Starts the clients even if another silo holds the links, so that this one can take them over quickly.</summary>
@@ -225,6 +242,7 @@ internal sealed partial class StoreEngine(
         }
         finally
         {
+            await (_finder?.DisposeAsync() ?? default);
             await _gateways!.DisposeAsync();
         }
     }

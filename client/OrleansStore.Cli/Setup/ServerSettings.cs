@@ -27,6 +27,7 @@ internal static class ServerSettings
             // Silos that share a database must advertise the same URL.
             ["PublicHttp"] = (server.UsesSeed() ? server : store.All.First(other => other.Datacenter == server.Datacenter)).PublicUrl(),
             ["Advertise"] = server.Address,
+            ["PublicGateway"] = server.PublicEndpoint(PortKind.Gateway),
             ["GatewayPort"] = server.Ports[PortKind.Gateway],
             ["SiloPort"] = server.Ports[PortKind.Silo],
             ["Remotes"] = ArrayOf(remotes),
@@ -47,7 +48,6 @@ internal static class ServerSettings
             var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name).Take(MaxSeeds);
             settings.Remove("Remotes");
             settings["Silo"] = server.Name.Replace('.', '-');
-            settings["PublicGateway"] = server.PublicEndpoint(PortKind.Gateway);
             settings["Seed"] = string.Join(',', seeds.Select(static other => other.PublicEndpoint(PortKind.Gateway)));
         }
 

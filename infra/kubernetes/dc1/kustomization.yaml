@@ -30,8 +30,9 @@ patches:
               - name: server
                 env:
                   - {name: ORLEANSSTORE__DATACENTER, value: dc1}
-                  # The first pod ignores its own address, and founds the datacenter.
-                  - {name: ORLEANSSTORE__SEED, value: "orleansstore-dc1-0.orleansstore-pods:5201"}
+                  # The first pod founds the datacenter, unless one of the others has the store. They need not exist.
+                  - name: ORLEANSSTORE__SEED
+                    value: "orleansstore-dc1-0.orleansstore-pods:5201,orleansstore-dc1-1.orleansstore-pods:5201,orleansstore-dc1-2.orleansstore-pods:5201"
                   - {name: ORLEANSSTORE__REMOTES, value: "dc2=orleansstore-dc2-0.orleansstore-pods:5201,dc3=orleansstore-dc3-0.orleansstore-pods:5201"}
             volumes:
               - name: tls

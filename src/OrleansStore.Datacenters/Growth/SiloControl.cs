@@ -87,6 +87,10 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
         return new SiloAdmission(silo.Id, silo.Name, TopologyText.Write(next));
     }
 
+    /// <summary>Stores the address of this silo in the topology.</summary>
+    public Task RecordAddressAsync(string address, CancellationToken cancellationToken) =>
+        AgreeAsync(present => present.PutSilos(present.FindSilo(local.Local)! with { Address = address }), cancellationToken);
+
     private static StoreException Unavailable(string reason) => new(ErrorCode.Unavailable, reason, isTransient: true);
 
     private void RequireServing()

@@ -1,6 +1,6 @@
 namespace OrleansStore.Grains.Clustering;
 
-/// <summary>The calls between silos of a datacenter that are not in one cluster yet. The silo whose gateway receives a call answers it.</summary>
+/// <summary>The calls between silos that have no link or common cluster yet. The silo whose gateway receives a call answers it.</summary>
 /// <remarks>Any cluster client can make these calls, so none of them trusts its caller.</remarks>
 [Alias("orleansstore.sibling")]
 internal interface ISiblingGrain : IGrainWithIntegerKey
@@ -17,4 +17,10 @@ internal interface ISiblingGrain : IGrainWithIntegerKey
     /// <summary>Returns this silo's copy of the membership table, or null if it uses another clustering provider.</summary>
     [Alias("membership"), ResponseTimeout("00:00:02")]
     Task<MembershipCopy?> ReadMembershipAsync();
+
+    /// <summary>Returns which silo runs here, or null if its store has not started.</summary>
+    /// <param name="caller">The calling silo; null if its store has not started.</param>
+    /// <param name="expected">The silo that the caller knows at this address, if any.</param>
+    [Alias("introduce"), ResponseTimeout("00:00:02")]
+    Task<SiloIntroduction?> IntroduceAsync(SiloIntroduction? caller, string? expected);
 }

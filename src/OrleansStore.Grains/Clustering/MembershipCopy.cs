@@ -23,7 +23,11 @@ internal sealed record MembershipCopy([property: Id(0)] SiloAddress Owner, [prop
 
         var news = other.Rows.Where(row => !isEvicted || row.SiloAddress.Equals(Owner));
         var rows = Rows.Concat(news).GroupBy(static row => row.SiloAddress).Select(MergeRow).ToArray();
-        foreach (var restarted in rows.Where(row => Array.Exists(rows, later => later.SiloAddress.IsSuccessorOf(row.SiloAddress))))
+
+        // Only one process listens at an endpoint. Generations cannot say which, because they come from a clock that may have been set back.
+        SiloAddress[] running = Owner.Endpoint.Equals(other.Owner.Endpoint) ? [Owner] : [Owner, other.Owner];
+        foreach (var restarted in rows.ExceptBy(running, static row => row.SiloAddress)
+            .Where(row => Array.Exists(running, silo => silo.Endpoint.Equals(row.SiloAddress.Endpoint))))
         {
             restarted.Status = SiloStatus.Dead;
         }

@@ -4,7 +4,7 @@ namespace OrleansStore.Grains.Clustering;
 
 /// <inheritdoc cref="ISiblingGrain"/>
 [StatelessWorker, Reentrant]
-internal sealed class SiblingGrain(Seed seed, SeedClient joiner, MembershipGossip? gossip = null) : Grain, ISiblingGrain
+internal sealed class SiblingGrain(Seed seed, SeedClient joiner, Introductions introductions, MembershipGossip? gossip = null) : Grain, ISiblingGrain
 {
     public async Task<(string? Name, string? Join, string? Refusal, bool IsTransient)> AdmitAsync(string gateway)
     {
@@ -22,4 +22,6 @@ internal sealed class SiblingGrain(Seed seed, SeedClient joiner, MembershipGossi
     public Task<JoinRequest?> GetJoinRequestAsync() => Task.FromResult(joiner.Pending);
 
     public Task<MembershipCopy?> ReadMembershipAsync() => Task.FromResult(gossip?.Copy);
+
+    public Task<SiloIntroduction?> IntroduceAsync(SiloIntroduction? caller, string? expected) => Task.FromResult(introductions.Receive(caller, expected));
 }

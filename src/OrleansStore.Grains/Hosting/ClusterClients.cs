@@ -31,9 +31,15 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
     }
 
     /// <summary>Begins to connect to a silo of this datacenter that is known only by its address.</summary>
-    public RemoteGateway DialSibling(PeerEndpoint endpoint)
+    public RemoteGateway DialSibling(PeerEndpoint endpoint) => Dial(options.Datacenter, [endpoint]);
+
+    /// <summary>Begins to connect to an address that another silo has named. Returns null if the security settings do not allow it.</summary>
+    public RemoteGateway? TryDial(string datacenter, IReadOnlyList<PeerEndpoint> endpoints) =>
+        endpoints.Count > 0 && options.Security.FindErrors(endpoints).Count == 0 ? Dial(datacenter, endpoints) : null;
+
+    private RemoteGateway Dial(string datacenter, IReadOnlyList<PeerEndpoint> endpoints)
     {
-        var gateway = Connect(endpoint.ToString(), options.Datacenter, [endpoint], LinkClass.Control);
+        var gateway = Connect(string.Join(',', endpoints), datacenter, endpoints, LinkClass.Control);
         gateway.Start();
         return gateway;
     }

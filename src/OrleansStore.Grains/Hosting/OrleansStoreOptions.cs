@@ -31,8 +31,8 @@ public sealed class OrleansStoreOptions
     public IDictionary<string, IReadOnlyList<PeerEndpoint>> Remotes { get; init; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();
 
     /// <summary>
-    /// Up to 8 gateways of running silos of this datacenter. A silo with an empty folder or a new address registers there; other starts need no seed. The
-    /// silo's own gateway is ignored, so the founding silo can have the same list if it names only that silo.
+    /// Up to 8 gateways of running silos of this datacenter. A silo with an empty folder registers there, and others ask there for moved silos.
+    /// The silo's own gateway is ignored. The founding silo can have the same list if it is the only entry, or the first in a store of several datacenters.
     /// </summary>
     public IReadOnlyList<PeerEndpoint> Seeds { get; set; } = [];
 
@@ -108,6 +108,9 @@ public sealed class OrleansStoreOptions
 
     /// <summary>Whether the silo is known to be the only one in its cluster. If so, it claims its database exclusively.</summary>
     internal bool IsOnlySilo { get; set; }
+
+    /// <summary>How long an empty silo listens for former siblings before it founds a store on its own.</summary>
+    internal TimeSpan SiblingWait { get; set; }
 
     internal bool IsShared => Postgres is not null && !IsOnlySilo;
 

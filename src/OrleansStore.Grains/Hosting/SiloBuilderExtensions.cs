@@ -99,6 +99,7 @@ public static class SiloBuilderExtensions
 
     private static void AddJoining(IServiceCollection services)
     {
+        services.TryAddSingleton(static provider => new Introductions(OptionsOf(provider).Datacenter, OptionsOf(provider).Security));
         services.TryAddSingleton(static provider => new SiloStart(OptionsOf(provider), provider.GetRequiredService<ILocalSiloDetails>()));
         services.TryAddSingleton(static provider => new ClusterClients(
             OptionsOf(provider), provider.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest, provider.GetRequiredService<ILoggerFactory>()));

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Clustering;
@@ -8,6 +9,12 @@ namespace OrleansStore.Grains.Hosting;
 /// <summary>Works out from the settings and the data folder which silo this is, and whether it must register before it contacts any peer.</summary>
 internal sealed class SiloStart
 {
+    // A silo that is busy must not be taken for one that is gone.
+    private const int MaxAttempts = 5;
+
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     private readonly OrleansStoreOptions _options;
     private readonly FormationRecord? _record;
     private readonly StoreSilo? _stored;
@@ -24,8 +31,8 @@ internal sealed class SiloStart
     /// <summary>The address at which other silos reach this one, or null if it has no gateway.</summary>
     public PeerEndpoint? Gateway { get; }
 
-    /// <summary>The gateways with which to register; empty if the silo need not.</summary>
-    public IReadOnlyList<PeerEndpoint> Seeds { get; }
+    /// <summary>The gateways with which the silo may have to register.</summary>
+    public IReadOnlyList<PeerEndpoint> Seeds { get; private set; }
 
     /// <summary>The name of the silo, or null if the seed will choose it.</summary>
     public string? Name => _options.Silo ?? _stored?.Name ?? (Seeds.Count == 0 ? _options.Datacenter : null);
@@ -33,20 +40,84 @@ internal sealed class SiloStart
     /// <summary>Whether the silo belongs to a store that has grown by silos, or is about to.</summary>
     public bool ExpectsSiblings => Seeds.Count > 0 || _record?.Topology.HasSilos == true;
 
-    /// <summary>Returns the request for the seed, or null if the silo need not register.</summary>
+    // With other datacenters, an empty silo cannot found a second store on its own.
+    private bool IsFirstSeed => _options is { Seeds: [var first, ..], Remotes.Count: > 0, Silo: null } && first == Gateway;
+
+    /// <summary>Returns the request for the <see cref="Seeds"/>, or null if the silo need not register.</summary>
     /// <exception cref="ArgumentException">The settings do not suffice to join.</exception>
-    public JoinRequest? CreateRequest()
+    /// <exception cref="StoreException">The folder is a copy of that of a running silo.</exception>
+    public async Task<JoinRequest?> CreateRequestAsync(Introductions introductions, ClusterClients clients, CancellationToken cancellationToken)
     {
-        if (Seeds.Count == 0)
+        if (_record is { Topology.HasSilos: true, IsRemoved: false } && _stored!.Address != Gateway?.ToString())
         {
-            return _stored is not null || Name == _options.Datacenter ? null : throw new ArgumentException(
+            var original = Links.RemoteGateways.Parse(_stored.Address).Where(address => address != Gateway).Except(Seeds);
+            return NeedsSeedAfterMove(await Task.WhenAll(Seeds.Concat(original).Select(AskAsync))) ? CreateRequest(Name) : null;
+        }
+
+        if (Seeds.Count > 0)
+        {
+            var mustJoin = !IsFirstSeed
+                || (_stored is null && (await Task.WhenAll(Seeds.Select(AskAsync))).Any(static seed => seed.IsOlderRelease || seed.Response?.Store > 0));
+            return mustJoin ? CreateRequest(Name) : null;
+        }
+
+        return _stored is null ? await ListenForSiblingAsync(introductions.Sibling, cancellationToken) : null;
+
+        async Task<(SiloIntroduction? Response, bool IsOlderRelease)> AskAsync(PeerEndpoint endpoint)
+        {
+            await using var client = clients.TryDial(_options.Datacenter, [endpoint]);
+            var began = Stopwatch.GetTimestamp();
+            while (client is { IsConnected: false, Endpoints.LastError: null } && Stopwatch.GetElapsedTime(began) < ConnectTimeout)
+            {
+                await Task.Delay(PollInterval, cancellationToken);
+            }
+
+            return client is null ? default : await introductions.ExchangeAsync(client, attempts: MaxAttempts);
+        }
+    }
+
+    /// <summary>A moved silo just starts, and is found. It registers only with a seed that cannot search, or that has a reason to refuse it.</summary>
+    /// <param name="answers">The answers from the seeds, followed by those from the former address.</param>
+    private bool NeedsSeedAfterMove((SiloIntroduction? Response, bool IsOlderRelease)[] answers)
+    {
+        var (store, name) = (_record!.StoreId.Value, _stored!.Name);
+        if (Array.Find(answers, each => each.Response?.Store == store && each.Response.Name == name).Response is { } original)
+        {
+            throw new StoreException(
+                ErrorCode.IdentityMismatch,
+                $"The data folder is a copy of that of silo {name}, which runs at {original.Gateway}. Give a new silo another, empty folder.");
+        }
+
+        return answers.Take(Seeds.Count).Any(each =>
+            each.IsOlderRelease || (each.Response is { } seed && seed.Store != 0 && (seed.Store != store || seed.Peers.GetValueOrDefault(name) is not null)));
+    }
+
+    /// <summary>The settings of a founding silo name no sibling. After the loss of its folder, only their calls show that it has any.</summary>
+    private async Task<JoinRequest?> ListenForSiblingAsync(Task<Introductions.Caller> calling, CancellationToken cancellationToken)
+    {
+        if (Name != _options.Datacenter)
+        {
+            throw new ArgumentException(
                 $"The folder of silo {Name} holds no store, so it needs --seed with the gateway of another silo of {_options.Datacenter}. " +
                 "The first silo of a datacenter takes no --silo.");
         }
 
+        if (_options is not { Postgres: null, Remotes.Count: 0, Join: null } || _options.SiblingWait == TimeSpan.Zero
+            || await Task.WhenAny(calling, Task.Delay(_options.SiblingWait, cancellationToken)) != calling)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+
+        Seeds = [(await calling).Gateway];
+        return CreateRequest(_options.Datacenter);
+    }
+
+    private JoinRequest CreateRequest(string? name)
+    {
         var gateway = Gateway?.ToString() ?? throw new ArgumentException("A silo that joins a datacenter needs a gateway port.");
         var held = _record?.Phase == FormationPhase.Empty ? null : _record;
-        return new JoinRequest(_options.Datacenter, Name, gateway, held?.StoreId.Value ?? 0, held?.Incarnation ?? 0);
+        return new JoinRequest(_options.Datacenter, name, gateway, held?.StoreId.Value ?? 0, held?.Incarnation ?? 0);
     }
 
     private PeerEndpoint[] ChooseSeeds()

@@ -52,21 +52,51 @@ internal sealed class RemoteGateways(
         }
     }
 
-    /// <summary>Starts connecting to a silo. If its address has changed, its clients are replaced.</summary>
+    /// <summary>Starts connecting to a silo. If its recorded address has changed, its clients are replaced.</summary>
     public void Learn(string silo, string datacenter, string? address)
     {
         lock (_gate)
         {
             var known = _peers.GetValueOrDefault(silo);
             var next = known is { IsConfigured: true } ? known with { Datacenter = datacenter } : new(datacenter, [.. Parse(address)], IsConfigured: false);
-            if (next.Endpoints.Count > 0 && (known?.Datacenter != datacenter || !known.Endpoints.SequenceEqual(next.Endpoints)))
+            if (next.Endpoints.Count > 0 && (known?.Datacenter != datacenter || known.Recorded != address))
             {
-                Remove(silo);
-                _peers[silo] = next;
+                Replace(silo, next with { Recorded = address });
             }
 
             Find(silo, LinkClass.Control);
             Find(silo, LinkClass.Bulk);
+        }
+    }
+
+    /// <summary>Returns the address at which a silo is called.</summary>
+    public string? AddressOf(string silo)
+    {
+        lock (_gate)
+        {
+            return _peers.TryGetValue(silo, out var peer) ? string.Join(',', peer.Endpoints) : null;
+        }
+    }
+
+    /// <summary>Whether an address is new for a silo, and the settings do not fix another.</summary>
+    public bool CanRedirect(string silo, string address)
+    {
+        lock (_gate)
+        {
+            return _peers.GetValueOrDefault(silo) is { IsConfigured: false } peer && !peer.Endpoints.SequenceEqual(Parse(address));
+        }
+    }
+
+    /// <summary>Calls a silo at another address, until its recorded one changes.</summary>
+    public void Redirect(string silo, string address)
+    {
+        lock (_gate)
+        {
+            if (_peers.TryGetValue(silo, out var peer))
+            {
+                Replace(silo, peer with { Endpoints = [.. Parse(address)] });
+                Learn(silo, peer.Datacenter, peer.Recorded);
+            }
         }
     }
 
@@ -96,5 +126,15 @@ internal sealed class RemoteGateways(
         await Task.WhenAll(_ending);
     }
 
-    private sealed record Peer(string Datacenter, IReadOnlyList<PeerEndpoint> Endpoints, bool IsConfigured);
+    private void Replace(string silo, Peer next)
+    {
+        if (_peers.TryGetValue(silo, out var known) && (known.Datacenter != next.Datacenter || !known.Endpoints.SequenceEqual(next.Endpoints)))
+        {
+            Remove(silo);
+        }
+
+        _peers[silo] = next;
+    }
+
+    private sealed record Peer(string Datacenter, IReadOnlyList<PeerEndpoint> Endpoints, bool IsConfigured, string? Recorded = null);
 }

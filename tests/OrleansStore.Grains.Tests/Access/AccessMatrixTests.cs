@@ -99,6 +99,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["HoldsLinksAsync"] = static result => result is bool,
         ["AdmitAsync"] = static result => result is (null, null, string, false),
         ["GetJoinRequestAsync"] = static result => result is null,
+        ["IntroduceAsync"] = static result => result is SiloIntroduction,
         ["ReadMembershipAsync"] = static result => result is null,
     };
 

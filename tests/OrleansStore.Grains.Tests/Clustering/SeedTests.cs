@@ -71,9 +71,20 @@ public sealed class SeedTests : IDisposable
         await ClusteredAsync(founder, sibling);
         await founder.StopAsync();
 
-        //WAIT
+        await RefusedAsync("last copy", StartAsync(0, "empty", listens: true));
+        await RefusedAsync("last copy", StartAsync(0, "empty", isFirstPod: true));
+
+        // This start misses the calls of the sibling, as if that had been down.
         await using var unaware = await StartAsync(0, "empty");
         await Until.TrueAsync("the second store refuses requests", () => unaware.Store.NotReadyReason?.Contains("--seed", StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public async Task FirstSeed_FoundsItsDatacenter_IfTheOtherSeedsDoNotExist()
+    {
+        await using var first = await StartAsync(0, "a", isFirstPod: true);
+
+        Assert.Equal("dc1", first.SiloName);
     }
 
     public void Dispose() => _folder.Dispose();
@@ -87,7 +98,8 @@ public sealed class SeedTests : IDisposable
         silo.Store.NotReadyReason is null && silo.Services.GetRequiredService<ISiloStatusOracle>().GetActiveSilos().Length == silos.Length));
 
     private Task<OrleansDatacenter> StartAsync(
-        int machine, string folder, string? name = null, string datacenter = "dc1", int seed = 0) => OrleansDatacenter.StartAsync(
+        int machine, string folder, string? name = null, string datacenter = "dc1", int seed = 0, bool listens = false, bool isFirstPod = false)
+        => OrleansDatacenter.StartAsync(
         new OrleansDatacenterOptions
         {
             GatewayPort = _port + machine,
@@ -99,7 +111,10 @@ public sealed class SeedTests : IDisposable
                 DataDirectory = _folder.Child(folder),
                 BucketCount = 4,
                 Silo = name,
-                Seeds = [new PeerEndpoint("localhost", _port + seed)],
+                SiblingWait = TimeSpan.FromMinutes(listens ? 1 : 0),
+                Seeds = [.. Enumerable.Range(_port + seed, isFirstPod ? 3 : 1).Select(port => new PeerEndpoint("localhost", port))],
+                Remotes = Enumerable.Repeat("dc2", isFirstPod ? 1 : 0)
+                    .ToDictionary(remote => remote, IReadOnlyList<PeerEndpoint> (_) => [new("localhost", _port + 9)]),
                 PublicGateway = new PeerEndpoint("localhost", _port + machine),
                 Security = _security[datacenter],
                 Links = new() { SilenceTimeout = TimeSpan.FromSeconds(15), BulkStallTimeout = TimeSpan.FromSeconds(15) },

@@ -21,6 +21,8 @@ public sealed class KubernetesTests
         foreach (var (i, set) in sets.Index())
         {
             await pods.CheckSettingsAsync(i);
+            var seeds = ToServer(set, i).Variables["ORLEANSSTORE__SEED"].Split(',');
+            Assert.Equal(Enumerable.Range(0, 3).Select(ordinal => ToPod(set, i, ordinal).Variables["ORLEANSSTORE__PUBLICGATEWAY"]), seeds);
             var labels = set.At("spec.template.metadata.labels");
             var peers = OfKind(objects, "Service").Single(service => service.Text("metadata.name") == set.Text("spec.serviceName"));
             Assert.Equal(("None", "true"), (peers.Text("spec.clusterIP"), peers.Text("spec.publishNotReadyAddresses")));

@@ -6,6 +6,7 @@ namespace OrleansStore.Integration.Deployment;
 /// <summary>Runs the servers and commands of a deployment on loopback. Only addresses, ports and the root of absolute paths are replaced.</summary>
 internal sealed partial class LoopbackDeployment(IReadOnlyList<DeployedServer> servers) : IAsyncDisposable
 {
+    private readonly int _closedPort = FreePorts.Take();
     private readonly TestFolder _folder = new();
     private readonly int _firstPort = FreePorts.Take(3 * servers.Count);
     private readonly List<SiloRun> _runs = [];
@@ -83,6 +84,8 @@ internal sealed partial class LoopbackDeployment(IReadOnlyList<DeployedServer> s
             text = Regex.Replace(text, $@"(?<![\w.-])(?:{hosts}):5([12])01\b", match => $"127.0.0.1:{port + (match.Groups[1].Value == "1" ? 0 : 1)}");
         }
 
+        // A seed may name a pod that does not exist.
+        text = AbsentPod().Replace(text, _ => $"127.0.0.1:{_closedPort}");
         return text == servers[server].Hosts[0] ? "127.0.0.1" : text == "5201" ? $"{HttpPort(server) + 1}" : text == "5301" ? $"{HttpPort(server) + 2}" : text;
     }
 
@@ -98,6 +101,9 @@ internal sealed partial class LoopbackDeployment(IReadOnlyList<DeployedServer> s
 
     private Dictionary<string, string> VariablesOf(int server) =>
         servers[server].Variables.ToDictionary(pair => pair.Key, pair => Translate(server, pair.Value));
+
+    [GeneratedRegex(@"[\w-]+\.orleansstore-pods:5201\b")]
+    private static partial Regex AbsentPod();
 
     [GeneratedRegex(@"(?<=^| )/(?:etc|var)/")]
     private static partial Regex SystemPath();
