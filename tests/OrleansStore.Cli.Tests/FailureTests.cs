@@ -17,7 +17,7 @@ public sealed class FailureTests
 
             Assert.Empty(failed.Bytes);
             Assert.All(nobody, endpoint => Assert.Contains($"{endpoint.Authority} refuses connections", failed.Errors));
-            Assert.Contains("dotnet run --project silo", failed.Errors);
+            Assert.Contains("`ostore-server`", failed.Errors);
             Assert.Contains("--endpoints", failed.Errors);
         }
     }

@@ -9,6 +9,19 @@ namespace OrleansStore.Cli.Tests;
 [Trait("Category", "Unit")]
 public sealed class StatusReportTests
 {
+    [Theory, InlineData("dc1", "1 absent"), InlineData("dc1,dc1-2", "1 on other silos")]
+    public void Text_CallsAReplicaAbsent_OnlyIfTheDatacenterHasNoOtherSilo(string silos, string expected)
+    {
+        var status = new StatusAnswer("dc1", "s", 2, [new(1, "dc1", 1, silos.Split(','))], [], [new(7, "dc1", null, 0, 0, 0, "absent", ["dc1"])]);
+        EndpointStatus own = new(new("http://a"), status with { Silo = "dc1" }, null);
+
+        Assert.Contains(expected, string.Join('\n', StatusText.Lines([own], withBuckets: false)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Text_SaysThatTheMemoryIsTheHeap() =>
+        Assert.Matches("(?i)release +heap", string.Join('\n', SiloView.Table([new SiloView("dc1", null, [], null)]).Lines()));
+
     [Fact]
     public void Text_NamesTheSiloThatAnswers_AndASilentOne()
     {

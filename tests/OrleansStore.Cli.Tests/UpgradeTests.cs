@@ -14,6 +14,22 @@ public sealed class UpgradeTests(ReplicatedStoreFixture real) : IClassFixture<Re
     private readonly Ostore _ostore = new(real.Addresses);
 
     [Fact]
+    public async Task Status_NamesTheDatacentersToUpgrade_AlsoIfOneOfThemAnswers()
+    {
+        const string Begun = """
+            {"datacenter":"dc1","formatLevel":3,"newestLevel":3,"canGoBack":false,"risesAt":null,"waitsFor":null,"datacenters":[
+            {"name":"dc1","release":"0.3.0","knownLevel":3,"dataLevel":3},{"name":"dc2","release":"0.4.0","knownLevel":4,"dataLevel":3},
+            {"name":"dc3","release":"0.3.0","knownLevel":3,"dataLevel":3}]}
+            """;
+        await using var server = new ScriptedServer(_ => ScriptedReply.Of(200, Begun));
+
+        var result = (await new Ostore(server.Address).RunAsync("upgrade", "status")).Ends(ExitCode.Ok);
+
+        Assert.Contains("still to be upgraded: dc1, dc3", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("no upgrade is pending", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task NewStore_HasNothingPending()
     {
         Assert.Contains("no upgrade is pending", (await _ostore.RunAsync("upgrade", "finalize")).Ends(ExitCode.Ok).Lines[0]);

@@ -46,6 +46,9 @@ public sealed class ContractTests
     [Theory]
     [InlineData("""{"primary":null}""", "/primary", "must be a string")]
     [InlineData("""{"buckets":1,"quotaBytes":0,"witness":"a"}""", "/quotaBytes", "above zero")]
+    [InlineData("""{"splitBytes":0}""", "/splitBytes", "turn automatic splitting off")]
+    [InlineData("""{"splitBytes":"much"}""", "/splitBytes", "such as 500MB")]
+    [InlineData("""{"inlineBytes":"3GB"}""", "/inlineBytes", "such as 500MB")]
     [InlineData("""{"quotaRequests":-1}""", "/quotaRequests", "whole number")]
     [InlineData("""{"history":"0s"}""", "/history", "above zero")]
     [InlineData("""{"acknowledge":"all"}""", "/acknowledge", "quorum or all-sync")]
@@ -105,6 +108,11 @@ public sealed class ContractTests
         Assert.Equal(expected, body.ToPolicy());
         Assert.Equal(new KeyspacePolicy(), StrictBody.Read<KeyspaceBody>([]).ToPolicy());
     }
+
+    [Fact]
+    public void KeyspaceSizes_MayHaveUnits() => Assert.Equal(
+        new KeyspacePolicy { SplitBytes = 500_000_000, InlineBytes = 4096, QuotaBytes = 7 },
+        StrictBody.Read<KeyspaceBody>("""{"splitBytes":"500MB","inlineBytes":"4KiB","quotaBytes":7}"""u8).ToPolicy());
 
     [Fact]
     public void Answer_MayHaveUnknownMembers_AndLackOptionalOnes()

@@ -19,6 +19,19 @@ public sealed class KeyspaceTests : IAsyncLifetime
     public async Task DisposeAsync() => await _host.DisposeAsync();
 
     [Fact]
+    public async Task Put_AcceptsTheResponseOfAGet_AndKeepsHowLeadersAreChosen()
+    {
+        var shown = (await _host.SendAsync("GET", "/v1/keyspaces/orders")).Text;
+
+        Assert.Equal(200, (await PutAsync("orders", shown)).Status);
+        Assert.Equal(200, (await PutAsync("orders", """{"id":1,"primary":"dc2"}""")).Status);
+        Assert.Equal(200, (await PutAsync("orders", """{"id":1,"primary":"dc2","followsCallers":true}""")).Status);
+        Assert.Equal(400, (await PutAsync("orders", """{"followsCallers":false}""")).Status);
+        Assert.Equal(400, (await PutAsync("carts", shown)).Status);
+        Assert.Equal(",dc2,follow-callers", string.Join(',', _store.Wishes.Skip(1).Select(static wish => wish.Primary)));
+    }
+
+    [Fact]
     public async Task Put_CreatesOnce_AndTellsTheTag()
     {
         var made = await PutAsync("carts", """{"buckets":4,"primary":"dc2"}""");

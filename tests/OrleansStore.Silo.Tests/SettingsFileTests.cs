@@ -6,6 +6,19 @@ namespace OrleansStore.Silo.Tests;
 [Trait("Category", "Unit")]
 public sealed class SettingsFileTests
 {
+    [Theory, InlineData("ssd", 1), InlineData("state", 0), InlineData("{config}/data", 0)]
+    public void DataFolder_ThatAVariableOverrides_IsNamedInAWarning(string folder, int warnings)
+    {
+        var reading = Reading.Of("", new Hashtable { ["ORLEANSSTORE__DATA"] = "state" }, $$"""{ "OrleansStore": { "Data": "{{folder}}" } }""");
+
+        Assert.Equal("state", Path.GetFileName(reading.Settings!.DataDirectory));
+        Assert.Equal(warnings, reading.Warnings.Count);
+        Assert.All(reading.Warnings, warning => Assert.Contains($"Data {folder} has no effect", warning, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void SyntaxError_CountsLinesFromOne() => Assert.Contains("line 2:", Reading.Complaint("", json: "{\n?"), StringComparison.Ordinal);
+
     [Theory]
     [InlineData("""{"orleansstore": {"access": "on"}}""", "Access", "on")]
     [InlineData("""{"OrleansStore": {"Data": "d"}, "ORLEANSSTORE": {"Access": "on"}, "Logging": {"LogLevel": {}}}""", "Access", "on")]

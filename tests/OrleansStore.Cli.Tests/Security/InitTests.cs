@@ -104,6 +104,23 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task Silos_KeepTheLimitsOfTheStore_AndGetUnusedNames()
+    {
+        var longest = new string('a', 63);
+        await RefusesAsync($"--datacenter {longest}=10.0.1.1 --silo {longest}=10.0.1.2", ExitCode.Usage, "63 characters");
+        await RefusesAsync(Two + string.Concat(Enumerable.Repeat(" --silo dc1=10.0.1.2", 63)), ExitCode.Usage, "at most 64 silos");
+
+        (await RunAsync("--datacenter eu=10.0.1.1 --datacenter eu-2=10.0.2.1 --silo eu=10.0.1.2")).Ends(ExitCode.Ok);
+
+        Assert.Equal("eu-3", Setting("eu.3", "Silo"));
+        await RefusesAsync("--datacenter eu-3=10.0.3.1 --join ticket", ExitCode.Usage, "A silo already has the name eu-3");
+    }
+
+    [Fact]
+    public async Task Output_HasTheAddressesOfTheFronts() =>
+        Assert.Contains("S3 at https://10.0.2.1:9000", (await RunAsync($"{Two} --s3-port 9000")).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
+
+    [Fact]
     public async Task FailedWrite_RemovesTheFilesBeforeIt()
     {
         await File.WriteAllTextAsync(_folder.Child("dc2"), "This file is in the way of a folder.");

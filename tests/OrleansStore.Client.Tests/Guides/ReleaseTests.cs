@@ -15,6 +15,7 @@ public sealed class ReleaseTests
         [ "$(id -u)" != 0 ]
         grep -q orleansstore/lib/libcoreclr.so /proc/$!/maps
         ostore lock job --timeout 60s -- true
+        [ -z "$(grep -rF '](../../' orleansstore/docs)" ]
         dpkg-deb --raw-extract orleansstore_*.deb package
         diff -r orleansstore package/opt/orleansstore
         program=$(sed -n 's/^ExecStart=//p' package/lib/systemd/system/orleansstore.service)

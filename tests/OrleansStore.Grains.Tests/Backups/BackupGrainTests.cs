@@ -2,9 +2,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Backup.Schedules;
 using OrleansStore.Client;
 using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Hosting;
+using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Storage.Testing.Postgres;
 
@@ -33,6 +36,44 @@ public sealed class BackupGrainTests : IDisposable
         await service.Folder("main").WriteTextAsync("schedule", "3600 1h", CancellationToken.None);
 
         await Until.TrueAsync("a backup is verified", () => target.Names().Any(name => name.Contains("/verified/", StringComparison.Ordinal)), seconds: 180);
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Scheduler_SavesNothing_AfterItsGrainHasDeactivated()
+    {
+        var backup = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { ["main"] = new MemoryBackupTarget() } };
+        var options = new OrleansStoreOptions { DataDirectory = _folder.Path, BucketCount = 2, Backup = backup };
+        await using var datacenter = await OrleansDatacenter.StartAsync(
+            new OrleansDatacenterOptions { Store = options, SiloPort = FreePorts.Take(), GatewayPort = FreePorts.Take() }, NullLoggerFactory.Instance);
+        var engine = datacenter.Services.GetRequiredService<StoreEngine>();
+        await Until.TrueAsync("backups have started", () => engine.Backups is { IsStarted: true });
+        List<string> saved = [];
+        using var active = Create("active");
+        var deactivated = Create("deactivated");
+
+        deactivated.Dispose();
+        await deactivated.CheckAsync(TimeSpan.Zero);
+        await active.CheckAsync(TimeSpan.Zero);
+
+        Assert.Equal("active", Assert.Single(saved));
+
+        TargetScheduler Create(string name) => new(engine.Backups!, "main", new ScheduleState(false, RunningSince: DateTimeOffset.UnixEpoch), _ =>
+        {
+            saved.Add(name);
+            return Task.CompletedTask;
+        });
+    }
+
+    [Fact, Trait("Category", "Unit")]
+    public async Task Run_WithoutABackup_IsNotLoggedAsASuccess()
+    {
+        using var log = new MessageLog();
+        await using var table = new OperationTable(TimeProvider.System, new SplitMix64(1), TaskScheduler.Default, log, new OperationMetrics("dc1", []));
+
+        var run = table.Start("backup", "main", backup: null, static (_, _) => Task.CompletedTask);
+        await table.WaitAsync(run.Id, Timeout.InfiniteTimeSpan, CancellationToken.None);
+
+        Assert.Equal((0, 1), (log.Count("succeeded"), log.Count("was skipped")));
     }
 
     [PostgresFact, Trait("Category", "Slow")]

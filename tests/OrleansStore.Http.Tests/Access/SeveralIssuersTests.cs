@@ -106,6 +106,16 @@ public sealed class SeveralIssuersTests(AccessFixture store) : IAsyncLifetime, I
     }
 
     [Fact]
+    public void KeyFile_MayBeASingleWebKey_OrAnRsaBlock()
+    {
+        using var key = RSA.Create(2048);
+        var modulus = System.Buffers.Text.Base64Url.EncodeToString(key.ExportParameters(includePrivateParameters: false).Modulus);
+
+        Assert.Single(IssuerKeyParser.ParseFile($$"""{"kty":"RSA","e":"AQAB","n":"{{modulus}}"}""", "keys"));
+        Assert.Single(IssuerKeyParser.ParseFile(key.ExportRSAPublicKeyPem(), "keys"));
+    }
+
+    [Fact]
     public void DamagedKeyFile_IsParsedOrRefusedByItsName()
     {
         var (key, random) = (Cluster.Keys[0].Key, new Random(48));

@@ -50,6 +50,49 @@ public sealed class SystemdTests
         Assert.Equal(0, await stopped);
     }
 
+    [LinuxFact]
+    public async Task PackageScripts_LeaveTheUnitToTheHelpersOfDebian()
+    {
+        // The scripts find only these stand-ins, so they cannot change this machine.
+        const string Script = """
+            mkdir bin
+            for tool in getent systemctl deb-systemd-invoke deb-systemd-helper; do
+              printf '#!/bin/sh\necho %s "$1" >> calls\n' $tool > bin/$tool
+              chmod +x bin/$tool
+            done
+            for step in 'postinst configure 0.4.0' 'prerm remove' 'postrm remove' 'postrm purge'; do
+              sed 's|/run/systemd/system|.|' "$0/${step%% *}" > script
+              PATH=$PWD/bin /bin/sh script ${step#* }
+            done
+            """;
+        using var folder = new TestFolder();
+
+        await ProgramRun.SucceedAsync(folder.Path, "sh", "-ec", Script, Repository.PathOf("infra/debian"));
+
+        var calls = (await File.ReadAllLinesAsync(folder.Child("calls"))).Except(["getent group", "getent passwd", "systemctl daemon-reload"]);
+        Assert.Equal(
+            "deb-systemd-helper update-state, deb-systemd-invoke try-restart, deb-systemd-invoke stop, deb-systemd-helper purge", string.Join(", ", calls));
+    }
+
+    [LinuxFact, Trait("Category", "Slow")]
+    public async Task Start_Warns_IfABackupFolderCannotBeWritten()
+    {
+        // Permissions do not stop root, but the limit of 4,096 bytes for a path does.
+        using var folder = new TestFolder();
+        var target = folder.Path;
+        while (target.Length < 4070)
+        {
+            target = Path.Combine(target, new string('a', 19));
+        }
+
+        Directory.CreateDirectory(target);
+        await using var server = new SiloRun(
+            folder.Path, $"--datacenter dc1 --http 127.0.0.1:0 --peers dc1=127.0.0.1:{FreePorts.Take()} --buckets 2 --backup-target main=file:{target}");
+
+        await server.ReadyAsync(1);
+        await Until.TrueAsync("the server warns", () => (server.Errors + server.Output).Contains($"ReadWritePaths={target}", StringComparison.Ordinal));
+    }
+
     /// <summary>The shipped settings are those of dc1. Another machine swaps its name and address with that one's.</summary>
     private static DeployedServer Machine(int number)
     {

@@ -54,7 +54,7 @@ public sealed class AdministrationTests(ConsoleFixture console)
     {
         await using var tab = await console.OpenAsync("datacenters");
         await Expect(tab.Field("Protection").GetByText("no TLS")).ToHaveCountAsync(3);
-        await tab.Field("Show workers without errors").CheckAsync();
+        await tab.Field("Show healthy workers").CheckAsync();
         await Expect(tab.Field("Background work").GetByText("record-scrub")).ToHaveCountAsync(3);
         await tab.ClickAsync("Drain dc3");
         await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("dc3");
@@ -118,7 +118,7 @@ public sealed class AdministrationTests(ConsoleFixture console)
     {
         await using var tab = await console.OpenAsync("datacenters");
 
-        await tab.Field("Show workers without errors").CheckAsync();
+        await tab.Field("Show healthy workers").CheckAsync();
 
         await Expect(tab.Field("Background work").Locator("td strong").GetByText("dc3").First).ToBeVisibleAsync();
     }

@@ -152,6 +152,58 @@ public sealed class AccessTests(GuardedEtcdFixture store) : IClassFixture<Guarde
         Task LogInAsync(string password) => auth.AuthenticateAsync(new() { Name = user, Password = password }).ResponseAsync;
     }
 
+    [Fact, Trait("Category", "Slow")]
+    public async Task CorrectPassword_IsAccepted_AfterBadTokensAndTheWrongPasswordsOfAnotherUser()
+    {
+        var shared = new Http.Fronts.SharedLimits(new() { MaxAuthenticationFailures = 1 }, new StoppedClock());
+        var endpoint = new Uri((await store.ServeAsync(EtcdFixture.OptionsFor("etcd") with { Limits = new() { Shared = shared } })).Urls.First());
+        using Connection root = new(endpoint, token: store.RootToken), revoked = new(endpoint, token: AccessTokens.Create());
+        var user = store.NewName();
+        await new Auth.AuthClient(root.Channel).UserAddAsync(new() { Name = user, Password = "right" });
+
+        await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", revoked.GetAsync("a"));
+        await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", revoked.GetAsync("a"));
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: authentication failed", LogInAsync("other"));
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: authentication failed", LogInAsync("other"));
+        await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", LogInAsync("other"));
+
+        await LogInAsync(user);
+
+        Task LogInAsync(string name) => new Auth.AuthClient(revoked.Channel).AuthenticateAsync(new() { Name = name, Password = "right" }).ResponseAsync;
+    }
+
+    [Fact]
+    public async Task User_ReadsItselfAndItsRoles_ButNoOthers()
+    {
+        var (user, token) = await CreateUserAsync();
+        var (other, _) = await CreateUserAsync();
+        using var etcd = store.Connect(token.Token);
+        var auth = new Auth.AuthClient(etcd.Channel);
+
+        Assert.Equal(user, Assert.Single((await auth.UserGetAsync(new() { Name = user })).Roles));
+        Assert.Equal($"{user}/", Assert.Single((await auth.RoleGetAsync(new() { Role = user })).Perm).Key.ToStringUtf8());
+        await RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied", auth.UserGetAsync(new() { Name = other }).ResponseAsync);
+        await RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied", auth.RoleGetAsync(new() { Role = other }).ResponseAsync);
+    }
+
+    [Fact]
+    public async Task Administrator_RemovesItself_OnlyIfAnotherRemains()
+    {
+        const string Refusal = "etcdserver: invalid auth management";
+        var (user, token) = await CreateUserAsync();
+        var (other, _) = await CreateUserAsync();
+        await store.Administrator.Access.PutRoleAsync(new(user) { Rights = StoreRights.Admin });
+        using var etcd = store.Connect(token.Token);
+        var auth = new Auth.AuthClient(etcd.Channel);
+
+        await RefusedAsync(StatusCode.InvalidArgument, Refusal, auth.UserDeleteAsync(new() { Name = user }).ResponseAsync);
+        await RefusedAsync(StatusCode.InvalidArgument, Refusal, auth.UserRevokeRoleAsync(new() { Name = user, Role = user }).ResponseAsync);
+        await RefusedAsync(StatusCode.InvalidArgument, Refusal, auth.RoleDeleteAsync(new() { Role = user }).ResponseAsync);
+
+        await auth.UserGrantRoleAsync(new() { User = other, Role = "root" });
+        await auth.UserDeleteAsync(new() { Name = user });
+    }
+
     [Fact]
     public async Task Metrics_NeedTheRightToMonitor()
     {
@@ -178,19 +230,20 @@ public sealed class AccessTests(GuardedEtcdFixture store) : IClassFixture<Guarde
         using var tls = new HttpTlsOptions(folder.Child("pem"), folder.Child("pem")) { ClientAuthorityPath = folder.Child("ca") }
             .Load("one", NullLoggerFactory.Instance, TimeProvider.System);
         var endpoint = new Uri((await store.ServeAsync(EtcdFixture.OptionsFor("etcd"), tls)).Urls.First());
-        using Connection trusted = Connect(authority), forged = Connect(foreign);
+        using Connection trusted = Connect(authority, user), forged = Connect(foreign, user), unlinked = Connect(authority, "unlinked");
 
         await trusted.PutAsync("a");
 
         Assert.Equal("1", (string?)(await trusted.PostAsync("/v3/kv/range", $$"""{"key": "{{trusted.Key("a").ToBase64()}}"}""")).Body["count"]);
         await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", forged.GetAsync("a"));
+        await RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied: No user has the certificate name 'unlinked'", unlinked.GetAsync("a"));
         await RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied", trusted.Keys.RangeAsync(new() { Key = Bytes("x") }).ResponseAsync);
         await Until.TrueAsync("both refusals name the certificate", async () => await store.ReadAuditLogAsync() is var log
             && log.Contains($"\"subject\":\"{user}\"", StringComparison.Ordinal) && log.Contains($"Its name is '{user}'", StringComparison.Ordinal));
 
-        Connection Connect(TestAuthority issuer)
+        Connection Connect(TestAuthority issuer, string name)
         {
-            var (certificate, secret) = issuer.Issue(user, TestAuthority.ClientRole);
+            var (certificate, secret) = issuer.Issue(name, TestAuthority.ClientRole);
             var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
             trust.CustomTrustStore.Add(authority.Certificate);
             var own = X509CertificateLoader.LoadPkcs12(X509Certificate2.CreateFromPem(certificate, secret).Export(X509ContentType.Pkcs12), password: null);

@@ -152,7 +152,7 @@ public sealed class KeyValueTests(EtcdFixture store) : IDisposable, IClassFixtur
         var status = await new Maintenance.MaintenanceClient(_etcd.Channel).StatusAsync(new());
         var member = Assert.Single((await new Cluster.ClusterClient(_etcd.Channel).MemberListAsync(new())).Members);
 
-        Assert.Equal(("3.5.16", member.ID, member.ID), (status.Version, status.Leader, status.Header.MemberId));
+        Assert.Equal(("3.5.24", member.ID, member.ID), (status.Version, status.Leader, status.Header.MemberId));
         Assert.Equal(store.Endpoint, new Uri(Assert.Single(member.ClientURLs)));
     }
 

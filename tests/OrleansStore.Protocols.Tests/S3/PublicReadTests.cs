@@ -70,6 +70,16 @@ public sealed class PublicReadTests(S3Fixture store) : IClassFixture<S3Fixture>
         await RefusedAsync(status, status == 400 ? "MalformedPolicy" : "NotImplemented", S3.PutBucketPolicyAsync(bucket, policy));
     }
 
+    [Fact]
+    public async Task Policy_IsStoredWithoutItsByteOrderMark()
+    {
+        var bucket = await store.CreateBucketAsync("open/a");
+
+        await S3.PutBucketPolicyAsync(bucket, "\uFEFF" + PolicyOf(bucket));
+
+        Assert.Equal("200", await GetAsync(bucket, "open/a"));
+    }
+
     private static string PolicyOf(string bucket) => Policy.Replace("BUCKET", bucket, StringComparison.Ordinal);
 
     private async Task<string> GetAsync(string bucket, params string[] keys) =>
