@@ -26,6 +26,9 @@ internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Opti
     /// <summary>The limit on failed authentications.</summary>
     public FailureLimiter Failures => _shared.Failures;
 
+    /// <summary>The limit on wrong passwords.</summary>
+    public FailureLimiter WrongPasswords => _shared.WrongPasswords;
+
     /// <summary>Which pages of other origins may call the store; null if none may.</summary>
     public CrossOriginPolicy? Cors { get; } = Options.CorsOrigins.Count > 0 ? new(Options.CorsOrigins) : null;
 

@@ -49,7 +49,10 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
 
     protected override async ValueTask<bool> EnterAsync(EtcdRequest exchange)
     {
-        exchange.Caller = await _front.Authenticator.AuthenticateAsync(exchange.Http, TokenOf(exchange.Headers));
+        // A login has its credential in its body. Clients also send their outdated token, or a certificate that only serves TLS.
+        exchange.Caller = exchange.Name == "Authenticate"
+            ? _front.Authenticator.Anonymous
+            : await _front.Authenticator.AuthenticateAsync(exchange.Http, TokenOf(exchange.Headers));
         exchange.Store = exchange.Kind == CallKind.Public ? _front.Store : await _front.Keyspace.OpenAsync(exchange.Name, exchange.Context, exchange.Ended);
         return exchange.RequiresLeader && exchange.Kind != CallKind.Public
             && await FrontKeyspace.LacksLeaderAsync(exchange.Store, exchange.Context, exchange.Ended)

@@ -29,7 +29,7 @@ internal sealed class FrontState : IDisposable
         Keyspace = new FrontKeyspace(store, options.Keyspace, time);
         Metrics = new EtcdMetrics(store.Datacenter);
         Authenticator = new FrontAuthenticator(Facade, ProtocolName, Metrics.Meter);
-        Passwords = new PasswordVerifier(Facade.Failures);
+        Passwords = new PasswordVerifier(Facade.WrongPasswords);
         MemberId = IdOf(store.Datacenter);
     }
 

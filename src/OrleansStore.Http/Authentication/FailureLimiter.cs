@@ -4,10 +4,10 @@ using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Authentication;
 
-/// <summary>Tracks the rate of failed authentications by client address.</summary>
+/// <summary>Tracks the rate of failed authentications by client address, and optionally by user.</summary>
 /// <remarks>
 /// Addresses are hashed into a fixed number of slots, so memory is bounded. Addresses that share a slot do each other little harm, because the limit never
-/// refuses a credential that the process knows. Safe for concurrent use.
+/// refuses a token that the process knows, and passwords are checked too slowly to keep many slots limited. Safe for concurrent use.
 /// </remarks>
 /// <param name="burst">The failures that an address may have at once. After that, it may have one for each <see cref="Period"/>.</param>
 /// <param name="time">The clock.</param>
@@ -20,17 +20,17 @@ internal sealed class FailureLimiter(int burst, TimeProvider time)
     private readonly Slot?[] _slots = new Slot?[SlotCount];
 
     /// <summary>Whether the address has exceeded the limit within the last <see cref="Period"/>.</summary>
-    public bool IsLimited(IPAddress? address) => Volatile.Read(ref _slots[IndexOf(address)])?.IsLimited(time) == true;
+    public bool IsLimited(IPAddress? address, string? user = null) => Volatile.Read(ref _slots[IndexOf(address, user)])?.IsLimited(time) == true;
 
     /// <summary>Counts a failure, and returns whether it is within the limit.</summary>
-    public bool TryCount(IPAddress? address)
+    public bool TryCount(IPAddress? address, string? user = null)
     {
-        ref var slot = ref _slots[IndexOf(address)];
+        ref var slot = ref _slots[IndexOf(address, user)];
         return (Volatile.Read(ref slot) ?? Create(ref slot)).TryCount(time);
     }
 
     // An IPv6 host usually controls a whole /64. The hash is seeded for each process, so a client cannot choose its slot.
-    private static int IndexOf(IPAddress? address)
+    private static int IndexOf(IPAddress? address, string? user)
     {
         Span<byte> bytes = stackalloc byte[16];
         var length = 0;
@@ -38,7 +38,7 @@ internal sealed class FailureLimiter(int burst, TimeProvider time)
         var network = length == 4 ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
             : address is { IsIPv4MappedToIPv6: true } ? BinaryPrimitives.ReadUInt32BigEndian(bytes[12..])
             : BinaryPrimitives.ReadUInt64BigEndian(bytes);
-        return HashCode.Combine((uint)network, (uint)(network >> 32)) & (SlotCount - 1);
+        return HashCode.Combine((uint)network, (uint)(network >> 32), user) & (SlotCount - 1);
     }
 
     private Slot Create(ref Slot? slot) => LazyInitializer.EnsureInitialized(ref slot, () => new Slot(burst));

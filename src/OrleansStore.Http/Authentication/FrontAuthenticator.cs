@@ -28,6 +28,8 @@ internal sealed class FrontAuthenticator
 
     public AccessMode Mode => _access.Mode;
 
+    public Caller Anonymous => _access.Authenticator.Anonymous;
+
     /// <summary>Returns the caller of the token, else that of the client certificate, else the anonymous user.</summary>
     /// <param name="http">The request.</param>
     /// <param name="token">Its token; null or empty if it has none.</param>
@@ -46,7 +48,7 @@ internal sealed class FrontAuthenticator
 
         // The clients of an open store may still send the passwords of another system, and must not be slowed down for that.
         var isChecked = stored is not null || (isCurrent && Mode == AccessMode.On);
-        if (isChecked && await verifier.VerifyAsync(stored, password, http.Connection.RemoteIpAddress, http.RequestAborted) is { } token)
+        if (isChecked && await verifier.VerifyAsync(user, stored, password, http.Connection.RemoteIpAddress, http.RequestAborted) is { } token)
         {
             return (await AuthenticateAsync(http, token), token);
         }

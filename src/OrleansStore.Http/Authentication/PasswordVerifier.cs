@@ -8,7 +8,7 @@ using OrleansStore.Service.Access.Tables;
 namespace OrleansStore.Http.Authentication;
 
 /// <summary>Checks passwords one at a time, so that logins use at most one processor. Safe for concurrent use.</summary>
-/// <remarks>Unlike a token, a password can be guessed. An address that has exceeded the limit on failures is therefore refused without a check.</remarks>
+/// <remarks>Unlike a token, a password can be guessed. After too many wrong ones for a user from an address, that pair is refused without a check.</remarks>
 internal sealed class PasswordVerifier(FailureLimiter failures) : IDisposable
 {
     private const int MaxQueuedChecks = 1024;
@@ -22,12 +22,12 @@ internal sealed class PasswordVerifier(FailureLimiter failures) : IDisposable
     private readonly byte[] _cacheKey = RandomNumberGenerator.GetBytes(32);
 
     /// <summary>Returns the token of a correct password, or null. It takes as long for a user without a password as for a wrong password.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the address is limited, or too many checks are waiting.</exception>
-    public async ValueTask<string?> VerifyAsync(StoredCredential? stored, string password, IPAddress? address, CancellationToken cancellationToken)
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the user is limited at this address, or too many checks are waiting.</exception>
+    public async ValueTask<string?> VerifyAsync(string user, StoredCredential? stored, string password, IPAddress? address, CancellationToken cancellationToken)
     {
         // The limit and the cache are consulted within the turn, or concurrent guesses would pass before the first failure is counted.
         using var turn = await _turns.AcquireAsync(1, cancellationToken);
-        if (!turn.IsAcquired || failures.IsLimited(address))
+        if (!turn.IsAcquired || failures.IsLimited(address, user))
         {
             throw new StoreException(ErrorCode.Throttled, "Too many logins are waiting or have failed, so wait before a retry.", isTransient: true);
         }
@@ -39,7 +39,7 @@ internal sealed class PasswordVerifier(FailureLimiter failures) : IDisposable
             return _tokens.Set(key, token, CacheEntry);
         }
 
-        _ = failures.TryCount(address);
+        _ = failures.TryCount(address, user);
         return null;
     }
 

@@ -17,6 +17,9 @@ internal sealed class SharedLimits(HttpFacadeOptions options, TimeProvider time)
 
     public FailureLimiter Failures { get; } = new(options.MaxAuthenticationFailures, time);
 
+    /// <summary>Counts wrong passwords apart from other failures, because its limit also refuses correct ones.</summary>
+    public FailureLimiter WrongPasswords { get; } = new(options.MaxAuthenticationFailures, time);
+
     /// <summary>Serves the metrics that the HTTP API collects; null until that is mapped. A second collector would double the cost of measuring.</summary>
     public MetricsHandler? Metrics { get; set; }
 }
