@@ -3,8 +3,8 @@ namespace OrleansStore.Etcd.Protocol;
 /// <summary>The version that the front reports, and the limits of that etcd with its default settings.</summary>
 internal static class EtcdLimits
 {
-    /// <summary>Kubernetes asks for the progress of watches only from 3.5.13 on.</summary>
-    public const string Version = "3.5.16";
+    /// <summary>Kubernetes asks for the progress of watches only from 3.5.13 on, and kubeadm refuses an external etcd below 3.5.24.</summary>
+    public const string Version = "3.5.24";
 
     public const string ClusterVersion = "3.5.0";
 
