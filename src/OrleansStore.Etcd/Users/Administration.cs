@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.Protocol;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Pipeline;
@@ -15,6 +16,13 @@ internal static class Administration
 {
     public static ValueTask<T> ReadTableAsync<T>(this EtcdCall call, Func<AccessTable, T> read) =>
         call.AdministerAsync(new PlannedRequest<T>(call.Exchange.Name, description: null, (table, _) => new(read(table), [])));
+
+    /// <summary>Also lets an ordinary user read its own entries, from the table that has given it its rights.</summary>
+    public static ValueTask<T> ReadOwnAsync<T>(this EtcdCall call, Func<AccessUser, bool> isOwn, Func<AccessTable, T> read) =>
+        call.Context.Principal is Caller { Kind: CallerKind.User, Table: { } table } caller && !caller.Grants.Has(StoreRights.Admin)
+        && table.FindUser(caller.UserId) is { } user && isOwn(user)
+            ? ValueTask.FromResult(read(table))
+            : call.ReadTableAsync(read);
 
     /// <param name="call">The call.</param>
     /// <param name="description">The change, for the audit log.</param>

@@ -23,11 +23,13 @@ internal static class RoleHandler
         }),
     };
 
-    public static ValueTask<AuthRoleGetResponse> GetAsync(EtcdCall call, AuthRoleGetRequest request) => call.ReadTableAsync(table => new AuthRoleGetResponse
-    {
-        Header = call.Header(Revision.None),
-        Perm = { Permissions.Of(Names.FindRole(table, request.Role), call.Front.Keyspace.Name) },
-    });
+    public static ValueTask<AuthRoleGetResponse> GetAsync(EtcdCall call, AuthRoleGetRequest request) => call.ReadOwnAsync(
+        user => user.Roles.Contains(request.Role),
+        table => new AuthRoleGetResponse
+        {
+            Header = call.Header(Revision.None),
+            Perm = { Permissions.Of(Names.FindRole(table, request.Role), call.Front.Keyspace.Name) },
+        });
 
     /// <summary>Lists the roles, except the built-in one.</summary>
     public static ValueTask<AuthRoleListResponse> ListAsync(EtcdCall call, AuthRoleListRequest _) => call.ReadTableAsync(table => new AuthRoleListResponse

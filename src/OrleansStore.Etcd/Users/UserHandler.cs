@@ -32,11 +32,13 @@ internal static class UserHandler
         return new() { Header = header };
     }
 
-    public static ValueTask<AuthUserGetResponse> GetAsync(EtcdCall call, AuthUserGetRequest request) => call.ReadTableAsync(table => new AuthUserGetResponse
-    {
-        Header = call.Header(Revision.None),
-        Roles = { Names.FindUser(table, request.Name).Roles.Select(role => Names.ShownRole(table, role)).Order(StringComparer.Ordinal) },
-    });
+    public static ValueTask<AuthUserGetResponse> GetAsync(EtcdCall call, AuthUserGetRequest request) => call.ReadOwnAsync(
+        user => user.Name == Names.StoredUser(request.Name),
+        table => new AuthUserGetResponse
+        {
+            Header = call.Header(Revision.None),
+            Roles = { Names.FindUser(table, request.Name).Roles.Select(role => Names.ShownRole(table, role)).Order(StringComparer.Ordinal) },
+        });
 
     /// <summary>Lists the users. The anonymous user is left out unless it has a role.</summary>
     public static ValueTask<AuthUserListResponse> ListAsync(EtcdCall call, AuthUserListRequest _) => call.ReadTableAsync(table =>
