@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Etcd.Protocol;
 using OrleansStore.Http.Fronts;
+using OrleansStore.Http.Listening;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Fronts;
 
@@ -88,6 +89,9 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
         : TimeSpan.FromTicks(
             Math.Clamp((deadline - _front.Time.GetUtcNow().UtcDateTime).Ticks / 10 * 9, TimeSpan.TicksPerMillisecond, _front.Options.Timeout.Ticks));
 
+    private bool UsesValidCertificate(EtcdRequest exchange) => string.IsNullOrEmpty(TokenOf(exchange.Headers))
+        && exchange.Http.Features.Get<PresentedCertificate>() is { } certificate && certificate.FindError(_front.Time.GetUtcNow()) is null;
+
     private RpcException ErrorOf(EtcdRequest exchange, Exception exception)
     {
         var http = exchange.Http;
@@ -95,6 +99,10 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
         {
             case RpcException error:
                 return error;
+
+            // Clients retry after "invalid auth token", which cannot help a valid certificate that belongs to no user.
+            case StoreException { Code: ErrorCode.Unauthenticated } when exchange.Caller?.Rejection is { } reason && UsesValidCertificate(exchange):
+                return EtcdErrors.Of(StatusCode.PermissionDenied, $"etcdserver: permission denied: {reason} See `ostore access credential create --help`.");
             case StoreException refusal:
                 return EtcdErrors.Of(refusal, hasCredential: exchange.Caller?.Kind != CallerKind.Anonymous);
             case OperationCanceledException when _front.Stopping.IsCancellationRequested && !http.RequestAborted.IsCancellationRequested:
