@@ -62,6 +62,19 @@ internal static class Administration
         }
     }
 
+    /// <summary>Refuses to take roles from users if nobody could administer a closed store afterwards. A caller with the root token still could.</summary>
+    public static void RequireRemainingAdministrator(this EtcdCall call, AccessTable table, WallTime now, Func<AccessUser, string, bool> losesRole)
+    {
+        if (call.Front.Authenticator.Mode == AccessMode.On && call.Context.Principal is not Caller { Kind: CallerKind.Root }
+            && !table.Credentials.Any(credential => !credential.IsExpired(now) && RemainsAdministrator(table.FindUser(credential.UserId)!)))
+        {
+            throw AccessValidation.Invalid("etcdserver: invalid auth management: this would remove the last administrator. Create another one first");
+        }
+
+        bool RemainsAdministrator(AccessUser user) =>
+            user.Roles.Any(role => !losesRole(user, role) && table.FindRole(role)?.Rights.HasFlag(StoreRights.Admin) == true);
+    }
+
     private sealed class PlannedRequest<T>(string name, string? description, Func<AccessTable, WallTime, TableChange<T>> plan) : TableRequest<T>
     {
         public override string OperationName => name;
