@@ -13,12 +13,21 @@ namespace OrleansStore.Silo.Engines;
 internal static partial class BackupStorage
 {
     /// <summary>Creates the missing folders of the targets. This happens only at a start, so a folder that vanishes later is reported.</summary>
-    public static void CreateFolders(BackupOptions options)
+    public static void CreateFolders(BackupOptions options, ILoggerFactory loggers)
     {
-        foreach (var folder in options.Targets.Values.Select(BackupBinder.FolderOf).OfType<string>().Where(folder => !Directory.Exists(folder)))
+        foreach (var folder in options.Targets.Values.Select(BackupBinder.FolderOf).OfType<string>())
         {
-            FileAccessRights.CreateFolder(folder);
-            FolderBackupTarget.SyncFolder(Path.GetDirectoryName(folder)!);
+            var exists = Directory.Exists(folder);
+            if (FindWriteError(exists ? folder : Path.GetDirectoryName(folder)!) is { } error)
+            {
+                LogUnwritable(loggers.CreateLogger("OrleansStore.Backup"), error, folder);
+            }
+
+            if (!exists)
+            {
+                FileAccessRights.CreateFolder(folder);
+                FolderBackupTarget.SyncFolder(Path.GetDirectoryName(folder)!);
+            }
         }
     }
 
@@ -41,6 +50,27 @@ internal static partial class BackupStorage
         return silo => silo.AddAdoNetGrainStorage(OrleansStoreOptions.BackupStorageName, (AdoNetGrainStorageOptions options) =>
             (options.Invariant, options.ConnectionString) = ("Npgsql", connectionString));
     }
+
+    private static string? FindWriteError(string folder)
+    {
+        try
+        {
+            File.Create(Path.Combine(folder, $"write-check-{Path.GetRandomFileName()}.partial"), bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return failure.Message;
+        }
+    }
+
+    // A read-only target still serves restores, so this is no error.
+    [LoggerMessage(
+        9131,
+        LogLevel.Warning,
+        "Backups cannot be written ({Reason}). The folder must exist and belong to the user of the server. " +
+        "Under systemd, also add ReadWritePaths={Folder} with: systemctl edit orleansstore")]
+    private static partial void LogUnwritable(ILogger logger, string reason, string folder);
 
     [LoggerMessage(
         9130,

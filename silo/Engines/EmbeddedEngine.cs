@@ -19,7 +19,7 @@ internal sealed class EmbeddedEngine(EmbeddedDatacenter datacenter) : IDatacente
 
     public static async Task<IDatacenterEngine> StartAsync(EmbeddedSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
-        BackupStorage.CreateFolders(settings.Engine.Backup);
+        BackupStorage.CreateFolders(settings.Engine.Backup, loggers);
         return new EmbeddedEngine(await EmbeddedDatacenter.StartAsync(settings.Engine, loggers, time));
     }
 

@@ -29,7 +29,7 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter, bool hasOwnDis
         settings.Engine.Store.Time = time;
         settings.Engine.GatewayConnections = callers.Gateways.Bound;
         settings.Engine.BackupStorage = await BackupStorage.ChooseAsync(settings.Engine.Store, loggers);
-        BackupStorage.CreateFolders(settings.Engine.Store.Backup);
+        BackupStorage.CreateFolders(settings.Engine.Store.Backup, loggers);
         try
         {
             var started = await OrleansDatacenter.StartAsync(settings.Engine, new QuietOrleansLoggers(loggers));
