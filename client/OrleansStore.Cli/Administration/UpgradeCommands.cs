@@ -47,14 +47,28 @@ internal sealed class UpgradeCommands : CommandGroup
         return session.WriteResult(result, AdministrationJson.Default.UpgradeOutput, [.. Summary(version), "", .. table.Lines()]);
     }
 
-    private static string[] Summary(StoreVersion version) => !version.IsPending
-        ? [$"the data is at feature level {version.FormatLevel}, the newest: no upgrade is pending"]
-        :
-        [
-            $"the data is at feature level {version.FormatLevel}; {version.NewestLevel} is the newest: the upgrade is not finished",
-            $"a rollback to the previous release is {(version.CanGoBack ? "still" : "no longer")} possible",
-            version.WaitsFor is { } reason ? $"waiting: {TerminalText.Plain(reason)}"
+    private static IEnumerable<string> Summary(StoreVersion version)
+    {
+        // The datacenter that answers may itself run the older release.
+        var newest = version.Datacenters.Select(static each => each.KnownLevel ?? 0).Append(version.NewestLevel).Max();
+        if (version.FormatLevel >= newest)
+        {
+            yield return $"the data is at feature level {version.FormatLevel}, the newest: no upgrade is pending";
+            yield break;
+        }
+
+        yield return $"the data is at feature level {version.FormatLevel}; {newest} is the newest: the upgrade is not finished";
+        if (version.IsPending)
+        {
+            yield return $"a rollback to the previous release is {(version.CanGoBack ? "still" : "no longer")} possible";
+            yield return version.WaitsFor is { } reason ? $"waiting: {TerminalText.Plain(reason)}"
                 : version.RisesAt is { } time ? $"finishes after {time.UtcDateTime:yyyy-MM-dd HH:mm} UTC, or with: ostore upgrade finalize"
-                : "finishes in a moment",
-        ];
+                : "finishes in a moment";
+        }
+
+        if (version.Datacenters.Where(each => each.KnownLevel < newest).Select(static each => each.Name).ToList() is { Count: > 0 } older)
+        {
+            yield return $"still to be upgraded: {TerminalText.Plain(string.Join(", ", older))}";
+        }
+    }
 }
