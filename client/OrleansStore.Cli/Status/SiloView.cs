@@ -40,7 +40,7 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
 
     public static TextTable Table(IEnumerable<SiloView> silos)
     {
-        var table = new TextTable("datacenter", "encryption", "backups", "access", "clients", "certificates until", "release", "memory");
+        var table = new TextTable("datacenter", "encryption", "backups", "access", "clients", "certificates until", "release", "heap");
         foreach (var view in silos)
         {
             var (name, own) = (view.Name, view.Protection);

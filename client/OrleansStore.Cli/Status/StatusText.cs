@@ -85,7 +85,7 @@ internal static class StatusText
                     $"{status.Buckets.Count}",
                     $"{status.LedCount()}",
                     $"{status.PrimaryCount()}",
-                    string.Join(", ", status.States().Select(state => $"{state.Value} {state.Key}")));
+                    string.Join(", ", status.States().Select(state => $"{state.Value} {DescribeState(status, state.Key)}")));
             }
             else
             {
@@ -95,6 +95,10 @@ internal static class StatusText
 
         return table;
     }
+
+    // A status is the view of one silo, which holds only its share of the datacenter's replicas.
+    private static string DescribeState(StatusAnswer status, string state) =>
+        state == "absent" && status.Datacenters.Any(each => each.Name == status.Datacenter && each.SiloNames().Count > 1) ? "on other silos" : state;
 
     private static TextTable Keyspaces(IEnumerable<(string Datacenter, KeyspaceHealthEntry View)> seen)
     {
