@@ -6,7 +6,7 @@ namespace OrleansStore.Cli.Sessions;
 /// <summary>Converts errors of the store to messages that the user can act on.</summary>
 internal static class Failures
 {
-    private const string NotRunningHint = "Is the store running? Start one on this machine with `dotnet run --project silo`, "
+    private const string NotRunningHint = "Is the store running? Start one on this machine with `ostore-server`, "
         + $"or give the addresses of another with --endpoints or {GlobalOptions.EndpointsVariable}.";
 
     private const string TlsHint = $"Give the authority that signed the server's certificate with --ca or {SecurityOptions.AuthorityVariable}, and use a host "
