@@ -64,7 +64,7 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     public long? QuotaFileBytes { get; set => field = Limit(value); }
 
     /// <summary>The size of a bucket at which the keyspace doubles by itself. Null turns that off. A new keyspace starts with 1 GiB.</summary>
-    public long? SplitBytes { get; set => field = Limit(value); }
+    public long? SplitBytes { get; set => field = Limit(value, "turn automatic splitting off"); }
 
     /// <summary>The number of buckets up to which it does so.</summary>
     public int? MaxBuckets { get; set => field = Limit(value); }
@@ -93,9 +93,9 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
         names?.Count > MaxNames ? throw new MalformedJsonException($"The array has {names.Count} elements. At most {MaxNames} are allowed.") : names ?? [];
 
     // Zero is refused because it is ambiguous: it could mean "nothing" or "no limit".
-    private static T Limit<T>(T? value)
+    private static T Limit<T>(T? value, string effectOfNull = "restore the default")
         where T : struct => value is { } given && given.Equals(default(T))
-            ? throw new MalformedJsonException("The value must be above zero. To restore the default, use null.")
+            ? throw new MalformedJsonException($"The value must be above zero. To {effectOfNull}, use null.")
             : value.GetValueOrDefault();
 }
 
