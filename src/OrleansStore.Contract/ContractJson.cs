@@ -11,7 +11,7 @@ internal static class ContractJson
     /// <summary>The serializer options of all bodies.</summary>
     public static readonly JsonSerializerOptions Options = new(ContractContext.Default.Options)
     {
-        TypeInfoResolver = ContractContext.Default.WithAddedModifier(OmitDefaults).WithAddedModifier(RejectNullElements),
+        TypeInfoResolver = ContractContext.Default.WithAddedModifier(OmitDefaults).WithAddedModifier(RejectNullElements).WithAddedModifier(AcceptSizes),
     };
 
     public static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
@@ -50,6 +50,18 @@ internal static class ContractJson
             if (member.AssociatedParameter is { HasDefaultValue: true, DefaultValue: var omitted })
             {
                 member.ShouldSerialize ??= (_, value) => !Equals(value, omitted);
+            }
+        }
+    }
+
+    // An attribute would hide from the OpenAPI document that these members are numbers.
+    private static void AcceptSizes(JsonTypeInfo type)
+    {
+        foreach (var member in type.Properties)
+        {
+            if (type.Type == typeof(KeyspaceBody) && member.AssociatedParameter is null && member.Name.EndsWith("Bytes", StringComparison.Ordinal))
+            {
+                member.CustomConverter = member.PropertyType == typeof(int?) ? new SizeConverter<int>() : new SizeConverter<long>();
             }
         }
     }

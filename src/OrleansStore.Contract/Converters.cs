@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -32,6 +33,24 @@ internal sealed class LockTokenConverter() : TextConverter<LockToken>(
 
 /// <summary>The outcome of one operation, such as <c>created</c>.</summary>
 internal sealed class OperationOutcomeConverter() : TextConverter<OperationOutcome>(WireNames.ParseOutcome, WireNames.Of);
+
+/// <summary>A size, as a number of bytes or as text such as <c>500MB</c>.</summary>
+internal sealed class SizeConverter<T> : JsonConverter<T?>
+    where T : struct, INumber<T>, IMinMaxValue<T>
+{
+    public override T? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        var max = long.CreateChecked(T.MaxValue);
+        long bytes;
+        var isSize = reader.TokenType == JsonTokenType.String ? ByteSize.TryParse(reader.GetString()!, out bytes) : reader.TryGetInt64(out bytes);
+        return isSize && bytes <= max
+            ? T.CreateChecked(bytes)
+            : throw new MalformedJsonException($"The value must be a whole number or a size such as 500MB, of at most {max} bytes.");
+    }
+
+    public override void Write(Utf8JsonWriter writer, T? value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(long.CreateChecked(value.GetValueOrDefault()));
+}
 
 /// <summary>A revision, as a number.</summary>
 internal sealed class RevisionConverter : JsonConverter<Revision>

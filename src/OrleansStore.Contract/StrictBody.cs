@@ -91,6 +91,7 @@ internal static class StrictBody
         _ = Type.GetTypeCode(type) switch
         {
             TypeCode.Boolean => (object)json.ReadBoolean(),
+            _ when json.TokenType == JsonTokenType.String && member.CustomConverter is not null => json.ReadText(),
             TypeCode.Int32 => json.ReadNumber(max: int.MaxValue),
             TypeCode.Int64 => json.ReadNumber(max: long.MaxValue),
             _ => type == typeof(byte[]) ? json.ReadBytes() : json.ReadText(),
