@@ -3,7 +3,18 @@ namespace OrleansStore.Contract;
 /// <summary>The settings of a keyspace. A missing member keeps its value. Null resets a member, except <c>buckets</c> and <c>primary</c>.</summary>
 /// <param name="Buckets">How many buckets a new keyspace gets.</param>
 /// <param name="Primary">The datacenter that should lead the buckets, or <c>ring</c>, <c>here</c> or <c>follow-callers</c>.</param>
-internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
+/// <param name="Name">Must be the name in the path. It is accepted so that a response can be edited and sent back.</param>
+/// <param name="Id">Marks a response that is sent back. An unchanged <c>primary</c> then has no effect.</param>
+/// <param name="FollowsCallers">True replaces <c>primary</c> by <c>follow-callers</c>.</param>
+/// <param name="State">A member of the response, which is ignored.</param>
+/// <param name="SplittingTo">A member of the response, which is ignored.</param>
+/// <param name="Bytes">A member of the response, which is ignored.</param>
+/// <param name="Records">A member of the response, which is ignored.</param>
+/// <param name="Files">A member of the response, which is ignored.</param>
+/// <param name="FileBytes">A member of the response, which is ignored.</param>
+internal sealed record KeyspaceBody(
+    int? Buckets = null, string? Primary = null, string? Name = null, long? Id = null, bool? FollowsCallers = null, string? State = null,
+    int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null)
 {
     private const int MaxNames = 64;
 

@@ -50,10 +50,15 @@ internal static class KeyspaceHandler
             throw ProblemException.BadRequest("A keyspace takes If-Match with one entity tag or *, or If-None-Match: *.");
         }
 
+        if (body.Name is not null && body.Name != NameOf(exchange))
+        {
+            throw ProblemException.BadRequest("The member 'name' differs from the name in the path. A keyspace cannot be renamed.");
+        }
+
         var keyspace = await exchange.AdministerAsync(new PutKeyspaceRequest(new KeyspaceWish(NameOf(exchange))
         {
             Buckets = body.Buckets,
-            Primary = body.Primary,
+            Primary = await ReadPrimaryAsync(exchange, body),
             Policy = body.ToPolicy(),
             MustExist = conditions.IfMatch.IsAny,
             Expected = conditions.IfNoneMatch.IsGiven ? Epoch.None
@@ -88,6 +93,23 @@ internal static class KeyspaceHandler
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
             policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null);
+    }
+
+    // A response shows where the leaders are, not how they are chosen. Sending it back must not pin them.
+    private static async ValueTask<string?> ReadPrimaryAsync(Exchange exchange, KeyspaceBody body)
+    {
+        switch (body)
+        {
+            case { FollowsCallers: true }:
+                return KeyspaceWish.FollowCallers;
+            case { FollowsCallers: false, Primary: null }:
+                throw ProblemException.BadRequest("To stop following the callers, set 'primary'.");
+            case { Id: null }:
+                return body.Primary;
+            default:
+                var found = (await exchange.AdministerAsync(new ListKeyspacesRequest())).FirstOrDefault(keyspace => keyspace.Name == NameOf(exchange));
+                return found is { FollowsCallers: false } && body.Primary == ToAnswer(found).Primary ? null : body.Primary;
+        }
     }
 
     private static string NameOf(Exchange exchange) => Uri.UnescapeDataString(exchange.Target.Path[Route.KeyspacePrefix.Length..]);
