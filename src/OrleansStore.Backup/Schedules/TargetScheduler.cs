@@ -27,6 +27,7 @@ internal sealed partial class TargetScheduler : IDisposable
     private string? _checkError;
     private string? _backupError;
     private string? _operation;
+    private bool _isDisposed;
 
     /// <param name="service">The backups of this process.</param>
     /// <param name="target">The name of the target.</param>
@@ -50,7 +51,7 @@ internal sealed partial class TargetScheduler : IDisposable
     /// <summary>Reads the target and starts a run if one is due. It does nothing if the last check began less than <paramref name="maxAge"/> ago.</summary>
     public Task CheckAsync(TimeSpan maxAge)
     {
-        if (!_service.IsStarted || (_checkedAt is { } last && _service.Time.GetElapsedTime(last) < maxAge))
+        if (_isDisposed || !_service.IsStarted || (_checkedAt is { } last && _service.Time.GetElapsedTime(last) < maxAge))
         {
             return Task.CompletedTask;
         }
@@ -59,7 +60,12 @@ internal sealed partial class TargetScheduler : IDisposable
         return _checking = CheckAfterAsync(_checking);
     }
 
-    public void Dispose() => _metrics.Dispose();
+    /// <summary>Ends the checks and saves. A running backup goes on, and the next scheduler finds it in the target.</summary>
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _metrics.Dispose();
+    }
 
     private async Task CheckAfterAsync(Task previous)
     {
@@ -95,7 +101,7 @@ internal sealed partial class TargetScheduler : IDisposable
         }
 
         _metrics.HasFailed = Error is not null;
-        if (_state != _saved)
+        if (_state != _saved && !_isDisposed)
         {
             await _save(_saved = _state);
         }

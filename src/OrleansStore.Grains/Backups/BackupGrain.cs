@@ -26,6 +26,7 @@ internal sealed partial class BackupGrain(
 
     private TargetScheduler? _scheduler;
     private Task _registering = Task.CompletedTask;
+    private Task _saving = Task.CompletedTask;
 
     private string Target => this.GetPrimaryKeyString();
 
@@ -50,8 +51,9 @@ internal sealed partial class BackupGrain(
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
+        // A run outlives the call that has started it, but the state can be used only until this method ends.
         _scheduler?.Dispose();
-        return Task.CompletedTask;
+        return _saving.WaitAsync(cancellationToken);
     }
 
     // The reminder service is a system target of a silo, so it passes.
@@ -66,7 +68,10 @@ internal sealed partial class BackupGrain(
         {
             var stored = state.State;
             _scheduler = new TargetScheduler(
-                service, Target, new ScheduleState(stored.WasScheduled, stored.RunningSince, stored.Records, stored.FailedAt, stored.Error), SaveAsync);
+                service,
+                Target,
+                new ScheduleState(stored.WasScheduled, stored.RunningSince, stored.Records, stored.FailedAt, stored.Error),
+                next => _saving = SaveAsync(next));
         }
         else if (_scheduler is null)
         {
