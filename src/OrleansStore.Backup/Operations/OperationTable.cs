@@ -131,9 +131,14 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
 
         operation.End(time.GetUtcNow(), error);
         var status = operation.Status;
-        if (error is null)
+        if (error is null && status.Backup is { } backup)
         {
-            LogSucceeded(status.Kind, status.Id, status.Backup?.ToString() ?? "none", status.Records);
+            LogSucceeded(status.Kind, status.Id, backup, status.Records);
+        }
+        else if (error is null)
+        {
+            var outcome = status.Kind == "backup" ? "was skipped, because another operation holds the lock or has just made the backup" : "succeeded";
+            LogEnded(status.Kind, status.Id, outcome);
         }
         else
         {
@@ -142,7 +147,10 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
     }
 
     [LoggerMessage(9100, LogLevel.Information, "The {Kind} operation {Operation} succeeded: backup {Backup}, {Records} records")]
-    private partial void LogSucceeded(string kind, string operation, string backup, long records);
+    private partial void LogSucceeded(string kind, string operation, BackupId backup, long records);
+
+    [LoggerMessage(9102, LogLevel.Information, "The {Kind} operation {Operation} {Outcome}")]
+    private partial void LogEnded(string kind, string operation, string outcome);
 
     [LoggerMessage(EventId = 9101, Message = "The {Kind} operation {Operation} failed: {Reason}")]
     private partial void LogFailed(LogLevel level, Exception? exception, string kind, string operation, string reason);
