@@ -80,6 +80,7 @@ public static class StoreFacadeExtensions
         var log = loggers.CreateLogger("OrleansStore.Http");
         var facade = new StoreFacade(new FacadeContext(store, options, timeProvider, log), app.Services, conventions: null, app.Lifetime.ApplicationStopping);
         app.Lifetime.ApplicationStopped.Register(facade.Dispose);
+        Http2StreamRepair.WarnIfUnavailable(log);
         app.Use(Http2StreamRepair.ServeAsync);
         app.Use(facade.HandleAsync);
         return app;

@@ -9,6 +9,7 @@ using OrleansStore.Discovery;
 using OrleansStore.Etcd;
 using OrleansStore.Etcd.Tests.Support;
 using OrleansStore.Http;
+using OrleansStore.Http.Listening;
 
 namespace OrleansStore.Protocols.Tests;
 
@@ -16,6 +17,10 @@ namespace OrleansStore.Protocols.Tests;
 [Trait("Category", "Integration")]
 public sealed class Http2StreamRepairTests(EtcdFixture store) : IClassFixture<EtcdFixture>
 {
+    [Theory, InlineData(null, false), InlineData(typeof(object), true)]
+    public void Start_Warns_OnlyIfTheRuntimeLacksTheFields(Type? stream, bool warns) =>
+        Assert.Equal(warns, Http2StreamRepair.WarnIfUnavailable(NullLogger.Instance, stream));
+
     [Fact]
     public Task Rest_Answers_OnAStreamThatWasLeftScheduled() =>
         AssertAnswersAsync("/health/ready", app => app.MapOrleansStore(store.Store, new HttpFacadeOptions(), TimeProvider.System));
