@@ -95,6 +95,11 @@ internal sealed class InitCommand : CliCommand
         foreach (var server in result.Servers)
         {
             yield return $"  ostore-server --config {ShellText.Quote(server.Settings)}    # on {server.Address}, serves {server.Url}";
+            var planned = plan.Added.First(each => each.Name == server.Name);
+            foreach (var front in planned.Ports.Keys.Where(static kind => kind is PortKind.S3 or PortKind.Etcd or PortKind.Consul))
+            {
+                yield return $"    # {(front == PortKind.Etcd ? "etcd" : front.ToString())} at https://{planned.PublicEndpoint(front)}";
+            }
         }
 
         foreach (var silo in plan.Added.Where(server => server.Name != server.Datacenter && !server.UsesSeed() && plan.Existing.Count > 0))
