@@ -6,7 +6,7 @@
 # FOLDER must be empty or missing. The platforms are linux-x64 (the default), linux-arm64, linux-musl-x64, osx-x64 and osx-arm64.
 # --quick skips the compilation ahead of time and compresses less. Such a server recovers more slowly after a restart.
 #
-# It needs the .NET SDK, GNU tar and dpkg-deb, and builds in a temporary folder. Exit code: 0 on success, 2 for bad arguments, else 1.
+# It needs the .NET SDK, GNU tar, GNU sed and dpkg-deb, and builds in a temporary folder. Exit code: 0 on success, 2 for bad arguments, else 1.
 set -euo pipefail
 umask 022
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -35,6 +35,10 @@ assemble() { # platform, tree
   install -D -t "$2/monitoring" "$root"/infra/monitoring/{alerts.yml,dashboard.json}
   install -D -t "$2/systemd" "$root/infra/systemd/orleansstore.service" "$root/infra/debian/orleansstore.env"
   cp -R "$root/infra/docs" "$root/LICENSE" "$2"
+
+  # The archive has no source tree, so links that leave the manual become text.
+  find "$2/docs" -name '*.md' -exec sed -Ezi \
+    -e 's|\[([^][]*)\]\((\.\./){3}([^)]*)\)|\1 (\3 in the source)|g' -e 's|\[([^][]*)\]\((\.\./){2}([^)]*)\)|\1 (infra/\3 in the source)|g' {} +
   sdk=$(dirname "$(realpath "$(command -v dotnet)")")
   find "$sdk" -maxdepth 1 \( -name LICENSE.txt -o -name ThirdPartyNotices.txt \) -exec cp -t "$2/lib" {} +
 
