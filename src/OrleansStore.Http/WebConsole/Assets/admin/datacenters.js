@@ -123,6 +123,6 @@ export function datacentersPage({ signal }) {
     card('Bucket moves', null, moves),
     card('Records on disk', null, tables),
     disksCard(signal),
-    card('Background work', h('div.checks', {}, h('label', {}, showsAll, 'Show workers without errors')), workers),
+    card('Background work', h('div.checks', {}, h('label', {}, showsAll, 'Show healthy workers')), workers),
   ];
 }

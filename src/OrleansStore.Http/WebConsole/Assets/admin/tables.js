@@ -13,5 +13,5 @@ const COLUMNS = [
 ];
 
 export function drawTables({ silos }) {
-  return table(COLUMNS, (silos?.silos ?? []).filter(silo => silo.tables?.count > 0), 'No datacenter has moved records out of memory yet.');
+  return table(COLUMNS, (silos?.silos ?? []).filter(silo => silo.tables?.count > 0), 'No tables yet. Records are on disk, in logs and snapshots.');
 }

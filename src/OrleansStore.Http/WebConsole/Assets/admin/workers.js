@@ -13,6 +13,6 @@ const COLUMNS = [
 
 export function drawWorkers({ silos }, showsAll) {
   const all = (silos?.silos ?? []).flatMap(({ datacenter, silo, workers }) => (workers ?? []).map(worker => ({ datacenter, silo, ...worker })));
-  const shown = all.filter(worker => showsAll || worker.failures > 0).sort((left, right) => right.consecutiveFailures - left.consecutiveFailures);
-  return table(COLUMNS, shown, all.length > 0 ? `None of the ${count(all.length, 'worker')} has had an error.` : 'No datacenter has reported its workers.');
+  const shown = all.filter(worker => showsAll || worker.consecutiveFailures > 0).sort((left, right) => right.consecutiveFailures - left.consecutiveFailures);
+  return table(COLUMNS, shown, all.length > 0 ? `None of the ${count(all.length, 'worker')} is failing.` : 'No datacenter has reported its workers.');
 }
