@@ -8,7 +8,7 @@ using OrleansStore.S3.Exchanges;
 
 namespace OrleansStore.S3.Policies;
 
-/// <summary>Gets, puts and deletes the policy of a bucket. Its text is kept as it was sent.</summary>
+/// <summary>Gets, puts and deletes the policy of a bucket. Its text is kept as it was sent, without a byte order mark.</summary>
 internal static class PolicyHandler
 {
     public static async Task GetAsync(S3Exchange exchange)
@@ -26,7 +26,7 @@ internal static class PolicyHandler
         var body = exchange.OpenUpload(BodyClaims.Read(exchange.Headers));
         var length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, exchange.Aborted);
         var text = length < bytes.Length && Utf8.IsValid(bytes.AsSpan(0, length))
-            ? Encoding.UTF8.GetString(bytes, 0, length)
+            ? Encoding.UTF8.GetString(bytes, 0, length).TrimStart('\uFEFF')
             : throw S3Error.MalformedPolicy.With($"A policy must have at most {FileLimits.MaxAttributeBytes} bytes of UTF-8.");
         if (!S3Policy.Parse(text).NamesOnly(exchange.Name.Bucket))
         {
