@@ -15,7 +15,7 @@ internal static class IssuerKeyParser
     /// <summary>Parses a JSON Web Key Set, and leaves out the keys that cannot verify RSA or ECDSA signatures.</summary>
     public static SecurityKey[] ParseSet(string json) => [.. new JsonWebKeySet(json).GetSigningKeys().Where(static key => key is AsymmetricSecurityKey)];
 
-    /// <summary>Parses a file with a JSON Web Key Set, or with public keys and certificates in PEM format.</summary>
+    /// <summary>Parses a file with a JSON Web Key or a set of them, or with public keys and certificates in PEM format.</summary>
     /// <param name="text">The result of <see cref="CertificateFiles.ReadText"/>.</param>
     /// <param name="path">The path, for messages.</param>
     /// <exception cref="ArgumentException">The file has no key, too many keys or other content.</exception>
@@ -24,7 +24,7 @@ internal static class IssuerKeyParser
         SecurityKey[] keys;
         try
         {
-            keys = text.AsSpan().TrimStart().StartsWith('{') ? ParseSet(text) : ParsePem(text);
+            keys = text.AsSpan().TrimStart().StartsWith('{') ? ParseJson(text) : ParsePem(text);
         }
         catch (Exception exception) when (exception is ArgumentException or CryptographicException or JsonException or PlatformNotSupportedException)
         {
@@ -37,12 +37,22 @@ internal static class IssuerKeyParser
             : throw new ArgumentException($"{path} has {keys.Length} RSA or ECDSA public keys, but must have 1 to {MaxKeysInFile}.");
     }
 
+    private static SecurityKey[] ParseJson(string text) =>
+        ParseSet(new JsonWebKeySet(text).Keys.Count > 0 ? text : $$"""{"keys":[{{text}}]}""");
+
     private static SecurityKey[] ParsePem(ReadOnlySpan<char> text)
     {
         List<SecurityKey> keys = [];
         for (; PemEncoding.TryFind(text, out var block); text = text[block.Location.End..])
         {
             var bytes = Convert.FromBase64String(text[block.Base64Data].ToString());
+            if (text[block.Label] is "RSA PUBLIC KEY")
+            {
+                using var bare = RSA.Create();
+                bare.ImportRSAPublicKey(bytes, out _);
+                bytes = bare.ExportSubjectPublicKeyInfo();
+            }
+
             using var certificate = text[block.Label] is "CERTIFICATE" ? X509CertificateLoader.LoadCertificate(bytes) : null;
             var key = certificate?.PublicKey ?? PublicKey.CreateFromSubjectPublicKeyInfo(bytes, out _);
             keys.Add(key.GetRSAPublicKey() is { } rsa
