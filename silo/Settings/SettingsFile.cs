@@ -54,7 +54,9 @@ internal static class SettingsFile
         }
         catch (JsonException exception)
         {
-            settings.Errors.Add($"{path} cannot be read: {exception.Message}");
+            // The parser's own message counts lines from 0.
+            var place = exception.LineNumber is { } line ? $" in line {line + 1}" : string.Empty;
+            settings.Errors.Add($"{path} cannot be read{place}: {exception.Message.Split(" LineNumber:")[0]}");
         }
         catch (InvalidOperationException exception)
         {
