@@ -22,8 +22,21 @@ internal sealed class RawSettings
     }
 
     /// <summary>Adds a value unless the setting already has one. Sources are read in descending order of precedence.</summary>
-    public void Add(SettingDefinition definition, SettingValue value) => _values.TryAdd(definition.Name, value);
+    public void Add(SettingDefinition definition, SettingValue value)
+    {
+        if (!_values.TryAdd(definition.Name, value) && _values[definition.Name] is var used && HidesChosenPath(definition, used, value))
+        {
+            Warnings.Add($"{value.File}: {value} has no effect, because {used.Source} is {used.Text}. Under systemd, set that variable in orleansstore.env.");
+        }
+    }
 
     /// <summary>The value of a setting; null if it was not given.</summary>
     public SettingValue? Find(SettingDefinition definition) => _values.TryGetValue(definition.Name, out var value) ? value : null;
+
+    // The packaged service sets these two variables, which an operator who edits the file does not see. They are meant to replace the paths beside the file
+    // that `ostore init` writes, so those matter only if they have been used.
+    private static bool HidesChosenPath(SettingDefinition definition, SettingValue used, SettingValue hidden) =>
+        (definition == SettingDefinitions.Data || definition == SettingDefinitions.AuditLog)
+        && used.File is null && used.Source != definition.Flag && hidden.File is { } file && hidden.Text != used.Text
+        && (Path.GetDirectoryName(hidden.Text) != Path.GetDirectoryName(Path.GetFullPath(file)) || Path.Exists(hidden.Text));
 }
