@@ -16,6 +16,9 @@ internal sealed record ServerPlan(
     /// <summary>Whether it is a further silo with local disks, which learns the store from the other silos of its datacenter.</summary>
     public bool UsesSeed() => Postgres is null && Name != Datacenter;
 
+    /// <summary>Returns its name in the topology, which cannot have a dot.</summary>
+    public string SiloName() => Name.Replace('.', '-');
+
     public string PublicUrl() => $"https://{PublicEndpoint(PortKind.Http)}";
 
     public string PublicEndpoint(PortKind kind) => Endpoint(Hosts[0], kind);

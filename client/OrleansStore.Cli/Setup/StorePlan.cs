@@ -6,8 +6,10 @@ namespace OrleansStore.Cli.Setup;
 /// <summary>Gives new servers their names and ports, so that they fit the existing servers. It does no IO.</summary>
 internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan> existing)
 {
-    // The limit of a topology.
+    // The limits of a topology.
     private const int MaxDatacenters = 64;
+    private const int MaxSilos = 64;
+    private const int MaxNameLength = 63;
 
     private readonly List<ServerPlan> _added = [];
 
@@ -18,6 +20,10 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
     public IReadOnlyList<ServerPlan> Added => _added;
 
     public IEnumerable<ServerPlan> All => existing.Concat(_added);
+
+    // Servers that share a database are one silo of the topology.
+    private IEnumerable<string> SiloNames =>
+        All.Where(static server => server.Name == server.Datacenter || server.UsesSeed()).Select(static server => server.SiloName());
 
     /// <exception cref="FailureException">The store has a datacenter of that name.</exception>
     /// <exception cref="UsageException">The server does not fit the others.</exception>
@@ -34,6 +40,7 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
             throw new UsageException($"A store has at most {MaxDatacenters} datacenters.");
         }
 
+        CheckSilo(name);
         Add(name, name, machine, postgres, join);
     }
 
@@ -43,9 +50,32 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
         var first = All.FirstOrDefault(server => server.Datacenter == datacenter)
             ?? throw new UsageException($"There is no datacenter {datacenter} to add a silo to. Create it with --datacenter.");
 
-        // The name of a datacenter has no dot, so these names cannot collide with one.
-        var name = Enumerable.Range(2, All.Count() + 1).Select(number => $"{datacenter}.{number}").First(free => All.All(server => server.Name != free));
-        Add(name, datacenter, machine, first.Postgres, first.Postgres is null ? null : first.Join);
+        var number = Enumerable.Range(2, All.Count() + 1)
+            .First(free => !All.Any(server => server.SiloName().Equals($"{datacenter}-{free}", StringComparison.OrdinalIgnoreCase)));
+        if (first.Postgres is null)
+        {
+            CheckSilo($"{datacenter}-{number}");
+        }
+
+        Add($"{datacenter}.{number}", datacenter, machine, first.Postgres, first.Postgres is null ? null : first.Join);
+    }
+
+    private void CheckSilo(string name)
+    {
+        if (SiloNames.Contains(name, StringComparer.OrdinalIgnoreCase))
+        {
+            throw new UsageException($"A silo already has the name {name}. Choose another name for the datacenter.");
+        }
+
+        if (name.Length > MaxNameLength)
+        {
+            throw new UsageException($"The silo would be named {name}, which has more than {MaxNameLength} characters. Its datacenter needs a shorter name.");
+        }
+
+        if (SiloNames.Count() >= MaxSilos)
+        {
+            throw new UsageException($"A store has at most {MaxSilos} silos, including the first of each datacenter.");
+        }
     }
 
     private void Add(string name, string datacenter, Machine machine, string? postgres, string? join)
