@@ -57,6 +57,27 @@ public sealed class LeakingClientTests : IDisposable
         Assert.Equal(0, await run.TerminateAsync());
     }
 
+    [LinuxFact]
+    public async Task Tables_TakeOnlyAShare_OfTheOpenFiles()
+    {
+        await using var run = SiloRun.WithDescriptors(1024, _folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)} --memory-limit 384M");
+        using var client = new StoreClient((await run.ReadyAsync(Cluster.Size))[0]);
+        var value = new string('x', 100_000);
+        for (var i = 0; i < 600; i++)
+        {
+            await Until.TrueAsync(
+                "the put succeeds",
+                async () => (await client.SendAsync("PUT", $"/v1/kv/{i % 500}", value)).Status is HttpStatusCode.OK or HttpStatusCode.Created);
+        }
+
+        // The datacenters share 64 idle files. Running reads and merges have a few more.
+        await Until.TrueAsync("most tables are closed", () => Task.FromResult(CountOpenTables() is > 32 and <= 64));
+        Assert.True(Directory.GetFiles(_folder.Path, "*.table", SearchOption.AllDirectories).Length > 128);
+
+        int CountOpenTables() => new DirectoryInfo($"/proc/{run.ProcessId}/fd").EnumerateFileSystemInfos()
+            .Count(static file => file.LinkTarget?.EndsWith(".table", StringComparison.Ordinal) == true);
+    }
+
     // The runtime would call it a missing assembly, or missing memory.
     [LinuxFact]
     public async Task Process_DoesNotStart_WhereItMayOpenTooFewFiles()
