@@ -3,9 +3,11 @@ using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.Snapshots;
+using OrleansStore.Buckets.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tests.Ordered;
 using OrleansStore.Buckets.Tests.StateMachine;
+using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Tests.Tables;
 
@@ -104,6 +106,9 @@ public sealed class FlushTests
     {
         var (random, expected, state, flush) = (new TestRandom(seed), Fill(200), Fill(200), default(StateFlush));
         Complete(state.BeginFlush()).LoadBytes = random.Below(3) * 400;
+        var level = new RaiseFeatureLevelCommand(Start, seed % 2 == 0 ? FeatureLevels.Tables : FeatureLevels.Growth);
+        expected.Apply(level);
+        state.Apply(level);
         for (var i = 0; i < 150; i++)
         {
             var command = new TransactionCommand(Start + TimeSpan.FromMilliseconds(50 * i), default, NextBulkChange(random));
@@ -116,12 +121,55 @@ public sealed class FlushTests
                 flush = state.BeginFlush();
             }
 
+            if (random.Chance(10))
+            {
+                Assert.Equal(HashHalves(expected), HashHalves(state));
+            }
+
             var range = NextRange(random);
             Assert.Equal(expected.Records.CountIn(range), state.Records.CountIn(range));
             Assert.Equal(expected.Records.Range(range), state.Records.Range(range));
             Assert.Equal(StateHash.Compute(expected.TakeView()), StateHash.Compute(state.TakeView()));
         }
     });
+
+    [Fact, Trait("Category", "Unit")]
+    public void EvictedRun_KeepsItsTables_UntilItExpires()
+    {
+        var state = Fill(100, BucketLimits.Default with { MaxHistoryEvents = 10 });
+        var tables = Complete(state.BeginFlush());
+        tables.LoadBytes = 0;
+        state.KeepEvicted(Start, long.MaxValue);
+        state.Apply(new TransactionCommand(Start, default, Transaction.Of(Operation.DeleteRange(KeyRange.OfPrefix("")))));
+        var flush = state.BeginFlush();
+        state.Tables.Complete(flush, new ListTables(flush.ToTableFlush()).TakeFirstPin());
+
+        Assert.Equal(100, state.Evicted!.Current.From(state.Revision).Count(static change => change.Previous.ValueBytes == 100));
+        state.KeepEvicted(Start + (2 * EvictedChanges.Lifetime), long.MaxValue);
+        Assert.Equal(0, tables.Pins);
+    }
+
+    /// <summary>Splits a copy of a state, and returns the hashes of the halves after their first flush.</summary>
+    private static (ulong Parent, ulong Child) HashHalves(BucketState state)
+    {
+        var (kept, moved) = HistoryShare.Of(state, default);
+        var (parent, child) = new StateSplit(state, default).Run(default, Divide(kept), Divide(moved));
+        return (Hash(parent), Hash(child));
+
+        TableHalf? Divide(HistoryShare share)
+        {
+            var half = state.HasTables ? new TableHalf(default(HashRange).Child, share) : null;
+            half?.Pin = new ListTables(half.ToTableFlush(state.Tables.Current!, state.Tables.Totals)).TakeFirstPin();
+            return half;
+        }
+
+        static ulong Hash(BucketState half)
+        {
+            var flush = half.BeginFlush();
+            half.Tables.Complete(flush, new ListTables(flush.ToTableFlush()).TakeFirstPin());
+            return StateHash.Compute(half.TakeView());
+        }
+    }
 
     private static KeyRange NextRange(TestRandom random) => KeyRange.Between($"{random.Below(5)}", $"{random.Below(10)}5");
 
