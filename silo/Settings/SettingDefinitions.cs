@@ -135,12 +135,12 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition MemoryLimit = new(
         "MemoryLimit",
         "SIZE",
-        "The total memory that the process may use, such as 512M or 8G. Above 70% of it, writes that grow the store are refused. Default: " +
-        "the container's limit, or the machine's memory.");
+        "The memory that the process may use for its heap, such as 512M or 8G. Above 70% of it, writes that grow the store are refused. Default: " +
+        "three quarters of the container's limit, or the machine's memory.");
     public static readonly SettingDefinition CopyRate = new(
         "CopyRate",
         "SIZE",
-        "The bytes per second that a datacenter may send to copy buckets, and that a silo may fetch to repair files, such as 20M; at least 1M. " +
+        "The bytes per second that a silo may send to copy buckets, and may fetch to repair files, such as 20M; at least 1M. " +
         "A lower rate keeps requests fast while buckets move. Default: up to 256M on each link for buckets, and no limit for files.");
     public static readonly SettingDefinition RecordScrubInterval = new(
         "RecordScrubInterval", "TIME", "The pause between two background checks of the log and the snapshots for damage, from 1s to 30d. Default: 1d.");

@@ -47,7 +47,7 @@ internal static class ServerSettings
         {
             var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name).Take(MaxSeeds);
             settings.Remove("Remotes");
-            settings["Silo"] = server.Name.Replace('.', '-');
+            settings["Silo"] = server.SiloName();
             settings["Seed"] = string.Join(',', seeds.Select(static other => other.PublicEndpoint(PortKind.Gateway)));
         }
 
