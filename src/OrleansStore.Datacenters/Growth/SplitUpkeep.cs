@@ -4,7 +4,6 @@ using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Silos;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Growth;

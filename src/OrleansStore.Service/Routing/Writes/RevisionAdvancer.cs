@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Routes;
 
 namespace OrleansStore.Service.Routing.Writes;
