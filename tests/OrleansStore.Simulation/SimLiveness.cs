@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Resources;

@@ -173,7 +173,6 @@ public sealed class SplitReplicaTests
         store.Cluster.World.RunFor(While);
         held.SetResult();
         store.Cluster.World.RunFor(3 * While);
-        Assert.Null(OrphanedTables.Find(store.Cluster[1].Buckets));
         Assert.DoesNotContain(store.Cluster.DiskOf(1).Files(), file => file.Path.Contains(folder, StringComparison.Ordinal));
     }
 

@@ -9,6 +9,8 @@ namespace OrleansStore.Simulation.Cluster;
 /// <content>What the histories of the replicas show of requests, locks and leases.</content>
 internal sealed partial class SimChecks
 {
+    private readonly InheritedHistories _inherited = new();
+
     /// <summary>Whether the checks are reading a replica. Their reads of tables must not fail.</summary>
     public bool IsReadingState { get; private set; }
 
@@ -31,16 +33,20 @@ internal sealed partial class SimChecks
             return;
         }
 
+        var lineage = InheritedHistories.LineageOf(view);
+        if (_cluster.Faults.Uses(SimFeatures.Splits) && _inherited.Observe(bucket, lineage, from, _page) is { } wrong)
+        {
+            Report(new Violation(VerifiedProperty.ChangeHistory, $"bucket {bucket} of replica {replica} has inherited the wrong events of revision {wrong}"));
+        }
+
+        var birth = lineage.BirthOf(bucket.Number);
         _changes.Observe(new ChangesSeen(
             bucket,
             replica,
-            new Revision(from.Value - 1),
+            new Revision(Math.Max(from.Value, birth.Value) - 1),
             view.Revision,
-            [
-                .. _page.Select(
-                    change => new ChangeContent(
-                        change.Revision, SimMarks.Hash(change.Record.Bytes.Span) ^ ((ulong)change.Kind << 56) ^ (ulong)change.Time.UnixMilliseconds)),
-            ]));
+            [.. _page.Where(each => each.Revision >= birth).Select(static each => new ChangeContent(each.Revision, InheritedHistories.HashOf(each)))]));
+
         // A child has the history of the system records that its parent keeps, and may create its own under the same keys.
         var inherited = bucket.Number < _cluster.FoundingBuckets ? (NamespaceId?)null : NamespaceId.System;
         Past.Observe(
@@ -51,7 +57,7 @@ internal sealed partial class SimChecks
                 static change =>
                     new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
         WatchLocks(bucket, view.Revision, splits);
-        WatchEffects(bucket);
+        WatchEffects(bucket, birth);
 
         if (view.Revision > seen.Last)
         {
@@ -108,7 +114,7 @@ internal sealed partial class SimChecks
         : change is { Kind: ChangeKind.Expired, Previous: { IsValid: true, Owner: { Kind: RecordOwnerKind.Lease } owner } } ? new LeaseId(owner.Id)
         : null;
 
-    private void WatchEffects(BucketId bucket)
+    private void WatchEffects(BucketId bucket, Revision birth)
     {
         var marked = Revision.None;
         foreach (var change in _page)
@@ -127,8 +133,8 @@ internal sealed partial class SimChecks
 
             if (change.Record.ValueBytes < sizeof(ulong))
             {
-                // Counters only: every transaction that counts has put its mark before.
-                if (change.Revision != marked)
+                // Counters only: every transaction that counts has put its mark before. Only the bucket that recorded it has both events.
+                if (change.Revision != marked && change.Revision >= birth)
                 {
                     Report(
                         new Violation(
