@@ -154,12 +154,7 @@ internal sealed class TableStore : ITableStore
     {
         foreach (var bucket in Catalog.ListBuckets())
         {
-            var (mark, chain) = Catalog.CommittedOf(bucket);
-            if (mark > 0 && chain.Length == 0)
-            {
-                ReportGap(bucket, mark.Value);
-            }
-            else if (Array.Find(chain, static table => table.Damage is not null)?.Damage is { } damage)
+            if (Array.Find(FindChain(bucket), static table => table.Damage is not null)?.Damage is { } damage)
             {
                 Damaged?.Invoke(bucket, damage);
             }
@@ -169,10 +164,9 @@ internal sealed class TableStore : ITableStore
     /// <summary>Reads the tables of the newest snapshots. Damage raises <see cref="Damaged"/> and is not thrown, because it affects only one bucket.</summary>
     public async Task ScrubAsync(ScrubPace pace)
     {
-        CheckChains();
         foreach (var bucket in Catalog.ListBuckets())
         {
-            foreach (var table in Catalog.CommittedOf(bucket).Chain)
+            foreach (var table in FindChain(bucket))
             {
                 try
                 {
@@ -321,6 +315,18 @@ internal sealed class TableStore : ITableStore
         {
             Damaged?.Invoke(table.Name.Bucket, damage);
         }
+    }
+
+    /// <summary>Returns the tables of a bucket's newest snapshot. If one is missing, it reports that and returns none.</summary>
+    private Table[] FindChain(BucketId bucket)
+    {
+        var (mark, chain) = Catalog.CommittedOf(bucket);
+        if (mark > 0 && chain.Length == 0)
+        {
+            ReportGap(bucket, mark.Value);
+        }
+
+        return chain;
     }
 
     private CorruptionException ReportGap(BucketId bucket, ulong mark)
