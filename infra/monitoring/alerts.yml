@@ -160,6 +160,20 @@ groups:
           summary: "{{ $labels.datacenter }} refuses writes for lack of disk space."
           runbook: infra/docs/operate/runbook.md#orleansstorediskfull
 
+      - alert: OrleansStoreSplitStalled
+        expr: orleansstore_splits_stalled_seconds > 1800
+        labels: {severity: warning}
+        annotations:
+          summary: "A split has made no progress for 30 minutes, as seen from {{ $labels.datacenter }}."
+          runbook: infra/docs/operate/runbook.md#orleansstoresplitstalled
+
+      - alert: OrleansStoreBalancerStalled
+        expr: orleansstore_balancer_stalled_seconds > 1800
+        labels: {severity: warning}
+        annotations:
+          summary: "The moves that {{ $labels.datacenter }} has planned have made no progress for 30 minutes."
+          runbook: infra/docs/operate/runbook.md#orleansstorebalancerstalled
+
       - alert: OrleansStoreMemoryFilling
         expr: orleansstore_memory_state == 2
         for: 15m
@@ -272,17 +286,3 @@ groups:
         annotations:
           summary: "No backup in {{ $labels.target }} has passed verification in two weeks."
           runbook: infra/docs/operate/runbook.md#orleansstorebackupunverified
-
-      - alert: OrleansStoreSplitStalled
-        expr: orleansstore_splits_stalled_seconds > 1800
-        labels: {severity: warning}
-        annotations:
-          summary: "A split has made no progress for 30 minutes, as seen from {{ $labels.datacenter }}."
-          runbook: infra/docs/operate/runbook.md#orleansstoresplitstalled
-
-      - alert: OrleansStoreBalancerStalled
-        expr: orleansstore_balancer_stalled_seconds > 1800
-        labels: {severity: warning}
-        annotations:
-          summary: "The moves that {{ $labels.datacenter }} has planned have made no progress for 30 minutes."
-          runbook: infra/docs/operate/runbook.md#orleansstorebalancerstalled
