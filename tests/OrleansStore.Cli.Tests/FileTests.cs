@@ -129,7 +129,10 @@ public sealed class FileTests(ReplicatedStoreFixture real) : IDisposable, IClass
     public async Task Upload_IsResumed_EvenIfTheLocalFileHasChanged()
     {
         var bytes = new byte[FileLimits.MaxBlockBytes + 5];
-        var begun = await _store.Files.BeginUploadAsync(At("big"), new() { ContentType = "of/first" });
+
+        // A second attempt after a slow first one would begin another upload.
+        using var patient = real.Connect(static options => options.AttemptTimeout = options.Timeout);
+        var begun = await patient.Files.BeginUploadAsync(At("big"), new() { ContentType = "of/first" });
         await begun.WritePartAsync(1, bytes.AsMemory(0, FileLimits.MaxBlockBytes));
         await begun.WritePartAsync(2, bytes.AsMemory(0, 5));
         bytes[^1] = 1;

@@ -47,6 +47,7 @@ public sealed class UpgradeTests
 
         Assert.False(Finalize(store, 3).IsPending);
         store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
+        store.RunUntil(() => store[1].Store.Readiness.Reasons.All(static reason => reason.Code != ReadinessCodes.CatchingUp), Patience);
         Assert.Empty(store[1].Store.Readiness.Reasons);
         WriteToAll(store);
         AwaitLevel(store, FeatureLevels.Supported);
