@@ -191,7 +191,7 @@ public sealed class AdministrationTests(ConsoleFixture console)
         var silos = JsonNode.Parse((await console.SendAsync("GET", "/v1/silos")).Body)!;
         var (tables, worker) = (silos["silos"]![0]!["tables"]!, silos["silos"]![0]!["workers"]![0]!);
         (tables["count"], tables["cacheHitRate"]) = (7, 0.875);
-        (worker["failures"], worker["lastFailure"], worker["lastError"]) = (1, "2026-01-01T00:00:00.000Z", error);
+        (worker["failures"], worker["consecutiveFailures"], worker["lastFailure"], worker["lastError"]) = (1, 1, "2026-01-01T00:00:00.000Z", error);
         await tab.Page.RouteAsync("**/v1/silos", route => route.FulfillAsync(new() { ContentType = "application/json", Body = silos.ToJsonString() }));
 
         await Expect(tab.Main).ToContainTextAsync(error);
