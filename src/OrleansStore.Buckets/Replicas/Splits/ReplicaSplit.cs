@@ -64,7 +64,10 @@ internal sealed class ReplicaSplit(
     public void Advance()
     {
         pending.Advance();
-        if (Stage != SplitStage.None && ((_running is { } running && running.Source != applied.State) || (!IsPending && clock.Now >= _wanted.Until)))
+
+        // The child cannot be loaded during a preparation, so that must also end if the split is never committed.
+        var isCommitted = IsPending && pending.Index <= core.CommitIndex;
+        if (Stage != SplitStage.None && ((_running is { } running && running.Source != applied.State) || (!isCommitted && clock.Now >= _wanted.Until)))
         {
             Reset();
         }
