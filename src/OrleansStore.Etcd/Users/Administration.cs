@@ -62,7 +62,7 @@ internal static class Administration
         }
     }
 
-    /// <summary>Refuses to take roles from users if nobody could administer a closed store afterwards. A caller with the root token still could.</summary>
+    /// <summary>Refuses to take roles from users if a closed store would be left without an administrator. The root token is exempt.</summary>
     public static void RequireRemainingAdministrator(this EtcdCall call, AccessTable table, WallTime now, Func<AccessUser, string, bool> losesRole)
     {
         if (call.Front.Authenticator.Mode == AccessMode.On && call.Context.Principal is not Caller { Kind: CallerKind.Root }

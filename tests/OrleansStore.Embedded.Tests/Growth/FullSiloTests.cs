@@ -3,7 +3,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Growth;
 
-/// <summary>Splits, joins and moves beside full disks and dead datacenters, where they could wait for each other.</summary>
+/// <summary>Splits, joins and moves must not wait for each other when disks are full or datacenters are dead.</summary>
 [Trait("Category", "Simulation")]
 public sealed class FullSiloTests
 {
