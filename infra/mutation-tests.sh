@@ -4,7 +4,7 @@
 #   infra/mutation-tests.sh [--seeds N] [--only NN]... [--table FILE]
 #
 # The bugs are the patches in tests/OrleansStore.Simulation/Mutations; each names the checker that must find it. Seeds are taken in order from 1, at most N of them (default: 5,000), on all cores at a time. The copy
-# is of the work tree as it stands, in a temporary folder. --only takes the number of a patch, and can be given again; --table writes the table of Mutations/README.md. Exit code: 0 every bug was found by its
+# is of the work tree as it stands, in a temporary folder. --only takes the number of a patch, and can be given again; --table writes the results as a table. Exit code: 0 every bug was found by its
 # checker, 1 one was not found, or only by other checkers, or by replicas that stopped by themselves, 2 usage, or a patch could not be applied, built or run.
 set -uo pipefail
 
