@@ -16,9 +16,6 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
     private const int DefaultGatewayPort = 5201;
     private const int PortStep = 100;
 
-    // A running sibling reconnects within a second, and calls twice a second.
-    private static readonly TimeSpan SiblingWait = TimeSpan.FromSeconds(3);
-
     private readonly ValueReader _values = new(raw);
 
     /// <summary>Creates the settings for several clusters in this process, on loopback.</summary>
@@ -79,7 +76,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             gateway,
             _values.Gateways(SettingDefinitions.Remotes),
             clustering);
-        settings.Engine.Store.SiblingWait = SiblingWait;
+        settings.Engine.Store.SiblingWait = OrleansStoreOptions.DefaultSiblingWait;
         return settings;
     }
 

@@ -49,6 +49,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly DatacenterStatus _status;
     private readonly WorkGroup _work;
     private readonly SplitUpkeep _splitUpkeep;
+    private readonly VoteUpkeep _voteUpkeep;
 
     // The workers that each new topology wakes.
     private volatile Worker[] _growth = [];
@@ -114,6 +115,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var splits = new SplitControl(_silo, agreement, status);
         status.Splits = Splits = splits;
         _splitUpkeep = new SplitUpkeep(_silo, agreement, splits, _logger);
+        _voteUpkeep = new VoteUpkeep(_silo, uplink, agreement);
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -453,7 +455,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Backups.OnServing(own.StoreId);
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _damage.StartScrub();
-        _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work)];
+        _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work), _voteUpkeep.Start(_work)];
         new StorageUpkeep(storage, _home, _uplink, Files.Watch).Start(_work);
         new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }

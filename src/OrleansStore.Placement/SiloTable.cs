@@ -13,6 +13,9 @@ internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDiction
 {
     public static readonly SiloTable Empty = new([], []);
 
+    /// <summary>The silos that last shared the votes on keyspaces, by ascending number. It is recorded from feature level 5 on, and empty before.</summary>
+    public ImmutableArray<SiloId> Counted { get; init; } = [];
+
     public ImmutableArray<SiloId> RowOf(KeyspaceId keyspace, DatacenterId datacenter) =>
         Rows.TryGetValue(new(keyspace, datacenter), out var row) ? row : [All.FirstOrDefault(silo => silo.Datacenter == datacenter)?.Id ?? datacenter];
 
@@ -34,8 +37,11 @@ internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDiction
     public SiloTable Without(StoreSilo silo)
     {
         var heir = All.First(each => each.Datacenter == silo.Datacenter && each != silo).Id;
-        return new(
-            All.Remove(silo), Rows.ToImmutableDictionary(static row => row.Key, row => row.Value.Select(id => id == silo.Id ? heir : id).ToImmutableArray()));
+        return this with
+        {
+            All = All.Remove(silo),
+            Rows = Rows.ToImmutableDictionary(static row => row.Key, row => row.Value.Select(id => id == silo.Id ? heir : id).ToImmutableArray()),
+        };
     }
 
     /// <summary>Gives new datacenters their founding silos, and drops what belongs to removed datacenters and keyspaces.</summary>
@@ -49,9 +55,11 @@ internal sealed record SiloTable(ImmutableArray<StoreSilo> All, ImmutableDiction
         var homes = datacenters.Select(static each => each.Id).ToHashSet();
         var spaces = keyspaces.Select(static each => each.Id).Append(KeyspaceId.Default).ToHashSet();
         var founders = datacenters.ExceptBy(All.Select(static silo => silo.Datacenter), static each => each.Id).Select(StoreSilo.FounderOf);
-        return new(
-            [.. All.Where(silo => homes.Contains(silo.Datacenter)).Concat(founders).OrderBy(static silo => silo.Id)],
-            Rows.RemoveRange(Rows.Keys.Where(key => !spaces.Contains(key.Keyspace) || !homes.Contains(key.Datacenter))));
+        return this with
+        {
+            All = [.. All.Where(silo => homes.Contains(silo.Datacenter)).Concat(founders).OrderBy(static silo => silo.Id)],
+            Rows = Rows.RemoveRange(Rows.Keys.Where(key => !spaces.Contains(key.Keyspace) || !homes.Contains(key.Datacenter))),
+        };
     }
 
     public readonly record struct RowKey(KeyspaceId Keyspace, DatacenterId Datacenter);

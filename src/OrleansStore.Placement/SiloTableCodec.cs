@@ -63,6 +63,14 @@ internal static class SiloTableCodec
         ImmutableArray<DatacenterId> ReadHomes(Keyspace keyspace) => [.. keyspace.Founders.Select(_ => new DatacenterId(reader.ReadUInt16()))];
     }
 
+    public static void WriteCounted(BinaryWriter writer, SiloTable table) => table.Counted.ToList().ForEach(silo => writer.Write(silo.Value));
+
+    /// <exception cref="CorruptionException">The length is invalid, or the topology has no table of silos.</exception>
+    public static SiloTable ReadCounted(BinaryReader reader, int length, SiloTable table) =>
+        !table.All.IsEmpty && length is > 0 and <= TopologySilos.MaxSilos * sizeof(ushort) && length % sizeof(ushort) == 0
+            ? table with { Counted = [.. Enumerable.Range(0, length / sizeof(ushort)).Select(_ => new SiloId(reader.ReadUInt16()))] }
+            : throw TopologyCodec.Damage($"the list of counted silos has {length} bytes, and the table has {table.All.Length} silos");
+
     private static StoreSilo ReadSilo(BinaryReader reader)
     {
         var (id, datacenter) = (new SiloId(reader.ReadUInt16()), new DatacenterId(reader.ReadUInt16()));

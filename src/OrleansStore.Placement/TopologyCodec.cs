@@ -34,6 +34,7 @@ namespace OrleansStore.Placement;
 ///              9  restores in progress, from feature level 3 on: as RestoreCodec draws it
 ///             10  silos, once one was added, from feature level 4 on: as SiloTableCodec draws it
 ///             11  splits of keyspaces, from feature level 4 on: as SplitPlanCodec draws it
+///             12  silos that last shared the votes on keyspaces, from feature level 5 on, each: number (2)
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -62,6 +63,7 @@ internal static class TopologyCodec
     private const ushort RestoreSection = 9;
     private const ushort SiloSection = 10;
     private const ushort SplitSection = 11;
+    private const ushort CountedSection = 12;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -271,7 +273,7 @@ internal static class TopologyCodec
         ReadOnlySpan<bool> sections =
         [
             draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles,
-            !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty,
+            !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty, !topology.SiloTable.Counted.IsEmpty,
         ];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
@@ -327,6 +329,7 @@ internal static class TopologyCodec
 
         WriteSection(writer, SiloSection, topology.HasSilos, () => SiloTableCodec.Write(writer, topology));
         WriteSection(writer, SplitSection, !keyspaces.Splits.IsEmpty, () => SplitPlanCodec.Write(writer, keyspaces));
+        WriteSection(writer, CountedSection, !topology.SiloTable.Counted.IsEmpty, () => SiloTableCodec.WriteCounted(writer, topology.SiloTable));
     }
 
     private static void WriteSection(BinaryWriter writer, ushort kind, bool isNeeded, Action writeContent)
@@ -366,9 +369,9 @@ internal static class TopologyCodec
         for (var count = reader.ReadUInt16(); count > 0; count--)
         {
             var (kind, length) = (reader.ReadUInt16(), reader.ReadInt32());
-            if (kind == SiloSection)
+            if (kind is SiloSection or CountedSection)
             {
-                silos = SiloTableCodec.Read(reader, ref keyspaces);
+                silos = kind == SiloSection ? SiloTableCodec.Read(reader, ref keyspaces) : SiloTableCodec.ReadCounted(reader, length, silos);
                 continue;
             }
 

@@ -39,19 +39,10 @@ internal static class TopologySilos
 
     /// <summary>Names a silo at the start of a sentence. A founding silo without siblings is known to operators as its datacenter.</summary>
     public static string TitleOf(this Topology topology, SiloId id) =>
-        $"{(topology.SilosIn(topology.HomeOf(id)).Any(static silo => silo.Id != silo.Datacenter) ? "Silo" : "Datacenter")} {topology.NameOf(id)}";
+        $"{(topology.HasAddedSilos(topology.HomeOf(id)) ? "Silo" : "Datacenter")} {topology.NameOf(id)}";
 
-    /// <summary>Whether some silos hold most of the votes, if each datacenter divides one vote among its serving silos. Two such sets intersect.</summary>
-    /// <remarks>In a store with added silos, the lowest number breaks a tie. Otherwise a second silo would make its store depend on both.</remarks>
-    public static bool IsMajority(this Topology topology, IEnumerable<SiloId> silos)
-    {
-        var members = silos.ToHashSet();
-        var voters = topology.LivingSilos().Where(silo => silo.IsServing || !topology.SilosIn(silo.Datacenter).Any(static each => each.IsServing)).ToList();
-        return ShareOf(members, voters) is var share && (share > 0.5 || (share == 0.5 && topology.HasSilos && members.Contains(voters[0].Id)));
-    }
-
-    /// <summary>The majority as it is counted below feature level 5, where absent and draining silos keep their votes.</summary>
-    public static bool IsMajorityOfLiving(this Topology topology, IEnumerable<SiloId> silos) => ShareOf([.. silos], topology.LivingSilos()) > 0.5;
+    public static bool HasAddedSilos(this Topology topology, DatacenterId datacenter) =>
+        topology.Silos.Any(silo => silo.Datacenter == datacenter && silo.Id != datacenter);
 
     /// <summary>Returns the datacenters that have a silo outside a set. Each of them has at most one such voter in any bucket.</summary>
     public static IEnumerable<DatacenterId> DatacentersBeyond(this Topology topology, IEnumerable<SiloId> silos) =>
@@ -86,8 +77,4 @@ internal static class TopologySilos
 
         return topology.With(table);
     }
-
-    // The result is rounded, so that a tie is exactly one half.
-    private static double ShareOf(HashSet<SiloId> members, IEnumerable<StoreSilo> voters) =>
-        Math.Round(voters.GroupBy(static silo => silo.Datacenter).Average(home => home.Average(silo => members.Contains(silo.Id) ? 1 : 0)), 9);
 }

@@ -68,7 +68,7 @@ internal sealed partial class Balancer(BucketSilo local, TopologyAgreement agree
         }
 
         // A silo that is cut off cannot tell who else is running.
-        var isCutOff = !map.Topology.IsMajority(map.Topology.Silos.Select(static silo => silo.Id).Where(local.IsReachable));
+        var isCutOff = !map.Topology.IsMajority([.. map.Topology.Silos.Select(static silo => silo.Id).Where(local.IsReachable)]);
         foreach (var silo in siblings.Where(silo => isCutOff || local.IsReachable(silo.Id) || !_lastSeen.ContainsKey(silo.Id)))
         {
             _lastSeen[silo.Id] = local.Now;

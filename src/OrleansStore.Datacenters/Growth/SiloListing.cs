@@ -56,7 +56,7 @@ internal sealed class SiloListing(BucketSilo local, DatacenterAddresses addresse
                 FreeBytes = share.Load?.FreeBytes ?? 0,
                 ReceivedBytes = share.Load?.ReceivedBytes ?? 0,
                 RequestsPerSecond = reported.Sum(static replica => replica.Rate),
-                WaitsFor = share.Load is null && held.Count > 0 && copies.Needs(silo.Id)
+                WaitsFor = share.Load is null && copies.Needs(silo.Id)
                     ? "It does not answer, and may hold the last copy of writes. Start it with its data."
                     : share.WaitsFor ?? (planned > 0 && Balancer.WaitsForBackup(local, datacenter.Id) ? "A backup is running." : null),
             };

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Identity;
 
 namespace OrleansStore.Datacenters.Links;
 
@@ -12,6 +13,9 @@ namespace OrleansStore.Datacenters.Links;
 /// <param name="Logger">The logger of the links.</param>
 public sealed record LinkEnvironment(TaskScheduler Scheduler, TimeProvider Time, IRandomSource Random, ILogger Logger)
 {
+    /// <summary>Returns the reason why a peer with a valid hello must not connect yet, or null if it may. Called on the scheduler.</summary>
+    internal Func<PeerIdentity, Goodbye?> FindObjection { get; init; } = static _ => null;
+
     internal MonotonicTime Now => new(Time.GetElapsedTime(0, Time.GetTimestamp()).Ticks);
 
     internal long WallTicks => (Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks;

@@ -149,6 +149,14 @@ internal sealed partial class PeerAcceptor(
             return await RefuseAsync(connection, refusal.Reason, cancellationToken);
         }
 
+        if (link.Environment.FindObjection(hello.Identity) is { } objection)
+        {
+            // Send no hello, because an empty folder would join the store that it names.
+            link.Report(objection);
+            await Handshake.SendGoodbyeAsync(connection, objection, cancellationToken);
+            return false;
+        }
+
         if (hello.LinkClass == LinkClass.Blocks)
         {
             return await AdmitBlocksAsync(link, connection, hello, answer, cancellationToken);

@@ -115,7 +115,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
                 throw new CorruptionException($"the answer belongs to session {peer.Session} ({peer.LinkClass}), not to {own.Session} ({own.LinkClass})");
             }
 
-            if (link.Judge(peer, self, connection) is not { } refusal)
+            if ((link.Judge(peer, self, connection) ?? link.Environment.FindObjection(peer.Identity)) is not { } refusal)
             {
                 return (connection, peer.Identity);
             }

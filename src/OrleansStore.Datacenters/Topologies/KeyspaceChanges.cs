@@ -16,6 +16,8 @@ namespace OrleansStore.Datacenters.Topologies;
 /// </remarks>
 internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
+    private static readonly TimeSpan TopologyTimeout = TimeSpan.FromSeconds(2);
+
     private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);
 
     /// <summary>As <see cref="Service.IStoreService.PutKeyspaceAsync"/>.</summary>
@@ -75,8 +77,12 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     public async ValueTask<Epoch> FindLatestEpochAsync()
     {
         var epochs = await silo.AskEpochsAsync();
-        return _agreement.IsMajority(uplink.Topology, epochs.Keys)
-            ? epochs.Values.Max()
+        var latest = epochs.Values.DefaultIfEmpty().Max();
+
+        // The votes are counted by a topology that is as recent as any answer.
+        return await uplink.Changed.TryWaitUntilAsync(() => uplink.Topology.Epoch >= latest, TopologyTimeout, CancellationToken.None)
+            && uplink.Topology.IsKeyspaceMajority([.. epochs.Keys])
+            ? latest
             : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters answered, so the list of keyspaces may be incomplete. Try again.",
                 isTransient: true);
     }
@@ -84,7 +90,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     /// <summary>Waits until the caller's next request will see a chosen topology. The buckets and the routers adopt it in the background.</summary>
     private async Task AwaitAdoptionAsync(Topology chosen, CancellationToken cancellationToken)
     {
-        await _agreement.UntilAsync(chosen.Epoch, holders => _agreement.IsMajority(chosen, holders), cancellationToken);
+        await _agreement.UntilAsync(chosen.Epoch, chosen.IsKeyspaceMajority, cancellationToken);
         await _agreement.AwaitReachableAsync(chosen.Epoch, cancellationToken);
     }
 

@@ -72,7 +72,7 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
     private Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         var next = await _agreement.ChangeAsync(apply, token);
-        await _agreement.UntilAsync(next.Epoch, holders => _agreement.IsMajority(next, holders), token);
+        await _agreement.UntilAsync(next.Epoch, next.IsKeyspaceMajority, token);
         await _agreement.AwaitReachableAsync(next.Epoch, token);
         return next;
     }, cancellationToken);

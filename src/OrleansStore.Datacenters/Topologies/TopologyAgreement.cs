@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
@@ -32,13 +31,9 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
     public Task<Topology> ProposeAsync(Topology next, CancellationToken cancellationToken) =>
         InTimeAsync(token => ChangeAsync(present => present.Epoch.Next == next.Epoch ? next : present, token), cancellationToken);
 
-    /// <summary>Whether enough silos know of a change, or were asked for one. All releases that may run must count alike, so that the sets intersect.</summary>
-    public bool IsMajority(Topology topology, IEnumerable<SiloId> silos) =>
-        uplink.FeatureFloor > FeatureLevels.Trimming ? topology.IsMajority(silos) : topology.IsMajorityOfLiving(silos);
-
     /// <summary>Waits until this process and enough datacenters have adopted an epoch. Other datacenters can only be polled.</summary>
     /// <returns>The number of datacenters that have not adopted it or have not answered.</returns>
-    public async Task<int> UntilAsync(Epoch epoch, Func<IEnumerable<SiloId>, bool> areEnough, CancellationToken cancellationToken)
+    public async Task<int> UntilAsync(Epoch epoch, Func<IReadOnlyCollection<SiloId>, bool> areEnough, CancellationToken cancellationToken)
     {
         await followed.WhenAdoptedAsync(epoch, cancellationToken);
         while (true)

@@ -17,11 +17,14 @@ internal sealed class OwnUplink : IDatacenterUplink
     private readonly StoreFormation _formation;
     private readonly PeerLinks _links;
     private readonly TaskScheduler _scheduler;
+    private readonly ProgramRelease _program;
     private ProposalForwarder? _forwarder;
+    private ReplacementGuard? _guard;
 
-    private OwnUplink(StoreFormation formation, StoreSilo local, IPeerTransport transport, LinkOptions options, LinkEnvironment environment)
+    private OwnUplink(StoreFormation formation, StoreSilo local, IPeerTransport transport, LinkOptions options, DatacenterEnvironment host)
     {
-        _formation = formation;
+        var environment = host.CreateLinkEnvironment() with { FindObjection = peer => _guard?.FindObjection(peer) };
+        (_formation, _program) = (formation, host.Program);
         _scheduler = environment.Scheduler;
         Local = local;
         var peers = formation.Topology.Silos.Where(peer => peer.Id != local.Id).Select(NameOf).ToArray();
@@ -95,17 +98,21 @@ internal sealed class OwnUplink : IDatacenterUplink
     {
         var formation = await StoreFormation.OpenAsync(home, topology, local.Id, environment.Random, environment.Logger, environment.Time, environment.Program);
         var transport = await listen(DatacenterMap.Of(topology, local));
-        return new OwnUplink(formation, local, transport, options, environment.CreateLinkEnvironment());
+        return new OwnUplink(formation, local, transport, options, environment);
     }
 
     public void Start(BucketSilo buckets)
     {
         _forwarder = new ProposalForwarder(_formation, buckets);
-        Start((IPeerHandler)buckets);
+        Start(buckets, buckets);
     }
 
     /// <summary>Begins to connect.</summary>
-    public void Start(IPeerHandler handler) => _links.Start(handler);
+    public void Start(IPeerHandler handler, BucketSilo buckets)
+    {
+        _guard = _program.LinkLevel >= PeerIdentity.GrowthLevel ? new ReplacementGuard(_formation, buckets) : null;
+        _links.Start(handler);
+    }
 
     public async Task<bool> TryCompleteJoinAsync(BucketSilo own, Func<Task<bool>> areBlocksRestored)
     {

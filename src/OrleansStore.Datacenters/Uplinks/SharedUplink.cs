@@ -337,7 +337,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         opened.ReportSupport(_switch.FindCommonSupport());
         (_sole, _holding) = (opened, holding);
         _switch.Hold(opened.PeerLinks, holding.Number);
-        opened.Start(_switch);
+        opened.Start(_switch, _buckets!);
         return true;
     }
 

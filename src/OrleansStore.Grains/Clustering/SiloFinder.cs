@@ -38,6 +38,7 @@ internal sealed partial class SiloFinder(
     private uint _round;
 
     private volatile bool _isReachedFromOutside;
+    private bool _isSeedAdvised;
 
     public required string Gateway { get; init; }
 
@@ -97,6 +98,8 @@ internal sealed partial class SiloFinder(
 
     private async Task<TimeSpan> RecordAsync(CancellationToken stopping)
     {
+        AdviseSeed();
+
         // The other datacenters have a founding silo in their settings, possibly with an address that it does not know itself.
         var isPublic = IsGatewayPublic || _isReachedFromOutside || _uplink.Local.Id != _uplink.Local.Datacenter || _uplink.Topology.Datacenters.Length == 1;
         if (HasMoved && isPublic && datacenter.Store.NotReadyReason is null)
@@ -105,6 +108,17 @@ internal sealed partial class SiloFinder(
         }
 
         return HasMoved ? Interval : Worker.UntilWoken;
+    }
+
+    /// <summary>Settings that name no other silo also describe a new store. Only the operator can tell an emptied founder that it is not one.</summary>
+    private void AdviseSeed()
+    {
+        var sibling = ListPeers().FirstOrDefault(silo => silo.Datacenter == _uplink.Local.Id && silo.State != SiloState.Lost);
+        if (!_isSeedAdvised && Configured.Count == 0 && sibling is not null)
+        {
+            _isSeedAdvised = true;
+            LogNoSeed(logger, sibling.Address);
+        }
     }
 
     private async Task<TimeSpan> SearchAsync(CancellationToken stopping)
@@ -239,6 +253,11 @@ internal sealed partial class SiloFinder(
 
     [LoggerMessage(7014, LogLevel.Error, "{Conflict}")]
     private static partial void LogConflict(ILogger logger, string conflict);
+
+    [LoggerMessage(
+        7015, LogLevel.Warning,
+        "Add --seed {Address} to the settings of this silo. Without it, a start with an empty folder founds a new store if the other silos are down")]
+    private static partial void LogNoSeed(ILogger logger, string? address);
 
     /// <summary>An address to call. It has no silo if it may lead to any, as a seed behind a load balancer does.</summary>
     private sealed record Lead(string Datacenter, string Address, string? Silo);

@@ -109,8 +109,11 @@ public sealed class OrleansStoreOptions
     /// <summary>Whether the silo is known to be the only one in its cluster. If so, it claims its database exclusively.</summary>
     internal bool IsOnlySilo { get; set; }
 
-    /// <summary>How long an empty silo listens for former siblings before it founds a store on its own.</summary>
-    internal TimeSpan SiblingWait { get; set; }
+    /// <summary>A running sibling reconnects within a second, and calls twice a second.</summary>
+    internal static TimeSpan DefaultSiblingWait { get; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long an empty silo listens for former siblings before it founds a store on its own. Null chooses by its address.</summary>
+    internal TimeSpan? SiblingWait { get; set; }
 
     internal bool IsShared => Postgres is not null && !IsOnlySilo;
 

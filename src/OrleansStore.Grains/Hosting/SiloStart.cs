@@ -102,8 +102,10 @@ internal sealed class SiloStart
                 "The first silo of a datacenter takes no --silo.");
         }
 
-        if (_options is not { Postgres: null, Remotes.Count: 0, Join: null } || _options.SiblingWait == TimeSpan.Zero
-            || await Task.WhenAny(calling, Task.Delay(_options.SiblingWait, cancellationToken)) != calling)
+        // An application that hosts the store on loopback is under development or test, and starts empty all the time.
+        var wait = _options.SiblingWait ?? (Gateway is { IsLoopback: false } ? OrleansStoreOptions.DefaultSiblingWait : TimeSpan.Zero);
+        if (_options is not { Postgres: null, Remotes.Count: 0, Join: null } || wait == TimeSpan.Zero
+            || await Task.WhenAny(calling, Task.Delay(wait, cancellationToken)) != calling)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return null;

@@ -26,7 +26,7 @@ public static class ReadinessDecider
 
     private static void AddBlocking(ImmutableArray<ReadinessReason>.Builder reasons, ReadinessFacts facts)
     {
-        Block(facts.IsStopping, ReadinessCodes.Stopping, "This datacenter is stopping.");
+        Block(facts.IsStopping, ReadinessCodes.Stopping, $"This {facts.Subject} is stopping.");
         if (facts.WaitsFor is { } waitsFor)
         {
             Block(true, ReadinessCodes.NotFormed, $"The store is not formed: {waitsFor}.");
@@ -35,7 +35,7 @@ public static class ReadinessDecider
 
         if (!facts.IsStorageOpen)
         {
-            Block(true, ReadinessCodes.Opening, "The storage of this datacenter is not open yet.");
+            Block(true, ReadinessCodes.Opening, $"The storage of this {facts.Subject} is not open yet.");
             return;
         }
 
@@ -47,13 +47,13 @@ public static class ReadinessDecider
                 true,
                 ReadinessCodes.Joining,
                 progress.Total == 0
-                    ? "This datacenter is joining the store."
-                    : $"This datacenter is joining the store: {progress.Settled} of {progress.Total} buckets have been copied.");
+                    ? $"This {facts.Subject} is joining the store."
+                    : $"This {facts.Subject} is joining the store: {progress.Settled} of {progress.Total} buckets have been copied.");
         }
 
         if (!IsCutOff(facts.Buckets))
         {
-            Block(facts is { Joining: null, CatchUp.IsDone: false }, ReadinessCodes.CatchingUp, Describe(facts.CatchUp));
+            Block(facts is { Joining: null, CatchUp.IsDone: false }, ReadinessCodes.CatchingUp, DescribeCatchUp(facts));
         }
         else
         {
@@ -96,7 +96,7 @@ public static class ReadinessDecider
                 $"They need the vote of {Describe(locked.Awaited)}, and will finish automatically once a majority of the replicas there answers.");
         }
 
-        Warn(facts.CatchUp is { IsDone: true, Missing: > 0 }, ReadinessCodes.CatchingUp, Describe(facts.CatchUp));
+        Warn(facts.CatchUp is { IsDone: true, Missing: > 0 }, ReadinessCodes.CatchingUp, DescribeCatchUp(facts));
         Warn(
             facts.OlderReleases.Length > 0,
             ReadinessCodes.OlderRelease,
@@ -112,11 +112,11 @@ public static class ReadinessDecider
         Warn(
             facts.FailedReplicas > 0,
             ReadinessCodes.ReplicasFailed,
-            $"{facts.FailedReplicas} replicas have stopped and stay down until this datacenter is restarted. See its log for the cause.");
+            $"{facts.FailedReplicas} replicas have stopped and stay down until this {facts.Subject} is restarted. See its log for the cause.");
         Warn(facts.TableDamage is not null, ReadinessCodes.RecordsDamaged, facts.TableDamage!);
-        Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, "The disk reserve of this datacenter is used up, so it refuses all writes except deletes.");
+        Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, $"The disk reserve of this {facts.Subject} is used up, so it refuses all writes except deletes.");
         Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "This machine is low on memory.");
-        Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This datacenter does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");
+        Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This {facts.Subject} does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");
 
         void Warn(bool isSo, string code, string text)
         {
@@ -132,9 +132,9 @@ public static class ReadinessDecider
     internal static bool IsCutOff(BucketReach? buckets) =>
         buckets is not null && 2 * (buckets.WithoutMajority - buckets.Pinned.WithoutMajority) > buckets.Total - buckets.Pinned.Total;
 
-    private static string Describe(CatchUpState state) => state.Missing == 0
-        ? "This datacenter is checking which writes it missed while it was unavailable."
-        : $"This datacenter is catching up: {state.Missing} buckets lack writes that were made while it was unavailable.";
+    private static string DescribeCatchUp(ReadinessFacts facts) => facts.CatchUp.Missing == 0
+        ? $"This {facts.Subject} is checking which writes it missed while it was unavailable."
+        : $"This {facts.Subject} is catching up: {facts.CatchUp.Missing} buckets lack writes that were made while it was unavailable.";
 
     private static string Describe(ImmutableArray<string> buckets) =>
         $"{(buckets.Length == 1 ? "bucket" : "buckets")} " +

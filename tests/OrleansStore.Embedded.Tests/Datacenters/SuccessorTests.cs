@@ -70,10 +70,12 @@ public sealed class SuccessorTests
     }
 
     // The survivor may have missed a topology, and empty folders know no better. Without a majority for their buckets these never finish joining.
+    // Only a survivor of release 0.4 lets them begin.
     [Fact]
     public void Topology_IsNotChosen_ByFoldersThatStillJoin()
     {
-        using var store = new VirtualCluster(new() { BucketCount = 1 });
+        using var store = new VirtualCluster(new() { BucketCount = 1, Program = new ProgramRelease(5, FeatureLevels.Trimming, "0.4.0") });
+        store.Configure(own => own with { Program = ProgramRelease.Current });
         Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
         var epoch = store[1].Uplink.Topology.Epoch;
         store.Replace(2);

@@ -102,6 +102,57 @@ public sealed class RealCopiesTests
         Delete(store, 3, "later");
     }
 
+    // The first two silos are a majority of the register's three acceptors, so they can add silos until they are a majority of all.
+    [Fact]
+    public void Keyspace_IsNotCreated_WhileSilosThatMissedTheNewOnesWouldDenyIt()
+    {
+        using var store = Create(datacenters: 1, spares: 6);
+        Enumerable.Range(2, 4).ToList().ForEach(number => store.AddSilo(number, seed: 1));
+        store.AwaitBalance();
+        var lines = (from near in (int[])[1, 2, 6, 7] from far in (int[])[3, 4, 5] select (VirtualCluster.IdOf(near), VirtualCluster.IdOf(far))).ToList();
+        lines.AddRange([.. lines.Select(static line => (line.Item2, line.Item1))]);
+        lines.ForEach(line => store.Network.Cut(line.Item1, line.Item2));
+        store.AddSilo(6, seed: 1);
+        store.AddSilo(7, seed: 1);
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(ErrorCode.OutcomeUnknown, Refuse(() => Put(store, 1, new KeyspaceWish("later") { Buckets = 1 })));
+
+        lines.ForEach(line => store.Network.Heal(line.Item1, line.Item2));
+        Put(store, 1, new KeyspaceWish("later") { Buckets = 1 });
+        Write(store, 5, "later", "a", "b");
+    }
+
+    [Fact]
+    public void SoleVoter_KeepsItsRecords_IfItsSuccessorDiesWhileBothVote()
+    {
+        using var store = Create(datacenters: 1, spares: 1);
+        store.AddSilo(2, seed: 1);
+        var source = store[1].Buckets;
+        store.RunUntil(() => source.Placement.AllBuckets.Any(bucket => source.StatusOf(bucket)?.Config is { IsJoint: false, Voters.Length: 2 }));
+        Kill(store, 2);
+
+        store.RunUntil(() => store[1].Buckets.GatherFacts().Buckets!.WithoutMajority > 0);
+        Assert.Contains("last copy", store.ListSilos()[1].WaitsFor, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.Unsafe, Refuse(() => store.ChangeSilo(2, SiloChangeKind.Lost)));
+        Assert.All(Enumerable.Range(0, Records), i => Assert.Equal($"v{i}", Read(store, 1, Keyspace.DefaultName, $"k{i}", ReadConsistency.Uncommitted)));
+
+        store.Start(2);
+        store.AwaitBalance();
+        AssertRecords(store);
+    }
+
+    [Fact]
+    public void Readiness_CallsASiloWithSiblingsASilo()
+    {
+        using var store = Create(datacenters: 1, spares: 1);
+        store.AddSilo(2, seed: 1);
+
+        store.RunUntil(() => store.Find(2)?.Store.Readiness.Reasons.Any(static each => each.Code == ReadinessCodes.Joining) == true);
+
+        Assert.StartsWith("This silo is joining", store[2].Store.NotReadyReason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Removal_LogsNoError_AndCallsTheSiloASilo()
     {

@@ -16,6 +16,7 @@ internal sealed class ReadinessReporter(
 {
     public ReadinessFacts GatherFacts() => new()
     {
+        Subject = topology.Placement.Topology.HasAddedSilos(topology.Home) ? "silo" : "datacenter",
         IsStopping = work.IsStopping,
         IsStorageOpen = storage.IsOpen,
         StorageFailure = storage.Failure?.Message,

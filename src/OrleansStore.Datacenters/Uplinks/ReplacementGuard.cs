@@ -1,0 +1,70 @@
+using OrleansStore.Datacenters.Identity;
+using OrleansStore.Datacenters.Links;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Replicas;
+
+namespace OrleansStore.Datacenters.Uplinks;
+
+/// <summary>Keeps an empty folder from replacing that of a silo while the store needs the former one. Used on the links' scheduler.</summary>
+/// <remarks>
+/// A folder joins as soon as a member connects to it, and its predecessor is then refused for good. A volume that was not mounted must not have that effect.
+/// The check is that of <c>ok-to-stop</c>. It takes a round trip, so the first attempt to connect only starts it.
+/// </remarks>
+internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buckets)
+{
+    // Longer than the pause after a refusal, so that the next attempt finds the result.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<SiloId, Check> _checks = [];
+
+    /// <summary>Returns the reason why a peer must not connect yet, or null if it may.</summary>
+    public Goodbye? FindObjection(PeerIdentity peer)
+    {
+        var replaces = formation.Members.Any(member => member.Datacenter == peer.Datacenter && member.Current != peer.Incarnation);
+        if (peer.HoldsStore || !formation.Own.HoldsStore || !replaces)
+        {
+            return null;
+        }
+
+        if (!_checks.TryGetValue(peer.Datacenter, out var check) || !IsCurrent(check, peer))
+        {
+            check = Begin(peer);
+        }
+
+        if (!check.Advice.IsCompleted || check.Advice.IsCanceled)
+        {
+            return new Goodbye(IsRefusal: false, $"{peer.Name} has an empty folder, and the store is checking that it can do without the former one");
+        }
+
+        var advice = check.Advice.GetAwaiter().GetResult();
+        if (advice.IsSafe)
+        {
+            return null;
+        }
+
+        Begin(peer);
+        return Describe(peer.Name, advice);
+    }
+
+    private static Goodbye Describe(string name, StopAdvice advice)
+    {
+        var lasting = advice.Obstacles.FirstOrDefault(static obstacle => obstacle.Code == StopObstacle.TooFewReplicas);
+        var remedy = lasting is null
+            ? "or wait for the other voters"
+            : "or, if that is lost, save what is left and delete their keyspaces with --force, as the runbook describes";
+        return new Goodbye(
+            IsRefusal: lasting is not null,
+            $"{name} has an empty folder, and its former one may hold the last copy of writes. {(lasting ?? advice.Obstacles[0]).Text} " +
+            $"Start {name} with its data, {remedy}");
+    }
+
+    // A new topology may have deleted the keyspaces that were in the way.
+    private bool IsCurrent(Check check, PeerIdentity peer) =>
+        check.Incarnation == peer.Incarnation && buckets.Now - check.BeganAt < MaxAge
+        && (check.Epoch == buckets.Epoch || check.Advice is not { IsCompletedSuccessfully: true, Result.IsSafe: false });
+
+    private Check Begin(PeerIdentity peer) =>
+        _checks[peer.Datacenter] = new Check(peer.Incarnation, buckets.Epoch, buckets.Now, buckets.AdviseLossAsync(peer.Datacenter));
+
+    private sealed record Check(ulong Incarnation, Epoch Epoch, MonotonicTime BeganAt, Task<StopAdvice> Advice);
+}

@@ -1,0 +1,57 @@
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Placement;
+using OrleansStore.Service.Status;
+using OrleansStore.Storage.Testing;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+/// <summary>A start with an empty folder, as on a volume that was not mounted, does not shut out a former folder that the store still needs.</summary>
+[Trait("Category", "Simulation")]
+public sealed class EmptiedFolderTests
+{
+    private const string Orders = "orders";
+
+    // The lowest datacenter dials its peers, and the highest is dialled.
+    [Theory]
+    [InlineData(1, "dc1")]
+    [InlineData(3, "dc3")]
+    [InlineData(2, "dc1,dc2")]
+    public void FormerFolder_CanReturn_IfAKeyspaceHasNoMajorityWithoutIt(int emptied, string voters)
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2 });
+        store.PutKeyspace(new KeyspaceWish(Orders) { Buckets = 1, Policy = new() { Synchronous = [.. voters.Split(',')] } });
+        Write(store, 1, Orders, "key", "kept");
+
+        var former = StartEmpty(store, emptied);
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Contains("last copy", store[emptied].Store.NotReadyReason, StringComparison.Ordinal);
+        store.Restart(emptied, former);
+        Assert.Equal("kept", Read(store, 2, Orders, "key"));
+    }
+
+    [Fact]
+    public void FormerFolder_CanReturn_IfAMajorityStartedEmpty()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2 });
+        Write(store, 1, Keyspace.DefaultName, "key", "kept");
+
+        var former = StartEmpty(store, 1);
+        StartEmpty(store, 3);
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        // One of the two is enough, and the other is then rebuilt.
+        store.Restart(1, former);
+        Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "key"));
+    }
+
+    private static MemoryDisk StartEmpty(VirtualCluster store, int number)
+    {
+        var former = store.DiskOf(number);
+        store.Kill(number, CrashLoss.Nothing);
+        store.MachineOf(number).Wipe();
+        store.Start(number);
+        return former;
+    }
+}
