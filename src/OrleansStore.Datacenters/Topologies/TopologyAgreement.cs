@@ -11,18 +11,22 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
 
+    // If another silo holds the links, this one is not notified of a change that fails there.
+    private static readonly TimeSpan ForeignChangeTimeout = TimeSpan.FromSeconds(1);
+
     /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
     public async Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)
     {
         while (true)
         {
+            var next = uplink.Changed.Next;
             try
             {
                 return await uplink.ChangeTopologyAsync(apply, change: null, cancellationToken);
             }
             catch (StoreException reason) when (reason.Code == ErrorCode.Throttled)
             {
-                await Task.Delay(PollInterval, time, cancellationToken);
+                await uplink.Changed.WaitAsync(next, ForeignChangeTimeout, cancellationToken);
             }
         }
     }

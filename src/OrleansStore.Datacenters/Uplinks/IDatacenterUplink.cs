@@ -23,7 +23,7 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// <summary>Raised after <see cref="Topology"/> has changed. By then the change is durable, and the links know its datacenters.</summary>
     event EventHandler? TopologyChanged;
 
-    /// <summary>Set after the feature level, the topology or the phase of this silo has changed.</summary>
+    /// <summary>Set after the feature level, the topology or the phase of this silo has changed, and after a topology change has ended here.</summary>
     Signal Changed { get; }
 
     /// <summary>Whether this datacenter knows that it was removed from the store. Once true, it stays true.</summary>

@@ -177,7 +177,16 @@ internal sealed class OwnUplink : IDatacenterUplink
         }
         finally
         {
-            Run(() => _formation.GiveUp(spec));
+            Run(() =>
+            {
+                _formation.GiveUp(spec);
+
+                // A change that had to wait would wake itself.
+                if (spec.Done.Exception?.InnerException is not StoreException { Code: ErrorCode.Throttled })
+                {
+                    Changed.Set();
+                }
+            });
         }
     }
 

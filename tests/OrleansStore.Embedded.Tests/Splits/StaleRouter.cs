@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service;
@@ -29,6 +30,13 @@ internal sealed class StaleRouter : IBucketClient, ITopologySource, IDisposable
 
     /// <summary>Replaces each call. The function that it gets performs the call.</summary>
     public Func<BucketId, BucketRequest, Func<Task<CallResult>>, Task<CallResult>> Intercept { get; set; } = static (_, _, send) => send();
+
+    /// <summary>Whether the next topology arrives only with <see cref="Hear"/>.</summary>
+    public bool IsDeaf { get; init; }
+
+    public ushort FeatureFloor { get; init; } = FeatureLevels.Supported;
+
+    ushort IBucketClient.FeatureFloor => FeatureFloor;
 
     public Topology Current => _topologies[0];
 
@@ -99,13 +107,18 @@ internal sealed class StaleRouter : IBucketClient, ITopologySource, IDisposable
         var call = await Intercept(bucket, request, async () =>
             await _silo.CallAsync(datacenter, bucket, request with { Deadline = Now + TimeSpan.FromSeconds(5) }, context, cancellationToken));
         var plan = Current.SplitPlanOf(bucket.Keyspace);
-        if (call.Reply.LaterSplits > 0 && _topologies.Count > 1 && plan.Done + (plan.IsOpen ? 1 : 0) == request.Splits)
+        if (!IsDeaf && call.Reply.LaterSplits > 0 && _topologies.Count > 1 && plan.Done + (plan.IsOpen ? 1 : 0) == request.Splits)
         {
-            _topologies.RemoveAt(0);
-            _router.OnTopologyChanged(Current);
+            Hear();
         }
 
         return call;
+    }
+
+    public void Hear()
+    {
+        _topologies.RemoveAt(0);
+        _router.OnTopologyChanged(Current);
     }
 
     public ValueTask<CallResult> RelayAsync(

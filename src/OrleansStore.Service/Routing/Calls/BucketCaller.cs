@@ -2,8 +2,10 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pooling;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Calls;
 
@@ -13,8 +15,12 @@ namespace OrleansStore.Service.Routing.Calls;
 /// methods on the request path, here and in the router, pool their state machines, which otherwise account for a quarter of a write's allocations.
 /// </remarks>
 internal sealed class BucketCaller(
-    IBucketClient client, IStoreStatusSource status, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
+    IBucketClient client, IStoreStatusSource status, Signal topologyAdopted, TimeProvider time, IRandomSource random, RouterOptions options,
+    RouterMetrics metrics)
 {
+    // A replica may serve the request without the awaited change, and the request may have been abandoned.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(1);
+
     private readonly CommitRace _race = new(client, metrics);
     private volatile StrongBox<MonotonicTime>? _abandonedUntil;
 
@@ -33,6 +39,7 @@ internal sealed class BucketCaller(
     public async ValueTask<TResult> CallAsync<TResult>(RoutePlan plan, RequestTracker<TResult> tracker, RequestContext context, RequestClock clock)
         where TResult : class
     {
+        var lacksSplit = false;
         while (true)
         {
             clock.ThrowIfCallerCancelled();
@@ -62,7 +69,7 @@ internal sealed class BucketCaller(
                     call = new CallResult(CallStatus.Lost);
                 }
 
-                if (IsLeaderLevelOutdated(call, clock) && await TryPauseAsync(plan, tracker, verdict, clock))
+                if (IsLeaderLevelOutdated(call, clock) && await TryAwaitLevelAsync(clock) && await TryPauseAsync(plan, tracker, verdict, clock))
                 {
                     // The leader has answered, so the next attempt goes to it again.
                     span?.Report(call, verdict);
@@ -82,17 +89,18 @@ internal sealed class BucketCaller(
                     return tracker.Answer!;
                 }
 
+                lacksSplit |= call.Reply.LaterSplits > plan.Splits && plan.TryLearnSplit is not null && !SplitGate.NamesNoKeys(request);
                 metrics.CountRetry(verdict);
             }
 
-            if ((!isReachable || plan.IsPauseDue || verdict == AttemptVerdict.Throttled) && !await TryPauseAsync(plan, tracker, verdict, clock))
+            if ((!isReachable || plan.IsPauseDue || verdict == AttemptVerdict.Throttled)
+                && ((lacksSplit && !await TryAwaitSplitAsync(plan, clock)) || !await TryPauseAsync(plan, tracker, verdict, clock)))
             {
                 return tracker.GiveUp();
             }
         }
     }
 
-    /// <summary>Until the topology with the doubling arrives, the attempts continue as if the bucket had no leader.</summary>
     private static void ThrowIfSplit(RoutePlan plan, BucketRequest request, in BucketReply reply, AttemptVerdict verdict)
     {
         if (reply.LaterSplits > plan.Splits && plan.TryLearnSplit?.Invoke(plan.Bucket, plan.Splits + 1) == true && !SplitGate.NamesNoKeys(request)
@@ -148,6 +156,29 @@ internal sealed class BucketCaller(
         if (reply.Applied != LogIndex.None || reply is { Read: null, Page: null })
         {
             seen?.Note(bucket, reply.Applied);
+        }
+    }
+
+    private ValueTask<bool> TryAwaitSplitAsync(RoutePlan plan, RequestClock clock) =>
+        TryAwaitAsync(topologyAdopted, () => plan.TryLearnSplit!(plan.Bucket, plan.Splits + 1), clock);
+
+    /// <summary>Waits for the level of this silo. That of a leader follows in a moment, and only another attempt reveals it.</summary>
+    private ValueTask<bool> TryAwaitLevelAsync(RequestClock clock) =>
+        status.Changed is { } changed ? TryAwaitAsync(changed, () => client.FeatureFloor >= FeatureLevels.Supported, clock) : new(true);
+
+    /// <returns>False if the request has ended. The condition may still be false otherwise.</returns>
+    private async ValueTask<bool> TryAwaitAsync(Signal signal, Func<bool> condition, RequestClock clock)
+    {
+        try
+        {
+            var half = (clock.LastAttempt - client.Now) / 2;
+            await signal.TryWaitUntilAsync(condition, half < MaxSilence ? half : MaxSilence, clock.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
+        {
+            clock.ThrowIfCallerCancelled();
+            return false;
         }
     }
 

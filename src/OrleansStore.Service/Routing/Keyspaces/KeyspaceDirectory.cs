@@ -25,7 +25,7 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     /// <param name="createService">Creates the <see cref="KeyspaceRouter.Service"/> of a keyspace.</param>
     public KeyspaceDirectory(RouterEnvironment environment, Topology topology, Func<KeyspaceRouter, IStoreService> createService)
     {
-        (_environment, _createService, _adopted) = (environment, createService, new Signal(environment.Time));
+        (_environment, _createService, _adopted) = (environment, createService, environment.TopologyAdopted);
         var map = PlacementMap.Create(topology);
         Default = CreateRouter(map, definition: null);
         FollowKeyspaces(map);

@@ -3,6 +3,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Routes;
 
@@ -23,10 +24,14 @@ internal sealed class RouterEnvironment : IDisposable
         RequestSlots = new InFlightLimit(options.MaxInFlight);
         ScanSlots = new InFlightLimit(options.MaxScans);
         Metrics = new RouterMetrics(datacenter, () => RequestSlots.Count, () => status.Readiness);
-        Caller = new BucketCaller(client, status, time, Random, options, Metrics);
+        TopologyAdopted = new Signal(time);
+        Caller = new BucketCaller(client, status, TopologyAdopted, time, Random, options, Metrics);
     }
 
     public string Datacenter { get; }
+
+    /// <summary>Set after the routers of all keyspaces have adopted a topology.</summary>
+    public Signal TopologyAdopted { get; }
 
     public IBucketClient Client { get; }
 
