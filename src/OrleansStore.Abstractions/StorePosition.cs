@@ -20,10 +20,9 @@ public sealed class StorePosition
     private StoreId _store;
     private bool _hasForgotten;
     private int _bytes;
-    private string? _text;
 
-    // The indexes of the buckets that a partial token has made unknown. A late response must not list them again with lower ones.
-    private Dictionary<BucketId, LogIndex>? _floors;
+    // Invariant: it is reset whenever a bucket is forgotten, even one that is not listed. So the same instance proves that none was.
+    private string? _text;
 
     /// <summary>Whether buckets were dropped from the position. Reads of buckets that it does not list must then be linearizable.</summary>
     public bool HasForgotten
@@ -58,23 +57,19 @@ public sealed class StorePosition
             }
         }
 
-        // The tokens may be in any order, so a partial one also overrides those after it.
-        foreach (var part in text.AsSpan().Split(','))
-        {
-            if (part.End.GetOffset(text.Length) < text.Length && PositionToken.TryDecode(text.AsSpan()[part], out var content))
-            {
-                result.DropOmitted(content);
-            }
-        }
-
         position = result;
         return true;
     }
 
-    /// <summary>Merges a token into this position.</summary>
+    /// <summary>Merges a token into this position. A bucket that was dropped stays dropped, because the token may be older than what was seen there.</summary>
     /// <param name="token">One token.</param>
     /// <returns>False if the token is invalid or belongs to another store. The position is then unchanged.</returns>
-    public bool TryAdd(ReadOnlySpan<char> token)
+    public bool TryAdd(ReadOnlySpan<char> token) => TryAdd(token, sent: null);
+
+    /// <summary>Merges the token of a response. It lists dropped buckets again only if its request knew of everything that was dropped.</summary>
+    /// <param name="token">One token.</param>
+    /// <param name="sent">The very string that <see cref="ToString"/> returned for the request, before it was sent; null if it carried none.</param>
+    internal bool TryAdd(ReadOnlySpan<char> token, string? sent)
     {
         if (!PositionToken.TryDecode(token, out var content))
         {
@@ -89,10 +84,23 @@ public sealed class StorePosition
             }
 
             _store = content.Store;
+            var mayList = !_hasForgotten || (content.HasForgotten && sent is { Length: > 0 } && ReferenceEquals(sent, _text));
             DropOmitted(content);
-            foreach (var (bucket, index) in content.Seen)
+
+            // All indexes are compared first, because adding one bucket can push out another.
+            var (merged, count) = (content.Seen, 0);
+            for (var i = 0; i < merged.Count; i++)
             {
-                Add(bucket, index);
+                var ((bucket, index), known) = (merged[i], IndexOf(merged[i].Bucket));
+                if (known >= 0 || mayList)
+                {
+                    merged[count++] = (bucket, known >= 0 && _seen[known].Index > index ? _seen[known].Index : index);
+                }
+            }
+
+            for (var i = 0; i < count; i++)
+            {
+                Add(merged[i].Bucket, merged[i].Index);
             }
 
             return true;
@@ -130,7 +138,7 @@ public sealed class StorePosition
         }
     }
 
-    /// <summary>Records the log index that was seen in a bucket.</summary>
+    /// <summary>Records the log index that was seen in a bucket. If the bucket was dropped, the index must cover everything that was seen there.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="index">The applied index at the time of the response; <see cref="LogIndex.None"/> if it is unknown.</param>
     public void Note(BucketId bucket, LogIndex index)
@@ -225,10 +233,8 @@ public sealed class StorePosition
         var listed = content.Seen.Select(static each => each.Bucket).ToHashSet();
         for (var place = _seen.Count - 1; place >= 0; place--)
         {
-            var (bucket, index) = _seen[place];
-            if (!listed.Contains(bucket))
+            if (!listed.Contains(_seen[place].Bucket))
             {
-                (_floors ??= [])[bucket] = index;
                 Remove(place);
             }
         }
@@ -236,11 +242,6 @@ public sealed class StorePosition
 
     private void Add(BucketId bucket, LogIndex index)
     {
-        if (_floors is not null && _floors.Remove(bucket, out var floor) && floor > index)
-        {
-            index = floor;
-        }
-
         var known = IndexOf(bucket);
         if (known >= 0 && known == _seen.Count - 1 && _seen[known].Index >= index)
         {

@@ -2,6 +2,8 @@ using System.Diagnostics;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Abstractions.Requests;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -39,17 +41,27 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
         Ticket is not null ? (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault)
         : throw (Change is null ? RetryLoop.FailureOfIdempotent(fault) : FileFailures.OfChange(Change, mayBeUnderWay, fault));
 
+    // Some messages are built once for all attempts. The other reads take the position when they are sent.
+    private string? FindSentPosition() => Seen is not { HasForgotten: true } ? null : State switch
+    {
+        ReadFile read => read.Terms.After,
+        ListFiles list => list.Terms.After,
+        CountRecords count => count.Terms.After,
+        _ => Seen.ToString(),
+    };
+
     private async ValueTask<Attempt<TResult>> SendAsync(IStoreRouter router, TimeSpan serverTimeout, CancellationToken cancellationToken)
     {
         using var activity = GrainTelemetry.StartAttempt();
         try
         {
+            var position = FindSentPosition();
             var sent = Send(router, State, serverTimeout);
             var answer = cancellationToken.CanBeCanceled ? await sent.AsTask().WaitAsync(cancellationToken) : await sent;
             var attempt = Verdicts.TransientErrorOf(answer) is { } error ? Verdicts.OfTransient<TResult>(error)
                 : answer.Result is { } result ? Classify(State, result)
                 : Attempt<TResult>.Refused(Verdicts.RefusalOf(answer));
-            if (attempt.Verdict == AttemptVerdict.Answered && Seen is { } seen && !seen.TryAdd(answer.Position))
+            if (attempt.Verdict == AttemptVerdict.Answered && Seen is { } seen && !seen.TryAdd(answer.Position, position))
             {
                 // A silo of an earlier release returns no position.
                 seen.Forget();

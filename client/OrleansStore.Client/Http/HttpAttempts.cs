@@ -89,10 +89,11 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
                 return silence;
             }
 
+            var sent = FindSentPosition(message);
             using var response = await environment.Invoker.SendAsync(message, timer.Token).ConfigureAwait(false);
             var attempt = await call.ReadAsync(response, timer.Token).ConfigureAwait(false);
             if (seen is not null && attempt.Verdict == AttemptVerdict.Answered
-                && !(response.Headers.NonValidated.TryGetValues(HeaderNames.Position, out var position) && seen.TryAdd(position.ToString())))
+                && !(response.Headers.NonValidated.TryGetValues(HeaderNames.Position, out var position) && seen.TryAdd(position.ToString(), sent)))
             {
                 // A datacenter of an earlier release returns no position.
                 seen.Forget();
@@ -189,6 +190,12 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             TransferTime = earlier + (Now - startedAt);
         };
     }
+
+    /// <summary>Returns the current position if a message carries it. The address may be older than the attempt.</summary>
+    private string? FindSentPosition(HttpRequestMessage message) =>
+        seen is { HasForgotten: true } && seen.ToString() is var token && message.RequestUri!.OriginalString.Contains(token, StringComparison.Ordinal)
+            ? token
+            : null;
 
     private HttpRequestMessage CreateMessage(Endpoint endpoint, TimeSpan serverTimeout)
     {

@@ -44,7 +44,36 @@ public sealed class StorePositionTests
 
         // The late response to an earlier call must not take the session back.
         Assert.True(seen.TryAdd(Create((1, 3)).ToString()));
-        Assert.Equal(5ul, Find(seen, 1));
+        Assert.Null(Find(seen, 1));
+    }
+
+    [Theory, InlineData("overflow"), InlineData("watch"), InlineData("lock")]
+    public void LateResponse_DoesNotListAForgottenBucket(string cause)
+    {
+        var seen = Create((1, 5));
+        Action forget = cause switch
+        {
+            "overflow" => () => Enumerable.Range(2, 500).ToList().ForEach(bucket => seen.Note(new BucketId((uint)bucket), new LogIndex(9))),
+            "watch" => () => seen.Note(new BucketId(1), LogIndex.None),
+            _ => seen.Forget,
+        };
+        forget();
+
+        foreach (var late in (StorePosition[])[Create((1, 3)), Create((2, 0), (1, 3))])
+        {
+            Assert.True(seen.TryAdd(late.ToString()));
+            Assert.Null(Find(seen, 1));
+        }
+    }
+
+    [Fact]
+    public void Merge_DoesNotLowerABucket_ThatItPushesOut()
+    {
+        var seen = Create([.. Enumerable.Range(1, 100).Select(static bucket => ((uint)bucket, 1_000_000ul))]);
+        var other = Create([.. Enumerable.Range(200, 100).Select(static bucket => ((uint)bucket, 1_000_000ul)), (1, 3)]);
+
+        Assert.True(seen.TryAdd(other.ToString()));
+        Assert.Equal((true, 1_000_000ul), (seen.HasForgotten, Find(seen, 1)));
     }
 
     // Traps, 3.5: a token of all buckets would not fit into a header. What it leaves out must not count as never seen.

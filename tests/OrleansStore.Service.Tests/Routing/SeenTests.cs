@@ -51,6 +51,16 @@ public sealed class SeenTests : IDisposable
         Assert.Equal("3 3 1", _fixture.Route());
     }
 
+    [Fact]
+    public void UncommittedRead_DoesNotListAForgottenBucket()
+    {
+        Write(_key);
+        _seen.Forget();
+        Read(ReadConsistency.Uncommitted);
+        Read(ReadConsistency.Eventual);
+        Assert.Equal(ReadConsistency.Linearizable, Assert.IsType<ReadRequest>(_fixture.Copies[^1].Request).Consistency);
+    }
+
     // An older datacenter does not say how far it had come.
     [Fact]
     public void Write_ThatDoesNotSayWhatWasSeen_IsReadLinearizably()

@@ -51,6 +51,20 @@ public abstract partial class StoreBehaviour
         Assert.Throws<ArgumentException>(() => Store.StartSession("no position"));
     }
 
+    [ContractFact]
+    public async Task Session_ListsAForgottenBucketAgain_OnlyAfterAReadThatCoversIt()
+    {
+        var session = Store.StartSession();
+        (await session.PutAsync(Key("a"), Bytes("1"))).ThrowIfNotApplied();
+        session.Position.Forget();
+        var forgotten = session.Position.ToString();
+
+        await session.GetAsync(Key("a"), new ReadOptions { Consistency = ReadConsistency.Uncommitted });
+        Assert.Equal(forgotten, session.Position.ToString());
+        await session.GetAsync(Key("a"));
+        Assert.True(session.Position.ToString().Length > forgotten.Length);
+    }
+
     // Who takes a lock relies on what its former holder wrote, wherever that is.
     [ContractFact]
     public async Task Session_SeesWhatFormerHoldersOfItsLockWrote()

@@ -85,7 +85,7 @@ internal sealed class BucketCaller(
                 if (verdict == AttemptVerdict.Settled)
                 {
                     CountIfFollowerRead(hop, call.Reply);
-                    RecordPosition(context.Seen, plan.Bucket, call.Reply);
+                    RecordPosition(MayLag(request) && context.Seen?.Find(plan.Bucket) is null ? null : context.Seen, plan.Bucket, call.Reply);
                     return tracker.Answer!;
                 }
 
@@ -149,6 +149,11 @@ internal sealed class BucketCaller(
             metrics.CountFollowerRead();
         }
     }
+
+    /// <summary>Whether the reply may have a lower index than the caller has seen, so that it must not list a bucket that the position has dropped.</summary>
+    private static bool MayLag(BucketRequest request) => request
+        is ReadRequest { Consistency: not ReadConsistency.Linearizable } or ReadRequest { IgnoresOtherKeys: true }
+        or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable };
 
     private static void RecordPosition(StorePosition? seen, BucketId bucket, in BucketReply reply)
     {
