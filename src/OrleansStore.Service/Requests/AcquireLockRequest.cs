@@ -65,27 +65,39 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
     public override async ValueTask<CoordinationReply<LockToken>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
         var reply = await JoinAsync(store, identity, context);
+
+        // The id of the current queue entry.
+        var id = identity.Id;
         try
         {
-            var (id, end) = (identity.Id, Elapsed + Wait);
+            var (end, isOutdated) = (Elapsed + Wait, false);
             while (reply.Status == CoordinationStatus.Queued && !IsQueued)
             {
                 var (status, wasQueued) = await WaitAsync(store, reply.Value, end, context, cancellationToken);
-                (id, _waitEnded) = (NextId(id, context), Elapsed);
-                if (status == CoordinationStatus.Lost && (wasQueued || await MayRejoinAsync(store, reply.Value, id, context, cancellationToken)))
+                if (status == CoordinationStatus.Lost)
                 {
-                    // This process, or the store, stood still until the queue entry expired.
-                    cancellationToken.ThrowIfCancellationRequested();
-                    reply = (await JoinAsync(store, new RequestIdentity(id), context)) with { RequestId = reply.RequestId };
+                    _waitEnded = Elapsed;
+                    if (wasQueued || id.Form == RequestIdForm.None || await SettleNextAsync(store, reply.Value, id, context, cancellationToken))
+                    {
+                        // This process, or the store, stood still until the queue entry expired.
+                        cancellationToken.ThrowIfCancellationRequested();
+                        id = NextId(id, context);
+                        var next = await JoinAsync(store, new RequestIdentity(id), context);
+                        reply = next.Write!.Status == WriteStatus.NeverApplied ? reply with { Status = status } : next with { RequestId = reply.RequestId };
+                        continue;
+                    }
                 }
                 else
                 {
-                    reply = reply with { Status = status, Write = status == CoordinationStatus.Failed ? Unavailable : reply.Write };
+                    await (status == CoordinationStatus.Ok ? CloseAsync(store, reply.Value, id, context) : LeaveAsync(store, reply.Value, id, context));
+                    (_waitEnded, isOutdated) = (Elapsed, id.Form != RequestIdForm.None);
                 }
+
+                reply = reply with { Status = status, Write = status == CoordinationStatus.Failed ? Unavailable : reply.Write };
             }
 
-            // A lock that the caller has waited for was confirmed by the last poll.
-            if (Confirms && reply is { Status: CoordinationStatus.Ok, Write.Operations: [OperationOutcome.Created] })
+            // A lock that the caller has waited for was confirmed by the last poll, unless a write has followed it.
+            if (reply.Status == CoordinationStatus.Ok && (isOutdated || (Confirms && reply.Write is { Operations: [OperationOutcome.Created] })))
             {
                 var kept = await new KeepLockRequest(reply.Value).RunAsync(store, context.After(TimeSpent), cancellationToken);
                 reply = kept.Status is CoordinationStatus.Lost or CoordinationStatus.Failed
@@ -99,7 +111,7 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
             (identity.Id.Form == RequestIdForm.None || Supervision?.Refusal is not null) && reply.Status is CoordinationStatus.Ok or CoordinationStatus.Queued)
         {
             // The caller will never get the token. If it cancelled a request with an id, the entry stays, because it may have repeated the request.
-            await LeaveAsync(store, reply.Value, context);
+            await LeaveAsync(store, reply.Value, id, context);
             throw;
         }
 
@@ -132,7 +144,7 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
         }
     }
 
-    /// <summary>Polls until the caller holds the lock or has lost its queue entry. If the wait times out, the entry is deleted.</summary>
+    /// <summary>Polls until the caller holds the lock, has lost its queue entry, or has waited long enough.</summary>
     /// <returns>The status, and whether a poll has found the entry in the queue.</returns>
     private async ValueTask<(CoordinationStatus Status, bool WasQueued)> WaitAsync(
         IStoreService store, LockToken token, TimeSpan end, RequestContext context, CancellationToken cancellationToken)
@@ -159,8 +171,6 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
             }
         }
 
-        await LeaveAsync(store, token, context);
-
         // Without an answer near the end of the wait, the lock may have been free.
         return (end - confirmedAt > 2 * PollTimeout ? CoordinationStatus.Failed : CoordinationStatus.Busy, wasQueued);
     }
@@ -169,12 +179,20 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
     private static RequestId NextId(RequestId id, RequestContext context) =>
         id.Form == RequestIdForm.None ? id : RequestId.ForKey($"requeue-{Convert.ToHexString(CoordinationSteps.BitsOf(id, context.Principal))}");
 
-    /// <summary>Whether to queue again although the entry was gone at the first poll.</summary>
-    /// <remarks>An earlier attempt with the same id may have held and released the lock, so this one only follows an entry that exists under the id.</remarks>
-    private static async ValueTask<bool> MayRejoinAsync(
-        IStoreService store, LockToken lost, RequestId next, RequestContext context, CancellationToken cancellationToken) =>
-        next.Form == RequestIdForm.None
-        || (await store.GetOutcomeAsync(lost.Key, next, firstSent: null, context, cancellationToken)).Result.Status == OutcomeStatus.Applied;
+    /// <summary>Returns whether any attempt has created the queue entry that follows one. If not, none can from now on.</summary>
+    /// <remarks>An attempt whose entry is gone at its first poll only follows such an entry, because another may have held and released the lock.</remarks>
+    private static async ValueTask<bool> SettleNextAsync(
+        IStoreService store, LockToken token, RequestId id, RequestContext context, CancellationToken cancellationToken) =>
+        (await store.GetOutcomeAsync(token.Key, NextId(id, context), firstSent: null, context, cancellationToken)).Result.Status == OutcomeStatus.Applied;
+
+    /// <summary>Ends the wait for all attempts. A stalled one cannot tell the deletion of the entry from its expiry, and would queue again.</summary>
+    private static async ValueTask CloseAsync(IStoreService store, LockToken token, RequestId id, RequestContext context)
+    {
+        if (id.Form != RequestIdForm.None)
+        {
+            await SettleNextAsync(store, token, id, context with { Timeout = LeaveTimeout }, CancellationToken.None);
+        }
+    }
 
     private async ValueTask<Revision?> FindHolderAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
@@ -196,6 +214,9 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
     }
 
     /// <summary>Deletes a queue entry even if the caller has cancelled. If that fails, the entry expires for lack of keep-alives.</summary>
-    private static async ValueTask LeaveAsync(IStoreService store, LockToken token, RequestContext context) =>
+    private static async ValueTask LeaveAsync(IStoreService store, LockToken token, RequestId id, RequestContext context)
+    {
+        await CloseAsync(store, token, id, context);
         await new ReleaseLockRequest(token, identity: default).RunAsync(store, context with { Timeout = LeaveTimeout }, CancellationToken.None);
+    }
 }

@@ -45,6 +45,37 @@ public sealed class LockWaitTests
     }
 
     [Fact]
+    public void StalledAttempt_DoesNotQueueAgain_AfterAnotherHasHeldTheLock()
+    {
+        using var store = new VirtualCluster();
+        var (holder, stalled) = Contend(store, "attempt");
+        var repeated = Acquire(store, 2, "attempt");
+        store.ProcessOf(3).Pause();
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+        Release(store, holder);
+        Release(store, store.Finish(repeated).Value);
+        store.ProcessOf(3).Resume();
+
+        Assert.Equal(CoordinationStatus.Lost, store.Finish(stalled).Status);
+        Assert.Equal(CoordinationStatus.NotFound, store.Execute(1, new GetLockRequest(Name)).Status);
+    }
+
+    [Fact]
+    public void StalledAttempt_DoesNotQueueAgain_AfterAnotherHasGivenUp()
+    {
+        using var store = new VirtualCluster();
+        var (holder, stalled) = Contend(store, "attempt");
+        var repeated = Acquire(store, 2, "attempt", TimeSpan.FromSeconds(4));
+        store.ProcessOf(3).Pause();
+        Assert.Equal(CoordinationStatus.Busy, store.Finish(repeated).Status);
+        Release(store, holder);
+        store.ProcessOf(3).Resume();
+
+        Assert.Equal(CoordinationStatus.Lost, store.Finish(stalled).Status);
+        Assert.Equal(CoordinationStatus.NotFound, store.Execute(1, new GetLockRequest(Name)).Status);
+    }
+
+    [Fact]
     public void Wait_IsNotExtended_ByQueuingAgain()
     {
         using var store = new VirtualCluster();
@@ -83,12 +114,12 @@ public sealed class LockWaitTests
         store.ProcessOf(3).Resume();
     }
 
-    private static Task<CoordinationReply<LockToken>> Acquire(VirtualCluster store, int through, string? id)
+    private static Task<CoordinationReply<LockToken>> Acquire(VirtualCluster store, int through, string? id, TimeSpan? wait = null)
     {
         var identity = id is null ? default : new RequestIdentity(RequestId.ForKey(id));
         var request = new AcquireLockRequest("default", Name, TimeSpan.FromMinutes(5), identity, store.ProcessOf(through).Time)
         {
-            Wait = Wait,
+            Wait = wait ?? Wait,
             Confirms = id is not null,
         };
         return store.Begin(through, () => store.ExecuteAsync(through, request));
