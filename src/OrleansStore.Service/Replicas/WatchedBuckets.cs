@@ -30,9 +30,11 @@ internal sealed class WatchedBuckets(
 
     public int MaxWatches => maxWatches;
 
+    public long MaxEventBytes => budget.MaxRevisionBytes;
+
     public bool UsesTimedTokens => topology.Members.FeatureFloor > FeatureLevels.Coordination;
 
-    private LargeRevisions Large => field ??= new(this, () => budget.MaxRevisionBytes);
+    private LargeRevisions Large => field ??= new(this, () => MaxEventBytes);
 
     public bool IsDeleted(BucketId bucket) => topology.IsDeleted(bucket);
 

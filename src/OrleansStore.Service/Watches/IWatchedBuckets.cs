@@ -20,6 +20,9 @@ internal interface IWatchedBuckets
     /// <summary>The most watches at a time.</summary>
     int MaxWatches { get; }
 
+    /// <summary>The most memory for one revision, and for the events that all watches are delivering.</summary>
+    long MaxEventBytes { get; }
+
     /// <summary>Whether every datacenter can read version 2 tokens.</summary>
     bool UsesTimedTokens { get; }
 

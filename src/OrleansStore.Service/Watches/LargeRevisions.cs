@@ -11,9 +11,6 @@ internal sealed class LargeRevisions(IWatchedBuckets buckets, Func<long> maxByte
     private const int LeastSharedBytes = 16 * 1024;
     private const int MaxShared = 4096;
 
-    // The memory of a change or of one of its records, without keys and values.
-    private const int ObjectBytes = 192;
-
     private static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -81,8 +78,7 @@ internal sealed class LargeRevisions(IWatchedBuckets buckets, Func<long> maxByte
     private HistoryAnswer? Count(HistoryAnswer piece, LinkedListNode<long> bytes)
     {
         var revision = piece.Changes[0];
-        var objects = revision.Changes.Sum(static change => 1L + (change.Record is null ? 0 : 1) + (change.Previous is null ? 0 : 1));
-        var (added, limit) = (revision.CountBytes() + (ObjectBytes * objects), maxBytes());
+        var (added, limit) = (WatchMemory.SizeOf(revision), maxBytes());
         lock (_lock)
         {
             return (bytes.Value += added) > limit

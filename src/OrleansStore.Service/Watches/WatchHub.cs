@@ -31,6 +31,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, RunningFeed> _feeds = [];
     private readonly HashSet<Watch> _watches = [];
+    private readonly WatchMemory _memory = new(() => buckets.MaxEventBytes);
     private readonly CancellationTokenSource _stop = new();
     private CancellationTokenSource? _pause;
     private MonotonicTime _nextProgress;
@@ -88,15 +89,29 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             }
 
             using var schedule = request.Progress is { } progress ? new ProgressSchedule(progress, watch, buckets.Time) : null;
-            var reader = new WatchReader(watch, buckets, request.IncludeValues) { Schedule = schedule, NeedsPrevious = request.IncludePrevious };
+            var reader = new WatchReader(watch, buckets, _memory, request.IncludeValues) { Schedule = schedule, NeedsPrevious = request.IncludePrevious };
+            var isRefused = false;
             await foreach (var reported in reader.ReadAsync(positions, request.Initial, cancellationToken))
             {
                 var next = request.IncludePrevious ? await new PreviousRecords(buckets).CompleteAsync(reported, cancellationToken) : reported;
+                using var share = _memory.TryHold(next.Changes);
+                if (share is null)
+                {
+                    // The reader is disposed of first, so that a slow consumer of the end holds nothing.
+                    isRefused = true;
+                    break;
+                }
+
                 yield return next.Kind == WatchEventKind.Unavailable && watch.Failure is { } failure ? throw failure : next;
                 if (next.Kind == WatchEventKind.Unavailable)
                 {
                     yield break;
                 }
+            }
+
+            if (isRefused)
+            {
+                yield return WatchMemory.Refusal;
             }
         }
         finally

@@ -42,8 +42,13 @@ internal sealed partial class WatchReader
     {
         var (cursor, feed) = (listing.Cursor, listing.Cursor.Feed);
         var page = await ReadPageAsync(listing, cancellationToken);
-        if (watch.End is { } end)
+        var listed = page is { Records.IsEmpty: false } ? ToChanges(page) : null;
+
+        // The page also waits while the changes before it are delivered.
+        using var share = memory.TryHold(listed);
+        if ((watch.End ?? (share is null ? WatchMemory.Refusal : null)) is { } end)
         {
+            (page, listed) = (null, null);
             yield return end;
             yield break;
         }
@@ -70,11 +75,9 @@ internal sealed partial class WatchReader
             yield break;
         }
 
-        if (!page.Records.IsEmpty)
+        if (listed is not null)
         {
-            var records = ImmutableArray.CreateRange(
-                page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record));
-            yield return ToEvent(feed, cursor, new RevisionChanges(seen, buckets.Wall, records));
+            yield return ToEvent(feed, cursor, listed);
         }
 
         if (page.Next is { } next)
@@ -91,6 +94,9 @@ internal sealed partial class WatchReader
         cursor.Next = seen.Next;
         feed.Attach(cursor);
     }
+
+    private RevisionChanges ToChanges(ScanPage page) => new(page.Revision, buckets.Wall, ImmutableArray.CreateRange(
+        page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record)));
 
     /// <summary>Delivers the changes up to a revision to the keys that were already listed.</summary>
     private async IAsyncEnumerable<WatchEvent> CatchUpAsync(Listing listing, Revision through, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -114,6 +120,7 @@ internal sealed partial class WatchReader
                 continue;
             }
 
+            using var share = memory.ReadAhead(ref answer);
             foreach (var found in answer.Changes.Where(found => found.Revision <= through))
             {
                 yield return ToEvent(feed, listing.Cursor, found);

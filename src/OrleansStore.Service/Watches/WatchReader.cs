@@ -6,8 +6,9 @@ namespace OrleansStore.Service.Watches;
 /// <summary>Produces the events of one watch in order, at the pace of its consumer.</summary>
 /// <param name="watch">The watch.</param>
 /// <param name="buckets">The source of the data that the feeds do not have.</param>
+/// <param name="memory">Counts the changes that are read before the consumer asks for them.</param>
 /// <param name="includeValues">Whether events include values.</param>
-internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, bool includeValues)
+internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, WatchMemory memory, bool includeValues)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
@@ -163,6 +164,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         }
         else
         {
+            using var share = memory.ReadAhead(ref answer);
             foreach (var found in answer.Changes)
             {
                 yield return ToEvent(feed, cursor, found);

@@ -19,7 +19,8 @@ public sealed class ListingTests
             UsesTimedTokens = static () => true,
         };
         var told = new List<Revision>();
-        await foreach (var each in new WatchReader(watch, buckets, includeValues: true).ReadAsync(positions: null, isInitial: true, CancellationToken.None))
+        var reader = new WatchReader(watch, buckets, new WatchMemory(() => buckets.MaxEventBytes), includeValues: true);
+        await foreach (var each in reader.ReadAsync(positions: null, isInitial: true, CancellationToken.None))
         {
             if (each.Kind == WatchEventKind.Listed)
             {
@@ -50,6 +51,8 @@ public sealed class ListingTests
         public TimeProvider Time => TimeProvider.System;
 
         public int MaxWatches => 1;
+
+        public long MaxEventBytes => 1 << 20;
 
         public bool UsesTimedTokens => true;
 

@@ -57,6 +57,8 @@ public sealed class WatchHubTests
 
         public int MaxWatches => 1;
 
+        public long MaxEventBytes => 1 << 20;
+
         public void Fail(bool inLooks)
         {
             (_failsLooks, _failsReads) = (inLooks, !inLooks);
