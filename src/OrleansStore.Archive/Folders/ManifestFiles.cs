@@ -6,7 +6,7 @@ namespace OrleansStore.Archive.Folders;
 /// <summary>Reads the manifests in a store's folder.</summary>
 /// <remarks>
 /// The methods throw a <see cref="StoreException"/> with <see cref="ErrorCode.NotFound"/>, <see cref="ErrorCode.BackupDamaged"/>, or
-/// <see cref="ErrorCode.BadRequest"/> if the key is missing or the format is newer.
+/// <see cref="ErrorCode.BadRequest"/> if the key is missing, the format is newer, or the manifest does not fit into memory.
 /// </remarks>
 internal static class ManifestFiles
 {
@@ -48,15 +48,17 @@ internal static class ManifestFiles
 
     public static async Task<BackupManifest> ReadManifestAsync(this StoreFolder folder, BackupId id, CancellationToken cancellationToken)
     {
-        var (summary, storedBytes) = await ReadStartAsync(folder, id, cancellationToken);
+        var (summary, storedBytes, jsonBytes) = await ReadStartAsync(folder, id, cancellationToken);
+        new ManifestLimit(folder.MemoryBytes).RequireReadable(id, Math.Max(storedBytes, jsonBytes));
         var codec = ObjectCodec.ForReading(summary, folder.Keys);
         return await DecodeAsync(folder, id, storedBytes + 1, stored => ManifestFormat.Decode(stored, codec), cancellationToken);
     }
 
-    private static async Task<(BackupSummary Summary, int StoredBytes)> ReadStartAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken)
+    private static async Task<(BackupSummary Summary, int StoredBytes, int JsonBytes)> ReadStartAsync(
+        StoreFolder folder, BackupId id, CancellationToken cancellationToken)
     {
         var end = 0;
-        var start = await DecodeAsync<(BackupSummary Summary, int StoredBytes)?>(
+        var start = await DecodeAsync<(BackupSummary Summary, int StoredBytes, int JsonBytes)?>(
             folder,
             id,
             UsualSummaryBytes,

@@ -25,6 +25,9 @@ internal sealed class StoreFolder(IBackupTarget target, StoreId store, MasterKey
 
     public string Location => target.Location;
 
+    /// <summary>The memory of this process, which limits the manifests that it reads and writes.</summary>
+    public long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
     /// <summary>Returns the folders of all stores in a target.</summary>
     public static async Task<IReadOnlyList<StoreFolder>> ListAllAsync(IBackupTarget target, MasterKeys? keys, CancellationToken cancellationToken)
     {
@@ -67,7 +70,7 @@ internal sealed class StoreFolder(IBackupTarget target, StoreId store, MasterKey
     public async Task<PooledBytes?> ReadAsync(string name, int maxBytes, CancellationToken cancellationToken)
     {
         // After a failure the buffer is not returned to the pool, because a cancelled read may still write to it.
-        var buffer = new PooledBytes(maxBytes);
+        var buffer = new PooledBytes(maxBytes, isRare: maxBytes > 2 * ObjectReference.MaxBytes);
         if (await CallAsync(target, $"read {name}", () => target.ReadAsync(_prefix + name, buffer.Memory, cancellationToken)) is not { } length)
         {
             buffer.Dispose();

@@ -30,7 +30,6 @@ internal static class ManifestFormat
     private const int PrefixBytes = 20;
     private const int HeadBytes = 24;
     private const int MaxSummaryBytes = 4 * 1024 * 1024;
-    private const int UsualChunkJsonBytes = 350;
 
     private static ReadOnlySpan<byte> Magic => "OSBM"u8;
 
@@ -76,15 +75,15 @@ internal static class ManifestFormat
         return HeadBytes + NumberAt(start, 8) + sizeof(uint);
     }
 
-    /// <summary>Returns the summary, and the length of the whole stored manifest.</summary>
-    public static (BackupSummary Summary, int StoredBytes) DecodeSummary(ReadOnlySpan<byte> start)
+    /// <summary>Returns the summary, the length of the whole stored manifest, and that of its JSON.</summary>
+    public static (BackupSummary Summary, int StoredBytes, int JsonBytes) DecodeSummary(ReadOnlySpan<byte> start)
     {
         var end = SummaryEnd(start);
         Require(start.Length >= end && IsSealed(start[..end]), "its summary is truncated or altered");
         Require(NumberAt(start, PrefixBytes) is > 0 and <= MaxBytes, "its header has an invalid length");
         var summary = Parse(start[HeadBytes..(end - sizeof(uint))], ManifestJson.Default.BackupSummary);
         Require(HasNoNull(summary.Keyspaces), "its summary lists a keyspace without a name");
-        return (summary, end + NumberAt(start, PrefixBytes) + sizeof(uint));
+        return (summary, end + NumberAt(start, PrefixBytes) + sizeof(uint), NumberAt(start, 12));
     }
 
     /// <summary>Decodes a whole manifest, and overwrites the stored bytes while doing so.</summary>
@@ -108,8 +107,8 @@ internal static class ManifestFormat
     // The serializer's own buffers would take up to four times the size of the result, and stay in the pool.
     private static ReadOnlySpan<byte> Serialize(BackupManifest manifest)
     {
-        var estimate = manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.Chunks)
-            .Sum(chunk => UsualChunkJsonBytes + (chunk.FirstKey.Length * 4L / 3));
+        var estimate = manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets)
+            .Sum(bucket => ManifestLimit.BucketBytes + bucket.Chunks.Sum(ManifestLimit.SizeOf));
         using var json = new MemoryStream((int)Math.Min(estimate, MaxBytes));
         JsonSerializer.Serialize(json, manifest, ManifestJson.Default.BackupManifest);
         return json.GetBuffer().AsSpan(0, (int)json.Length);

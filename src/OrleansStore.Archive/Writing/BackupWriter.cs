@@ -103,7 +103,7 @@ internal sealed class BackupWriter
                 _previous[id] = bucket;
             }
 
-            _attempt = new Attempt(time, epoch, [.. keyspaces]);
+            _attempt = new Attempt(time, epoch, [.. keyspaces], new ManifestLimit(_folder.MemoryBytes));
             Array.ForEach(_attempt.Keyspaces, FollowSplits);
         }
     }
@@ -128,6 +128,8 @@ internal sealed class BackupWriter
                 return false;
             }
 
+            Current.Reset(bucket);
+            Current.Grow(bucket, _previous[bucket].Chunks.Sum(ManifestLimit.SizeOf));
             Current.Add(bucket, _previous[bucket]);
             return true;
         }
@@ -140,13 +142,24 @@ internal sealed class BackupWriter
         {
             // A bucket that completes after the next Begin is added to the attempt that was given up.
             var attempt = Current;
-            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], _check?.Lost ?? new(), chunks =>
+            attempt.Reset(bucket);
+            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], _check?.Lost ?? new(), Count, Complete);
+
+            void Count(ChunkReference chunk)
+            {
+                lock (_gate)
+                {
+                    attempt.Grow(bucket, ManifestLimit.SizeOf(chunk));
+                }
+            }
+
+            void Complete(IReadOnlyList<ChunkReference> chunks)
             {
                 lock (_gate)
                 {
                     attempt.Add(bucket, new BackupBucket(bucket.Number, position) { Chunks = chunks });
                 }
-            });
+            }
         }
     }
 
@@ -324,8 +337,12 @@ internal sealed class BackupWriter
         }
     }
 
-    private sealed record Attempt(DateTimeOffset Time, ulong Epoch, BackupKeyspace[] Keyspaces)
+    private sealed record Attempt(DateTimeOffset Time, ulong Epoch, BackupKeyspace[] Keyspaces, ManifestLimit Limit)
     {
+        // The estimated share of each bucket in the manifest, and their sum.
+        private readonly Dictionary<BucketId, long> _shares = [];
+        private long _manifestBytes;
+
         public Dictionary<BucketId, BackupBucket> Buckets { get; } = [];
 
         public long Records { get; private set; }
@@ -338,6 +355,15 @@ internal sealed class BackupWriter
         {
             Records += bucket.Records - (Buckets.GetValueOrDefault(id)?.Records ?? 0);
             Buckets[id] = bucket;
+        }
+
+        /// <summary>Counts a bucket as empty, because it is written from its start.</summary>
+        public void Reset(BucketId id) => Grow(id, ManifestLimit.BucketBytes - _shares.GetValueOrDefault(id));
+
+        public void Grow(BucketId id, long bytes)
+        {
+            _shares[id] = _shares.GetValueOrDefault(id) + bytes;
+            Limit.RequireWritable(_manifestBytes += bytes);
         }
 
         public BackupBucket Get(BucketId id) => Buckets.GetValueOrDefault(id) ?? throw new InvalidOperationException($"Bucket {id} is not in the backup.");

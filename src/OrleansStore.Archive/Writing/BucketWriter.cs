@@ -16,6 +16,7 @@ internal sealed class BucketWriter : IDisposable
     private readonly Dictionary<string, ChunkReference> _previousChunks;
     private readonly PreviousBlobs _previousBlobs;
     private readonly Action<IReadOnlyList<ChunkReference>> _complete;
+    private readonly Action<ChunkReference> _count;
     private readonly ChunkBuilder _builder;
     private readonly List<ChunkReference> _chunks = [];
     private readonly Queue<(Task Stored, int Bytes)> _uploads = new();
@@ -23,9 +24,10 @@ internal sealed class BucketWriter : IDisposable
     private StoreKey _lastKey;
 
     public BucketWriter(
-        ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, NumberSet<BackupId> lost, Action<IReadOnlyList<ChunkReference>> complete)
+        ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, NumberSet<BackupId> lost, Action<ChunkReference> count,
+        Action<IReadOnlyList<ChunkReference>> complete)
     {
-        (_uploader, _complete) = (uploader, complete);
+        (_uploader, _count, _complete) = (uploader, count, complete);
         previous = [.. previous.Where(chunk => !lost.Contains(chunk.Object.Run, chunk.Object.Number))];
         _previousChunks = previous.DistinctBy(chunk => chunk.Object.Hash).ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
         _previousBlobs = new PreviousBlobs(uploader.Files, previous, lost);
@@ -98,6 +100,7 @@ internal sealed class BucketWriter : IDisposable
         _chunks.Add(_previousChunks.GetValueOrDefault(hash) ?? new ChunkReference(
             Upload(Area.Chunks, _builder.Bytes, hash, cancellationToken), _builder.Records, first.Namespace.Value, first.Bytes, _builder.Blobs));
         _builder.Clear();
+        _count(_chunks[^1]);
         return WaitForUploadsAsync(MaxPendingUploads);
     }
 

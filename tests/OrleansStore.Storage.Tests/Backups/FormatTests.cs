@@ -170,6 +170,32 @@ public sealed class FormatTests
         }
     }
 
+    [Fact]
+    public async Task ManifestThatOutgrowsTheMemory_IsRefusedEarly_AndIsNoDamage()
+    {
+        const int chunks = 20;
+        var store = new ModelStore(buckets: 1);
+        foreach (var i in Enumerable.Range(0, chunks))
+        {
+            store.Put(0, Record($"key-{i}", Enumerable.Repeat((byte)i, ChunkBuilder.FullBytes).ToArray()));
+        }
+
+        StoreFolder With(long memoryBytes) => new(_target, Id, keys: null) { MemoryBytes = memoryBytes };
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => store.BackUpAsync(With(30_000), 1));
+        Assert.Equal(ErrorCode.ValueTooLarge, refusal.Code);
+        Assert.InRange(_target.Objects.Count, 1, chunks / 2);
+
+        // Reading takes less memory than writing, so a process restores a backup that it could not write.
+        var id = (await store.BackUpAsync(Folder(), 2)).Summary.Id;
+        Assert.Equal(store.Describe(), await ReadAsync(With(30_000), id));
+        Assert.Equal(ErrorCode.BadRequest, (await Assert.ThrowsAsync<StoreException>(() => ReadAsync(With(10_000), id))).Code);
+        Assert.Equal(chunks, (await With(10_000).ReadSummaryAsync(id, default)).Records);
+
+        // Buckets that are taken over count too.
+        Assert.Equal(ErrorCode.ValueTooLarge, (await Assert.ThrowsAsync<StoreException>(() => store.BackUpAsync(With(30_000), 3))).Code);
+    }
+
     [Theory, InlineData("altered"), InlineData("missing")]
     public async Task DamagedChunk_IsNeverReused(string damage)
     {
