@@ -93,6 +93,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         try
         {
             await storage.RefreshAsync(CancellationToken.None);
+            await (storage._tables?.FindGapsAsync() ?? default);
         }
         catch
         {

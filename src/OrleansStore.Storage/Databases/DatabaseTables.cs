@@ -52,6 +52,22 @@ internal sealed class DatabaseTables : ITableMedium
         }
     }
 
+    /// <summary>Finds the buckets whose newest snapshot lacks a table. It opens none, because that would fence their writers in other silos.</summary>
+    public async ValueTask FindGapsAsync()
+    {
+        // A running writer may replace a snapshot and delete its tables. So a gap counts only if the snapshot is the newest before and after the listing.
+        var before = await ListMarksAsync();
+        var listed = await _environment.RetryAsync(_rows.ListWholeAsync, CancellationToken.None);
+        HashSet<(BucketId Bucket, ulong Mark)> reached = [];
+        foreach (var table in listed.OrderBy(static table => table.To).Where(table => table.From == 0 || reached.Contains((table.Bucket, table.From))))
+        {
+            reached.Add((table.Bucket, table.To));
+        }
+
+        before.RemoveAll(reached.Contains);
+        Store.UnattachedGaps = before.Count == 0 ? [] : [.. before.Intersect(await ListMarksAsync())];
+    }
+
     public string LocationOf(BucketId bucket) => $"{_environment.Database.Name}, orleansstore.sorted_table/{SnapshotNames.OfBucket(bucket)}";
 
     public IBlockingFile Open(TableName name) => new Input(this, name);
@@ -82,6 +98,13 @@ internal sealed class DatabaseTables : ITableMedium
 
     private static StoreException Fenced(BucketId bucket) =>
         new(ErrorCode.WriterFenced, $"A newer writer has taken over the tables of bucket {bucket}.", isTransient: true);
+
+    // No mark is used twice, so it identifies the tables of a snapshot.
+    private async ValueTask<List<(BucketId Bucket, ulong Mark)>> ListMarksAsync() =>
+    [
+        .. (await _environment.RetryAsync(_environment.Database.ListAsync, CancellationToken.None))
+            .Select(replica => (replica.Writer.Bucket, Mark: _snapshots.TableMarkOf(replica))).Where(static each => each.Mark != 0),
+    ];
 
     private ReplicaWriter WriterOf(BucketId bucket)
     {

@@ -10,6 +10,9 @@ internal interface ITableRows
 
     ValueTask<List<(TableName Name, bool IsComplete)>> ListAsync(BucketId bucket, CancellationToken cancellationToken);
 
+    /// <summary>Lists, at one instant, the complete tables of all buckets that still have their last chunk.</summary>
+    ValueTask<List<TableName>> ListWholeAsync(CancellationToken cancellationToken);
+
     ValueTask<bool> CreateAsync(ReplicaWriter writer, TableName name);
 
     ValueTask<bool> WriteAsync(ReplicaWriter writer, TableName name, int firstChunk, IReadOnlyList<ReadOnlyMemory<byte>> chunks);

@@ -34,6 +34,16 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
         row => (new TableName(bucket, Unsigned(row, 0), Unsigned(row, 1), Unsigned(row, 2)), row.GetBoolean(3)),
         cancellationToken);
 
+    public ValueTask<List<TableName>> ListWholeAsync(CancellationToken cancellationToken) => database.QueryAsync(
+        """
+        SELECT t.bucket, from_mark, to_mark, t.number FROM orleansstore.sorted_table t
+        JOIN orleansstore.sorted_table_chunk c ON c.bucket = t.bucket AND c.number = t.number AND c.chunk = ((t.size_bytes - 1) / $1)::integer
+        WHERE from_mark < to_mark
+        """,
+        [Number((long)ITableRows.ChunkBytes)],
+        static row => new TableName(BucketAt(row, 0), Unsigned(row, 1), Unsigned(row, 2), Unsigned(row, 3)),
+        cancellationToken);
+
     public ValueTask<bool> CreateAsync(ReplicaWriter writer, TableName name)
     {
         const string create = $"""

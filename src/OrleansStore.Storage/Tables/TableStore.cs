@@ -34,6 +34,9 @@ internal sealed class TableStore : ITableStore
 
     public TableCatalog Catalog { get; }
 
+    /// <summary>The snapshots that lacked a table at the start, if the medium attaches a bucket only when it is opened.</summary>
+    public IReadOnlyList<(BucketId Bucket, ulong Mark)> UnattachedGaps { get; set; } = [];
+
     public long CacheBytes
     {
         get => _context.Cache.CapacityBytes;
@@ -152,6 +155,11 @@ internal sealed class TableStore : ITableStore
 
     public void CheckChains()
     {
+        foreach (var (bucket, mark) in UnattachedGaps.Where(gap => Catalog.CommittedOf(gap.Bucket).Mark is null))
+        {
+            ReportGap(bucket, mark);
+        }
+
         foreach (var bucket in Catalog.ListBuckets())
         {
             if (Array.Find(FindChain(bucket), static table => table.Damage is not null)?.Damage is { } damage)

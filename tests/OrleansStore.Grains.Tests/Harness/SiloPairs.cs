@@ -192,7 +192,7 @@ public sealed class SiloPairs : IAsyncDisposable
         },
     };
 
-    private Task<object?> ExecuteAsync(int datacenter, string statement) =>
+    internal Task<object?> ExecuteAsync(int datacenter, string statement) =>
         _servers[datacenter].ExecuteAsync(new NpgsqlConnectionStringBuilder(_databases[datacenter]).Database!, statement);
 
     internal IReadOnlyList<PeerEndpoint> GatewaysOf(int datacenter) =>

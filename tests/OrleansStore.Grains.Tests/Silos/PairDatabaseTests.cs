@@ -39,6 +39,29 @@ public sealed class PairDatabaseTests
         Assert.Equal(0, pairs.Log.Count("restored from an older copy"));
     }
 
+    [PostgresFact, Trait("Category", "Long")]
+    public async Task MissingTablesOfASleepingBucket_AreFoundAtTheStart_AndRepaired()
+    {
+        const string count = "SELECT count(*) FROM orleansstore.sorted_table WHERE bucket >> 40 > 0 AND size_bytes > 0";
+        await using var pairs = await SiloPairs.StartAsync(new() { HibernateAfter = TimeSpan.FromSeconds(2), Tables = new() { ChangeBytes = 65_536 } });
+        await pairs.Engine(0, 0).Store.PutKeyspaceAsync(new KeyspaceWish("cold") { Buckets = 1, Primary = "dc1" }, CancellationToken.None);
+        (await pairs.Store(0, 0).InKeyspace("cold").PutAsync("large", new byte[500_000])).ThrowIfNotApplied();
+        await UntilAllAsync("every datacenter has tables", async datacenter => (long)(await pairs.ExecuteAsync(datacenter, count))! > 0);
+        var bucket = new BucketId(0) { Keyspace = pairs.Engine(0, 0).Datacenter.Buckets.Placement.Topology.FindKeyspace("cold")!.Id };
+        await Until.TrueAsync(
+            "the bucket sleeps", () => !SiloPairs.All().Any(each => pairs.Engine(each.Datacenter, each.Silo).Datacenter.Buckets.IsAwake(bucket)), seconds: 60);
+        await Task.WhenAll(pairs.StopSiloAsync(1, 0), pairs.StopSiloAsync(1, 1));
+        await pairs.ExecuteAsync(1, "DELETE FROM orleansstore.sorted_table WHERE bucket >> 40 > 0");
+
+        await Task.WhenAll(pairs.StartSiloAsync(1, 0), pairs.StartSiloAsync(1, 1));
+
+        await Until.TrueAsync("the damage is reported", () => pairs.Log.Count("that one is missing") > 0, seconds: 60);
+        await Until.TrueAsync("dc2 has tables again", async () => (long)(await pairs.ExecuteAsync(1, count))! > 0, seconds: 60);
+        await Until.TrueAsync("dc1 may stop", async () => (await pairs.Engine(0, 0).Store.AdviseStopAsync()).IsSafe, seconds: 60);
+        Assert.All(Enumerable.Range(0, SiloPairs.Silos), silo => Assert.DoesNotContain(
+            pairs.Engine(1, silo).Store.Readiness.Reasons, static reason => reason.Text.Contains("is damaged", StringComparison.Ordinal)));
+    }
+
     private static Task<TimeSpan> UntilAllAsync(string condition, Func<int, Task<bool>> check) => Until.TrueAsync(
         condition, async () => !(await Task.WhenAll(Enumerable.Range(0, SiloPairs.Datacenters).Select(check))).Contains(false), seconds: 60);
 }

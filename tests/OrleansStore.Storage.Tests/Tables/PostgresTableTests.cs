@@ -129,6 +129,36 @@ public sealed class PostgresTableTests(PostgresFixture fixture)
     }
 
     [PostgresFact]
+    public async Task Start_FindsTheMissingTablesOfASleepingBucket()
+    {
+        await using (var silo = await StartAsync())
+        {
+            await LoadAsync(silo);
+            await _bucket.SaveAsync([("r-large", new Prng(1).NextBytes(200_000))]);
+            await _bucket.SaveAsync([("r-small", new byte[10])]);
+        }
+
+        Assert.Empty(await CheckAsync());
+        await ExecuteAsync("UPDATE orleansstore.sorted_table_chunk SET chunk = 99 WHERE chunk = 3");
+        Assert.Equal([ModelBucket.Id], await CheckAsync());
+        await ExecuteAsync("UPDATE orleansstore.sorted_table_chunk SET chunk = 3 WHERE chunk = 99");
+        Assert.Empty(await CheckAsync());
+        await ExecuteAsync("DELETE FROM orleansstore.sorted_table WHERE from_mark = 0");
+        Assert.Equal([ModelBucket.Id], await CheckAsync());
+        await ExecuteAsync("DELETE FROM orleansstore.sorted_table");
+        Assert.Equal([ModelBucket.Id], await CheckAsync());
+
+        async Task<List<BucketId>> CheckAsync()
+        {
+            await using var started = await StartAsync();
+            List<BucketId> damaged = [];
+            started.Storage.Tables!.Damaged += (bucket, _) => damaged.Add(bucket);
+            started.Storage.Tables.CheckChains();
+            return damaged;
+        }
+    }
+
+    [PostgresFact]
     public async Task FailedSwitch_KeepsItsTables_BecauseItMayHaveCommitted()
     {
         await using var silo = await StartAsync();
