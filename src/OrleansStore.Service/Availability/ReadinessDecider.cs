@@ -116,7 +116,8 @@ public static class ReadinessDecider
         Warn(facts.TableDamage is not null, ReadinessCodes.RecordsDamaged, facts.TableDamage!);
         Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, $"The disk reserve of this {facts.Subject} is used up, so it refuses all writes except deletes.");
         Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "This machine is low on memory.");
-        Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This {facts.Subject} does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");
+        Warn(
+            facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This {facts.Subject} does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");
 
         void Warn(bool isSo, string code, string text)
         {
