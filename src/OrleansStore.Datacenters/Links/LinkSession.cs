@@ -113,6 +113,13 @@ internal sealed class LinkSession : IFrameSink
             return;
         }
 
+        // This side may have been empty too when the session began.
+        if (_environment.FindObjection(Peer) is { } objection)
+        {
+            Close(objection);
+            return;
+        }
+
         _announced = own;
         if (!_control.Queue.TryWrite(FrameType.Identity, new Hello(LinkClass.Control, Peer.Datacenter, Id, own).Encode()))
         {

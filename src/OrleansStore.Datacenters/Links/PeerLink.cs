@@ -174,6 +174,12 @@ internal sealed partial class PeerLink
         Traffic.CountConnect();
         _measured = session;
         session.Start(bulk, _exchange.Own);
+        if (_session != session)
+        {
+            // The announcement of this side's identity has closed it.
+            return;
+        }
+
         OnIdentity(session);
         OnRelease(session);
         OnHistory(session);

@@ -46,6 +46,28 @@ public sealed class EmptiedFolderTests
         Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "key"));
     }
 
+    // The third datacenter is admitted, but its disk is so slow that it is still empty when it connects to the second.
+    [Fact]
+    public void EmptyFolder_DoesNotLearnOfTheStore_FromAnotherThatWasAdmitted()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2 });
+        Write(store, 1, Keyspace.DefaultName, "key", "kept");
+        StartEmpty(store, 3);
+        store.RunUntil(() => store.Find(3) is not null);
+        var disk = new TaskCompletionSource();
+        store.DiskOf(3).Latency = _ => new ValueTask(disk.Task);
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+
+        var former = StartEmpty(store, 2);
+        store.World.RunFor(TimeSpan.FromSeconds(2));
+        disk.SetResult();
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal((store[1].Uplink.StoreId, StoreId.None), (store[3].Uplink.StoreId, store[2].Uplink.StoreId));
+        store.Restart(2, former);
+        Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "key"));
+    }
+
     private static MemoryDisk StartEmpty(VirtualCluster store, int number)
     {
         var former = store.DiskOf(number);
