@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Membership;
+using OrleansStore.Consensus.Messages;
 using static OrleansStore.Buckets.Tests.Replicas.ReplicaGroup;
 
 namespace OrleansStore.Buckets.Tests.Replicas;
@@ -8,6 +9,22 @@ namespace OrleansStore.Buckets.Tests.Replicas;
 [Trait("Category", "Unit")]
 public sealed class WitnessTests
 {
+    [Fact]
+    public void Leader_DoesNotSleepWithItsRecords_WhenItIsTheWitnessAndAHandOverFails()
+    {
+        var group = new ReplicaGroup(options => new() { Raft = options.Raft, HibernateAfter = TimeSpan.FromMilliseconds(500) }, FeatureLevels.Coordination);
+        group.Elect(1);
+        group.Write(1, Transaction.Of(Put("key", "1")));
+        group.Delays = static message => message.Type == RaftMessageType.TimeoutNow;
+        group[1].Replica.FollowWitness(group.Time, new ReplicaId(1), hasItsMembers: true);
+        group.Tick(100);
+
+        group.Delays = null;
+        group.Tick(200);
+
+        Assert.True(group[1].Replica.State.IsHollow);
+    }
+
     // As a voter it could be left alone with the witness, and neither would have the entries that it lacks.
     [Fact]
     public void Learner_IsNotCaughtUp_WhileItLacksWhatTheWitnessMayHaveDropped()

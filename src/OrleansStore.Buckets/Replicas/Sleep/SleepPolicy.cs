@@ -28,6 +28,9 @@ internal sealed class SleepPolicy(
         applied.State.NextDueTime is { } due && clock.ReadBucketTime() - clock.Wall is var lead && lead > MaxLeadAsleep
         && (due - clock.Wall) * (1 - ReplicaClock.RateWhileAhead) < lead;
 
+    // A witness drops its records only as a follower.
+    private bool MustHandOver => applied.State.IsHollow || applied.IsWitness;
+
     private bool IsUnused => clock.Now - _lastUsed >= options.HibernateAfter;
 
     /// <summary>Restarts the idle time.</summary>
@@ -91,7 +94,7 @@ internal sealed class SleepPolicy(
         {
             core.TryDoze(clock.Now);
         }
-        else if (!conditions.IsChangingMembers && !applied.State.IsHollow && !WouldWakeLate && !core.TryHibernate(clock.Now, conditions.Unreachable))
+        else if (!conditions.IsChangingMembers && !MustHandOver && !WouldWakeLate && !core.TryHibernate(clock.Now, conditions.Unreachable))
         {
             // A member is lagging. Check again later instead of on every tick.
             _lastUsed = clock.Now + (options.HibernateAfter * -0.9);
