@@ -85,4 +85,10 @@ public enum VerifiedProperty
 
     /// <summary>A request without the necessary right never succeeds.</summary>
     Access = 26,
+
+    /// <summary>The store's lists and approvals agree with the copies that exist, and no copy is dropped before its replacement is there.</summary>
+    Copies = 27,
+
+    /// <summary>Applying an entry takes bounded memory.</summary>
+    Memory = 28,
 }

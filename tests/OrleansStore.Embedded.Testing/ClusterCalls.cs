@@ -39,9 +39,9 @@ internal static class ClusterCalls
     public static T Execute<T>(this VirtualCluster cluster, int through, StoreRequest<T> request, string? keyspace = null) =>
         cluster.Run(through, () => cluster.ExecuteAsync(through, request, keyspace));
 
-    /// <summary>Lists all records of a namespace through the first datacenter.</summary>
+    /// <summary>Lists all records of a namespace through the first running datacenter.</summary>
     public static List<StoreRecord> ListAll(this VirtualCluster cluster, NamespaceId space, string keyspace) =>
-        cluster.Execute(1, new InventoryRequest(space), keyspace);
+        cluster.Execute(cluster.Running.First(), new InventoryRequest(space), keyspace);
 
     public static PutFileRequest PutOf(string path, byte[] bytes) =>
         new(path, new FileBody(new MemoryStream(bytes)) { Length = bytes.Length }, FileDescription.None, FileTerms.None);

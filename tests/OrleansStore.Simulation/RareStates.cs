@@ -1,3 +1,9 @@
+using OrleansStore.Backup.Requests;
+using OrleansStore.Files.Keeping.Requests;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Requests.Access;
+using OrleansStore.Service.Silos;
+using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 
 namespace OrleansStore.Simulation;
@@ -19,7 +25,7 @@ internal static class RareStates
         "past compared", "deletion by prefix Applied",
         "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described", "local lease kept", "record released",
         "abandoned under leader changes", "waiter cancelled before its turn",
-        "topology changed", "datacenter drained", "all buckets moved",
+        "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
         "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
         "ordered transaction Applied", "ordered transaction PreconditionFailed", "first branch over buckets", "second branch over buckets",
@@ -29,13 +35,22 @@ internal static class RareStates
         // The features of a whole datacenter.
         "crash during bootstrap", "damaged records copied again", "return to the older release", "upgrade finalized under faults",
         "bucket split under faults", "second split under faults", "leader change in a doubling", "child without records",
-        "silo Drain", "silo Resume", "voters exchanged within a datacenter",
+        "voters exchanged within a datacenter",
         "table read", "table read failed", "tables in a joining datacenter",
         "files read back", "copy of a block damaged",
         "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored",
         "encrypted disk searched", "data key rotated", "plaintext in unencrypted records", "plaintext in an unencrypted block",
         "caller allowed", "caller Forbidden", "caller Unauthenticated", "revocation obeyed",
         "HTTP answer lost", "HTTP request late", "HTTP clients cut off", "HTTP write repeated", "HTTP request Unknown", "HTTP request Failed", "watch resumed",
+
+        // The operator. A new administrative request is missing here until a workload issues it.
+        .. ListAdministrativeRequests().Select(OperatorConsole.StateOf),
+        .. Enum.GetValues<SiloChangeKind>().Select(kind => $"silo {kind}"),
+        .. Enum.GetValues<DatacenterChangeKind>().Select(kind => $"datacenter {kind}"),
+        "silo added under faults", "silo absent", "silo Lost refused", "silo Remove refused", "silo at a new address", "empty folder admitted",
+        "former folder put back", "approval compared with the disks", "doubling cancelled", "keyspace restored into the running store",
+        "wipe while buckets move or split", "table missing", "table damaged", "damaged table replaced", "disk full for good",
+        "large values ended together", "list of several pages",
 
         // Distant datacenters.
         "follower commit", "follower commit after a membership change", "follower commit after a snapshot", "follower commit after a split",
@@ -68,6 +83,15 @@ internal static class RareStates
     public static readonly string[] InLongRuns =
     [
         "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "flipped bit", "misdirected write", "outcome Expired",
-        "joint configuration during a crash", "snapshot resumed", "silo absent", "local read with five voters",
+        "joint configuration during a crash", "snapshot resumed", "local read with five voters",
     ];
+
+    /// <summary>Lists the requests that describe a change for the audit log, except those with which any user begins and ends a session.</summary>
+    private static IEnumerable<Type> ListAdministrativeRequests() =>
+        from project in (Type[])[typeof(StatusRequest), typeof(CreateBackupRequest), typeof(ChangeDiskRequest)]
+        from type in project.Assembly.GetTypes()
+        where !type.IsAbstract && type != typeof(LoginRequest) && type != typeof(LogoutRequest)
+        where type.GetProperty(nameof(StatusRequest.ChangeDescription))?.GetMethod is { } getter
+            && getter.DeclaringType != getter.GetBaseDefinition().DeclaringType
+        select type;
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Placement;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Resources;
@@ -36,7 +37,8 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     public void CheckQuorum(IReadOnlyList<SimDatacenter> quorum)
     {
         var end = cluster.World.Time + QuorumPatience;
-        while (FindUnanswered(quorum) is { } unanswered)
+        // The operator may have removed one of them just before.
+        while (FindUnanswered([.. quorum.Where(each => cluster.Placement.Topology.FindSilo(each.Id) is not null)]) is { } unanswered)
         {
             if (cluster.World.Time >= end)
             {
@@ -68,14 +70,20 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         CheckQuorum(quorum);
     }
 
-    /// <summary>After the workloads were stopped, their last calls end, and the buckets reach their places.</summary>
+    /// <summary>After the workloads were stopped, their last calls end, and so do the operations that the operator waits for.</summary>
+    public void AwaitWorkloads()
+    {
+        // A silo is removed only when its blocks have moved, and a backup may have to wait for the lock of a dead one.
+        var limit = cluster.Faults.Uses(SimFeatures.Files | SimFeatures.Backup) ? TimeSpan.FromMinutes(5) : 3 * Patience;
+        if (!cluster.World.Poll(() => !users.Any(static user => user.IsBusy), limit))
+        {
+            throw NotAlive($"still busy: {string.Join(", ", users.Where(static user => user.IsBusy).Select(static user => user.GetType().Name))}");
+        }
+    }
+
+    /// <summary>The buckets reach their places.</summary>
     public void AwaitSettled()
     {
-        if (!cluster.World.Poll(() => !users.Any(static user => user.IsBusy), 3 * Patience))
-        {
-            throw NotAlive($"a {users.First(static user => user.IsBusy).GetType().Name} is still busy");
-        }
-
         if (!cluster.World.Poll(() => cluster.HasSettled, 2 * Patience))
         {
             throw NotAlive("not all buckets have followed the topology");
@@ -212,7 +220,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         }
     }
 
-    /// <summary>Reads every key through each of some datacenters, and puts one of each bucket.</summary>
+    /// <summary>Reads every key and puts one of each bucket. A long run does so through each of the datacenters, and a short one spreads the requests.</summary>
     /// <returns>Null where all is answered as it should be.</returns>
     private string? FindUnanswered(IReadOnlyList<SimDatacenter> datacenters)
     {
@@ -226,9 +234,11 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             return "is not up";
         }
 
-        var reads = (from store in stores from key in keys select cluster.World.Outside.Start(() => client.ReadAsync(store, key, timeout))).ToList();
+        var reads = (from store in stores from key in keys where cluster.Faults.IsLong || store == stores[0] || cluster.World.Random.Next(4) == 0 select
+            cluster.World.Outside.Start(() => client.ReadAsync(store, key, timeout))).ToList();
         var written = keys.DistinctBy(cluster.BucketOf).ToList();
-        var writes = (from store in stores from key in written select cluster.World.Outside.Start(() => client.PutAsync(store, key, timeout))).ToList();
+        var writes = (from store in stores from key in written where cluster.Faults.IsLong || store == stores[^1] || cluster.World.Random.Next(4) == 0 select
+            cluster.World.Outside.Start(() => client.PutAsync(store, key, timeout))).ToList();
 
         // Where a clock is minutes behind a bucket, that refuses the session of a second copy, and nobody can tell what became of the first.
         var read = reads.Select(each => cluster.World.Await(each, timeout * 1.5)).ToList();

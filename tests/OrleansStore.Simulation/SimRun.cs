@@ -4,6 +4,7 @@ using OrleansStore.Simulation.Workloads;
 using OrleansStore.Simulation.Workloads.Backups;
 using OrleansStore.Simulation.Workloads.Files;
 using OrleansStore.Simulation.Workloads.Http;
+using OrleansStore.Simulation.Workloads.Operator;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Reports;
 
@@ -12,12 +13,6 @@ namespace OrleansStore.Simulation;
 /// <summary>The run of one seed: bootstrap, workloads under faults, healing, and the final checks.</summary>
 internal sealed class SimRun : IDisposable
 {
-    // A run with fewer operations shows little, so the faults go on until there are as many.
-    private const int MinOperations = 200;
-
-    private static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan BusyAfterwards = TimeSpan.FromSeconds(3);
-
     private readonly SimCluster _cluster;
     private readonly List<SimUser> _users;
     private readonly SimLiveness _liveness;
@@ -30,6 +25,11 @@ internal sealed class SimRun : IDisposable
     }
 
     private VirtualWorld World => _cluster.World;
+
+    private TimeSpan FaultDuration => TimeSpan.FromSeconds(_cluster.Faults.IsLong ? 30 : 12);
+
+    // A run with fewer operations shows little, so the faults go on until there are as many.
+    private int MinOperations => _cluster.Faults.IsLong ? 500 : 20;
 
     /// <summary>Runs a seed to its end. A violation becomes a test failure that says how to replay it.</summary>
     public static SimOutcome Check(ulong seed)
@@ -46,7 +46,7 @@ internal sealed class SimRun : IDisposable
                 + $"dotnet test tests/OrleansStore.Simulation --filter {nameof(SimulationTests.Store_KeepsItsPromises_WhenEverythingFails)}");
         }
 
-        return new SimOutcome(cluster.World.EventHash, cluster.World.Time, cluster.Checks.History.Operations.Count, cluster.States);
+        return new SimOutcome(cluster.World.EventHash, cluster.World.Time, cluster.Checks.History.Operations.Count, cluster.Console.Commands, cluster.States);
     }
 
     public void Dispose()
@@ -57,18 +57,19 @@ internal sealed class SimRun : IDisposable
 
     private static List<SimUser> ChooseWorkloads(SimCluster cluster)
     {
-        var (faults, pace) = (cluster.Faults, SimPace.Draw(cluster.Faults.Seed));
+        var (faults, pace) = (cluster.Faults, SimPace.Draw(cluster.Faults.Seed, cluster.Faults.IsLong));
         var clients = Many(pace.Clients, number => new SimClient(cluster, pace, number));
         return faults.ReleasesDiffer ? [.. clients, new SimUpgrades(cluster)] :
         [
             .. clients,
-            .. Many(3, number => new SimLockUser(cluster, number)),
-            .. Many(3, number => new SimLeaseOwner(cluster, number)),
-            .. Many(4, number => new SimTransactor(cluster, number)),
-            .. Many(3, number => new SimReader(cluster, number)),
-            .. Many(faults.TopologyChanges ? 1 : 0, _ => new SimMoves(cluster)),
-            .. Many(Math.Sign(faults.AddedSilos), _ => new SimSilos(cluster)),
-            .. Many(faults.IsDistant && !faults.DriftIsBeyondBound ? 1 : 0, _ => new SimExpiry(cluster)),
+            .. Several(SimFeatures.Locks, number => new SimLockUser(cluster, number)),
+            .. Several(SimFeatures.Leases, number => new SimLeaseOwner(cluster, number)),
+            .. Several(SimFeatures.Transactions, number => new SimTransactor(cluster, number)),
+            .. Several(SimFeatures.Sessions, number => new SimReader(cluster, number)),
+            .. Many(faults is { IsDistant: true, IsLong: true, DriftIsBeyondBound: false } ? 1 : 0, _ => new SimExpiry(cluster)),
+            new SimOperator(cluster),
+            .. For(SimFeatures.Maintenance, () => new SimMaintenance(cluster)),
+            .. For(SimFeatures.Bulk, () => new SimBulk(cluster)),
             .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
             .. For(SimFeatures.Policies, () => new SimPolicies(cluster)),
             .. For(SimFeatures.LocalReads, () => new SimReadPolicy(cluster)),
@@ -82,6 +83,8 @@ internal sealed class SimRun : IDisposable
         ];
 
         static IEnumerable<SimUser> Many(int count, Func<int, SimUser> create) => Enumerable.Range(0, count).Select(create);
+
+        IEnumerable<SimUser> Several(SimFeatures feature, Func<int, SimUser> create) => Many(!faults.Uses(feature) ? 0 : faults.IsLong ? 3 : 2, create);
 
         IEnumerable<SimUser> For(SimFeatures feature, Func<SimUser> create) => faults.Uses(feature) ? [create()] : [];
     }
@@ -124,18 +127,25 @@ internal sealed class SimRun : IDisposable
         World.Poll(() => _cluster.Checks.History.Operations.Count >= MinOperations, 2 * FaultDuration);
     }
 
-    /// <summary>In two runs of three, a majority must serve while the other datacenters are cut off or have no free space.</summary>
+    /// <summary>In some runs, a majority must serve while the other datacenters are cut off or have no free space.</summary>
     private void CheckMajority()
     {
-        var (faults, nemesis) = (_cluster.Faults, _cluster.Nemesis);
-        if (faults.SurvivesLosses && faults.Seed % 3 == 0)
+        var (faults, nemesis, losses) = (_cluster.Faults, _cluster.Nemesis, _cluster.Losses);
+        var variant = World.Random.Next(faults.IsLong ? 3 : 8);
+        if (!faults.SurvivesLosses || !losses.IsIdle || losses.Unrepaired.Distinct().Count() > 1 || _cluster.Datacenters.Any(static each => each.IsCrowded))
+        {
+            // The store may need all machines that it has left.
+            return;
+        }
+
+        if (variant == 0)
         {
             var absent = nemesis.DrawMinority();
             nemesis.Heal(absent);
             _liveness.CheckQuorum([.. _cluster.Datacenters.Except(absent)]);
             _cluster.Reached("quorum without the others");
         }
-        else if (faults.SurvivesLosses && faults.Seed % 3 == 1 && !faults.ReleasesDiffer)
+        else if (variant == 1 && !faults.ReleasesDiffer && !_cluster.Datacenters.Any(static each => each.IsDestroyed))
         {
             nemesis.Heal([]);
             var full = nemesis.DrawMinority();
@@ -147,8 +157,9 @@ internal sealed class SimRun : IDisposable
     private void Heal()
     {
         _cluster.Nemesis.Heal([]);
-        World.RunFor(BusyAfterwards);
+        World.RunFor(TimeSpan.FromSeconds(_cluster.Faults.IsLong ? 3 : 1));
         _users.ForEach(static user => user.Stop());
+        _liveness.AwaitWorkloads();
         _cluster.Nemesis.AwaitRepair();
         _cluster.AwaitReadiness();
         _liveness.AwaitSettled();

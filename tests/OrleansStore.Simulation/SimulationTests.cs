@@ -19,10 +19,20 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Slow"), Trait("Category", "Seeds")]
     public async Task Seeds_ReachEveryRequiredState()
     {
-        var reached = await RunSeedsAsync(new SeedRange(100_000, Count: 64, StopsAtViolation: false, TimeSpan.MaxValue));
+        var missing = RareStates.Required.Except(await RunSeedsAsync(SeedRange.Of(FixedSeeds.WithAllPairs))).ToList();
 
-        Assert.Empty(RareStates.Required.Except(reached));
+        // Any change of the product changes the runs, so the number of seeds that it takes varies.
+        foreach (var more in FixedSeeds.Further.TakeWhile(_ => missing.Count > 0))
+        {
+            missing = [.. missing.Except(await RunSeedsAsync(SeedRange.Of(more)))];
+        }
+
+        Assert.Empty(missing);
     }
+
+    [Fact, Trait("Category", "Simulation")]
+    public void Seeds_HaveEveryPermittedPairOfFeatures() =>
+        Assert.Empty(FeatureDraw.ListPermittedPairs().Except(FixedSeeds.WithAllPairs.SelectMany(static seed => FeatureDraw.PairsOf(SimFaults.Draw(seed).Features))));
 
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public void Run_GivesTheSameEvents_WhenRepeatedWithAllFeatures()
@@ -49,8 +59,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
         var (covered, failures) = await seeds.RunAsync(seed => runs.Add(SimRun.Check(seed)));
         var reached = runs.SelectMany(static run => run.States.Keys).CountBy(static state => state).ToDictionary();
         output.WriteLine(
-            $"{covered} seeds from {seeds.First}: {runs.Sum(static run => run.Duration.TotalSeconds):0} simulated seconds, "
-            + $"{runs.Sum(static run => run.Operations)} operations, {watch.Elapsed.TotalSeconds:0.0} s on {Environment.ProcessorCount} cores");
+            $"{covered} seeds from {seeds.Seeds[0]}: {runs.Sum(static run => run.Duration.TotalSeconds):0} simulated seconds, "
+            + $"{runs.Sum(static run => run.Operations)} operations, {runs.Sum(static run => run.Commands)} commands, "
+            + $"{watch.Elapsed.TotalSeconds:0.0} s on {Environment.ProcessorCount} cores");
         output.WriteLine($"{Total(FollowerObserver.Commit)} follower commits, {Total(FollowerObserver.LocalRead)} local reads");
         foreach (var state in reached.Keys.Union(RareStates.Required).Union(RareStates.InLongRuns).Order(StringComparer.Ordinal))
         {

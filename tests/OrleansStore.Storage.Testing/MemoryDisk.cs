@@ -123,6 +123,17 @@ public sealed class MemoryDisk : IBlockingFileSystem
         }
     }
 
+    /// <summary>Removes a file, durably.</summary>
+    public void Remove(string path)
+    {
+        lock (_gate)
+        {
+            var folder = CreateFolders(FilePath.Parent(path), isDurable: true);
+            folder.Remove(Name(path));
+            folder.Sync();
+        }
+    }
+
     /// <summary>Flips one bit of a file, on the platter.</summary>
     /// <param name="path">The file.</param>
     /// <param name="bit">Its number: byte * 8 + bit, lowest bit first.</param>
@@ -296,7 +307,8 @@ public sealed class MemoryDisk : IBlockingFileSystem
                 throw Failure(operation);
             }
 
-            if (LacksRoom?.Invoke(operation) == true || (bytes > 0 && CapacityBytes < 1L << 40 && SizeOf(_root) + bytes > CapacityBytes))
+            var room = CapacityBytes - ForeignBytes;
+            if (LacksRoom?.Invoke(operation) == true || (bytes > 0 && room < 1L << 40 && SizeOf(_root) + bytes > room))
             {
                 throw new DiskFullException($"There is no room left for {path}.");
             }

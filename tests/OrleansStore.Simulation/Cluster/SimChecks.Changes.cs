@@ -10,6 +10,7 @@ namespace OrleansStore.Simulation.Cluster;
 internal sealed partial class SimChecks
 {
     private readonly InheritedHistories _inherited = new();
+    private readonly HashSet<(BucketId, StoreKey)> _ownSystemKeys = [];
 
     /// <summary>Whether the checks are reading a replica. Their reads of tables must not fail.</summary>
     public bool IsReadingState { get; private set; }
@@ -47,21 +48,27 @@ internal sealed partial class SimChecks
             view.Revision,
             [.. _page.Where(each => each.Revision >= birth).Select(static each => new ChangeContent(each.Revision, InheritedHistories.HashOf(each)))]));
 
-        // A child has the history of the system records that its parent keeps, and may create its own under the same keys.
-        var inherited = bucket.Number < _cluster.FoundingBuckets ? (NamespaceId?)null : NamespaceId.System;
-        Past.Observe(
-            bucket,
-            from,
-            view.Revision,
-            _page.Where(change => change.Record.Namespace != inherited).Select(
-                static change =>
-                    new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
+        Past.Observe(bucket, from, view.Revision, ListPastChanges(bucket, birth));
         WatchLocks(bucket, view.Revision, splits);
         WatchEffects(bucket, birth);
 
         if (view.Revision > seen.Last)
         {
             _seenChanges[bucket] = (from <= seen.Last.Next ? seen.From : from, view.Revision);
+        }
+    }
+
+    /// <summary>A child has the history of system records that its parent keeps, so only its own changes of those say what it holds.</summary>
+    private IEnumerable<PastChange> ListPastChanges(BucketId bucket, Revision birth)
+    {
+        foreach (var change in _page)
+        {
+            var isShared = change.Record.Namespace == NamespaceId.System && bucket.Number >= _cluster.FoundingBuckets;
+            if (!isShared || change.Revision > birth)
+            {
+                var isFirst = isShared && _ownSystemKeys.Add((bucket, KeyOf(change)));
+                yield return new PastChange(change.Revision, KeyOf(change), ContentOf(change.Record), isFirst ? null : BeforeOf(change));
+            }
         }
     }
 

@@ -12,8 +12,8 @@ internal sealed partial class SimChecks
     // Enough where next to nothing is uncertain.
     private static readonly LinearizabilityOptions Glimpse = new() { MaxStepsPerComponent = 100_000, MaxShrinkSearches = 100 };
 
-    // A process that starts behind a congested link also takes its peers for distant, for a while.
-    private bool _wasAnyDistant;
+    // The whole seconds in which some silo took a peer for distant. A process behind a congested link does that too, for a while.
+    private readonly HashSet<int> _distantSeconds = [];
 
     public void CheckHistory()
     {
@@ -28,10 +28,20 @@ internal sealed partial class SimChecks
     /// Between distant datacenters, a get does not wait for the writes of other keys. Its bucket revision may then be old, but later writes must exceed it.
     /// </summary>
     private IReadOnlyList<ClientOperation> RelaxReads(IReadOnlyList<ClientOperation> history, Func<ReadOperation, ReadOperation> relax) =>
-        _wasAnyDistant ? [.. history.Select(each => each is ReadOperation { Result: not null } read ? relax(read) : each)] : history;
+        [.. history.Select(each => each is ReadOperation { Result: not null } read && WasAnyDistant(read) ? relax(read) : each)];
 
-    private void WatchDistances(SimDatacenter datacenter) =>
-        _wasAnyDistant = _wasAnyDistant || (datacenter.Silo is IBucketClient silo && _cluster.Datacenters.Any(other => silo.IsDistant(other.Id)));
+    // An offer or a read lease outlasts the distance by less than a second.
+    private bool WasAnyDistant(ReadOperation read) =>
+        _distantSeconds.Any(second => second + 2 >= read.Begin.TotalSeconds && second - 1 <= read.End?.TotalSeconds);
+
+    private void WatchDistances(IBucketClient silo)
+    {
+        var second = (int)_cluster.World.Time.TotalSeconds;
+        if (!_distantSeconds.Contains(second) && _cluster.Datacenters.Any(other => silo.IsDistant(other.Id)))
+        {
+            _distantSeconds.Add(second);
+        }
+    }
 
     private void CheckOrder(IReadOnlyList<ClientOperation> history, bool tellsRevisions)
     {

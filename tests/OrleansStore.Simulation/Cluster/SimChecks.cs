@@ -1,3 +1,4 @@
+using System.Numerics;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Snapshots;
@@ -16,7 +17,6 @@ internal sealed partial class SimChecks
 {
     // States are compared at every so many indexes, so that replicas meet: where they differ once they go on to do so. At the end they are at each.
     private const int ComparedOneIn = 4;
-    private const int ComparedOneInWithTables = 32;
 
     // Clocks that are right differ by less, drift included.
     private static readonly TimeSpan MaxClockLead = TimeSpan.FromSeconds(10);
@@ -37,6 +37,8 @@ internal sealed partial class SimChecks
     private readonly Dictionary<(ReplicaId, BucketId), Revision> _revisions = [];
     private readonly Dictionary<BucketId, (Revision From, Revision Last)> _seenChanges = [];
     private readonly List<ChangeEvent> _page = [];
+    private readonly HashSet<(BucketId, ulong Mark)> _logged = [];
+    private readonly HashSet<int> _writers = [];
 
     // The revisions at which puts were seen to take effect, by their marks.
     private readonly Dictionary<ulong, Revision> _effects = [];
@@ -74,7 +76,13 @@ internal sealed partial class SimChecks
         NearbyReads = new NearbyReadChecker(Report);
         States = new StateObserver(cluster);
         Followers = new FollowerObserver(cluster);
+        Copies = new CopyAudit(cluster);
+        Memory = new MemoryAudit(cluster);
     }
+
+    public CopyAudit Copies { get; }
+
+    public MemoryAudit Memory { get; }
 
     public StateObserver States { get; }
 
@@ -115,6 +123,20 @@ internal sealed partial class SimChecks
         _logs.Observe(append);
         _recovery.Observe(append);
         _durability.Observe(append);
+        _writers.Add(append.Replica.Datacenter);
+        _logged.UnionWith(append.Entries.Select(entry => (append.Bucket, entry.Mark)));
+    }
+
+    /// <summary>Whether a silo has ever written to the log of a bucket.</summary>
+    public bool HasWritten(DatacenterId silo) => _writers.Contains(silo.Value);
+
+    /// <summary>Passes the present status of a replica to <see cref="Copies"/>.</summary>
+    public void ObserveMembers(SimDatacenter datacenter, BucketId bucket)
+    {
+        if (datacenter.Silo?.StatusOf(bucket) is { } status)
+        {
+            Copies.Observe(datacenter, bucket, status);
+        }
     }
 
     public void ObserveDurable(BucketId bucket, ReplicaId replica, long append)
@@ -141,10 +163,16 @@ internal sealed partial class SimChecks
             _requests.Observe(answered);
         }
 
-        // A write to a key of a child may be in the log of its parent.
-        if (result.Status == WriteStatus.Applied && bucket.Number < _cluster.FoundingBuckets && VotersOf(bucket) is { } voters)
+        // A write to a key of a child may be in the log of an ancestor. A parent has its child's number without the highest bit.
+        var request = SimMarks.Of(id);
+        while (bucket.Number >= _cluster.FoundingBuckets && !_logged.Contains((bucket, request)))
         {
-            _durability.ObserveAcknowledged(bucket, SimMarks.Of(id), voters);
+            bucket = bucket with { Number = bucket.Number - (1u << BitOperations.Log2(bucket.Number)) };
+        }
+
+        if (result.Status == WriteStatus.Applied && VotersOf(bucket) is { } voters)
+        {
+            _durability.ObserveAcknowledged(bucket, request, voters);
         }
     }
 
@@ -178,10 +206,18 @@ internal sealed partial class SimChecks
                 NoteFailure($"a worker of dc{datacenter.Number} has failed unexpectedly", defect);
             }
 
-            WatchDistances(datacenter);
-            foreach (var bucket in datacenter.Silo is null ? [] : _cluster.Placement.AllBuckets)
+            if (datacenter.Silo is { } silo)
             {
-                Watch(datacenter, bucket);
+                WatchDistances(silo);
+                var hasAppliedAll = true;
+                foreach (var bucket in _cluster.Placement.AllBuckets)
+                {
+                    var status = silo.StatusOf(bucket);
+                    hasAppliedAll &= status is { } seen ? seen.Applied == seen.LastIndex : !silo.IsActive(bucket);
+                    Watch(datacenter, bucket, status);
+                }
+
+                Memory.Watch(datacenter, hasAppliedAll);
             }
         }
 
@@ -258,12 +294,18 @@ internal sealed partial class SimChecks
         }
     }
 
-    private void Watch(SimDatacenter datacenter, BucketId bucket)
+    private void Watch(SimDatacenter datacenter, BucketId bucket, ReplicaStatus? seen)
     {
         var silo = datacenter.Silo!;
+        if (datacenter.TableDamage?.Bucket == bucket)
+        {
+            // The checks could not read it either.
+            return;
+        }
+
         if (silo.FailureOf(bucket) is { } failure)
         {
-            if (!datacenter.IsFailureExpected && !(datacenter.IsStopping && failure is StoreException { Code: ErrorCode.Closed }))
+            if (!datacenter.IsFailureExpected && !((datacenter.IsStopping || datacenter.Machine.Datacenter!.Uplink.IsRemoved) && failure is StoreException { Code: ErrorCode.Closed }))
             {
                 NoteFailure($"bucket {bucket} of dc{datacenter.Number} failed", failure);
             }
@@ -271,7 +313,13 @@ internal sealed partial class SimChecks
             return;
         }
 
-        if (bucket.Keyspace != _cluster.Buckets[0].Keyspace || !silo.IsActive(bucket) || silo.StatusOf(bucket) is not { } status)
+        if (seen is not { } status || !silo.IsActive(bucket))
+        {
+            return;
+        }
+
+        Copies.Observe(datacenter, bucket, status);
+        if (bucket.Keyspace != _cluster.Buckets[0].Keyspace)
         {
             return;
         }
@@ -311,8 +359,7 @@ internal sealed partial class SimChecks
         if (view is not null && !silo.Stopping.IsCancellationRequested && (status.Applied != last.Applied || glance.Activation != last.Activation))
         {
             IsReadingState = true;
-            var oneIn = _cluster.Faults.Uses(SimFeatures.Tables) ? ComparedOneInWithTables : ComparedOneIn;
-            if (status.Applied.Value % (ulong)oneIn == 0 || _cluster.World.Time >= _quietSince)
+            if (status.Applied.Value % ComparedOneIn == 0 || _cluster.World.Time >= _quietSince)
             {
                 _states.Observe(new StateSeen(bucket, datacenter.Replica, status.Applied, StateHash.Compute(view)));
             }

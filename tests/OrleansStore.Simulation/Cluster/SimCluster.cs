@@ -17,6 +17,7 @@ internal sealed class SimCluster : IDisposable
     public const int BucketCount = 8;
 
     private const byte Doublings = 2;
+    private const int Spares = 3;
 
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(25);
 
@@ -34,7 +35,10 @@ internal sealed class SimCluster : IDisposable
         Machines = new VirtualCluster(CreateSettings(isApart ? 2 : FoundingBuckets), starts: false);
         Checks = new SimChecks(this);
         Nemesis = new SimNemesis(this);
-        Datacenters = [.. Machines.Numbers.Select(number => new SimDatacenter(this, number))];
+        Losses = new SimLosses(this);
+        Console = new OperatorConsole(this);
+        All = [.. Machines.Numbers.Select(number => new SimDatacenter(this, number))];
+        Datacenters = [.. All.Take(faults.Datacenters)];
     }
 
     public SimFaults Faults { get; }
@@ -47,7 +51,18 @@ internal sealed class SimCluster : IDisposable
 
     public SimNemesis Nemesis { get; }
 
-    public IReadOnlyList<SimDatacenter> Datacenters { get; }
+    public SimLosses Losses { get; }
+
+    /// <summary>All machines, including the spare and the retired ones.</summary>
+    public IReadOnlyList<SimDatacenter> All { get; }
+
+    /// <summary>The machines of the store's silos. A change replaces the list.</summary>
+    public IReadOnlyList<SimDatacenter> Datacenters { get; private set; }
+
+    /// <summary>The machine whose number the store gives to its next silo or datacenter; null if none is left.</summary>
+    public SimDatacenter? NextSpare => All.ElementAtOrDefault(Placement.Topology.LastDatacenter.Value);
+
+    public OperatorConsole Console { get; }
 
     /// <summary>Whether faults are being injected.</summary>
     public bool IsHostile { get; set; }
@@ -73,7 +88,29 @@ internal sealed class SimCluster : IDisposable
     public bool HasSettled => !Placement.AllBuckets.Any(Placement.IsSplitting) && Datacenters.All(each =>
         each.Silo is { } silo && silo.Epoch == Placement.Topology.Epoch && (!Placement.HasChanged || silo.Moves is { IsComplete: true }));
 
-    public SimDatacenter this[int number] => Datacenters[number - 1];
+    public SimDatacenter this[int number] => All[number - 1];
+
+    /// <summary>Returns the machine that answers at the address of a number. That of a silo that is gone leads to another one.</summary>
+    public SimDatacenter AtAddress(int number) =>
+        Datacenters.FirstOrDefault(each => each.Number == number && !each.IsDestroyed) ?? Datacenters[number % Datacenters.Count];
+
+    /// <summary>Starts a spare machine that the store has accepted.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="home">The datacenter in which it is a further silo; null if it founds one.</param>
+    /// <param name="join">The text that the store has returned.</param>
+    public void Enlist(SimDatacenter machine, string? home, string join)
+    {
+        machine.Machine.Settings = machine.Machine.Settings with { Home = home, Join = join };
+        Datacenters = [.. Datacenters, machine];
+        machine.Start();
+    }
+
+    /// <summary>Destroys the machine of a silo that the store has removed.</summary>
+    public void Retire(SimDatacenter machine)
+    {
+        machine.Destroy();
+        Datacenters = [.. Datacenters.Where(each => each != machine)];
+    }
 
     public SimDatacenter Any() => Datacenters[World.Random.Next(Datacenters.Count)];
 
@@ -95,7 +132,7 @@ internal sealed class SimCluster : IDisposable
     /// <summary>Starts the datacenters on empty disks, and runs until they have formed the store. In some runs they crash meanwhile.</summary>
     public void Bootstrap()
     {
-        foreach (var datacenter in Datacenters.Take(Faults.Datacenters))
+        foreach (var datacenter in Datacenters)
         {
             datacenter.Start();
         }
@@ -109,11 +146,11 @@ internal sealed class SimCluster : IDisposable
             victim.Start();
         }
 
-        foreach (var added in Datacenters.Skip(Faults.Datacenters))
+        foreach (var added in All.Skip(Faults.Datacenters).Take(Faults.Uses(SimFeatures.Silos) ? World.Random.Next(Spares) : 0))
         {
-            Machines.AwaitReady();
-            Machines.Register(added.Number, seed: 1 + World.Random.Next(added.Number - 1));
-            added.Start();
+            AwaitReadiness();
+            Machines.Register(added.Number, seed: Any().Number);
+            Enlist(added, added.Machine.Settings.Home, added.Machine.Settings.Join!);
         }
 
         AwaitReadiness();
@@ -138,6 +175,11 @@ internal sealed class SimCluster : IDisposable
         {
             Nemesis.RestartFailed();
             Checks.Watch();
+        });
+        World.Recur(10 * WatchInterval, () =>
+        {
+            Datacenters.ToList().ForEach(static each => each.ReviewTables());
+            Losses.Review();
         });
     }
 
@@ -168,6 +210,8 @@ internal sealed class SimCluster : IDisposable
     /// <summary>Describes all datacenters and their replicas, for a failure report.</summary>
     public string Describe() => string.Join('\n', [
         $"features: {Faults.Features}; latency {Faults.Latency.TotalMilliseconds} ms; {Faults.MaxAwakeBuckets} buckets stay awake",
+        $"silos: {string.Join("; ", _placement?.Topology.Silos.Select(static each => $"{each.Name} in {each.Datacenter}, {each.State}, {each.IsAbsent}") ?? [])}",
+        $"last refusal: {Console.LastRefusal}",
         $"faults: {string.Join("; ", Nemesis.Log)}",
         .. Datacenters.SelectMany(static each => each.Describe()),
     ]);
@@ -178,7 +222,7 @@ internal sealed class SimCluster : IDisposable
     {
         Seed = Faults.Seed,
         Datacenters = Faults.Datacenters,
-        Spares = Faults.AddedSilos,
+        Spares = Faults.Uses(SimFeatures.Silos | SimFeatures.Datacenters) ? Spares + (Faults.Uses(SimFeatures.SmallDisks) ? 1 : 0) : 0,
         ReplicationFactor = Faults.ReplicationFactor,
         BucketCount = buckets,
         Latency = Faults.Latency,
@@ -189,14 +233,14 @@ internal sealed class SimCluster : IDisposable
         Links = new LinkOptions { MaxClockSkew = TimeSpan.FromSeconds(Faults.ClocksAgree ? 1 : Faults.ClocksAreDaysOff ? 3 : 60) },
         Buckets = new SiloOptions
         {
-            Raft = new RaftOptions { Id = new ReplicaId(1), MaxAppendBytes = Faults.MaxAppendBytes },
+            Raft = new RaftOptions { Id = new ReplicaId(1), MaxAppendBytes = Faults.Uses(SimFeatures.SingleEntries) ? 1 : 256 * 1024 },
             Limits = Faults.Limits,
             HibernateAfter = TimeSpan.FromMilliseconds(Faults.HibernateAfterMs),
             MaxAwakeBuckets = Faults.MaxAwakeBuckets,
             UnloadAfter = Faults.UnloadAfter,
             MinSnapshotLogBytes = Faults.SnapshotLogBytes,
             TrailingLogBytes = Faults.SnapshotLogBytes / 4,
-            SiloAbsence = TimeSpan.FromSeconds(1 + (Faults.Seed % 3)),
+            SiloAbsence = TimeSpan.FromSeconds(Faults.Seed % 4 == 3 ? 600 : 1 + (Faults.Seed % 3)),
             MaxConcurrentActivations = 2,
             ScrubInterval = SimNemesis.ScrubInterval,
             Tables = Faults.Uses(SimFeatures.Tables)

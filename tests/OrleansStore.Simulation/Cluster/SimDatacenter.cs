@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Time;
+using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Memory;
@@ -30,6 +32,9 @@ internal sealed class SimDatacenter
     private TimeSpan _slowUntil;
     private MemoryReading _memory = MemoryReading.Unlimited;
     private StoreRouter? _store;
+    private long _capacityBytes;
+    private bool _isDiskFull;
+    private bool _hasFolder = true;
 
     public SimDatacenter(SimCluster cluster, int number)
     {
@@ -38,6 +43,9 @@ internal sealed class SimDatacenter
         _driftPerMille = cluster.World.Random.Next((2 * cluster.Faults.DriftPerMille) + 1) - cluster.Faults.DriftPerMille;
         _wallOffset = cluster.World.Milliseconds(400);
         _wallError = cluster.Faults.ClocksAreFastAtFirst ? TimeSpan.FromHours(1) : TimeSpan.Zero;
+        var smallest = cluster.Faults.Uses(SimFeatures.LargeValues | SimFeatures.Files) ? 16L << 20 : 2L << 20;
+        _capacityBytes = cluster.Faults.Uses(SimFeatures.SmallDisks) ? smallest * (1 + cluster.World.Random.Next(4)) : Unlimited;
+        Disk.CapacityBytes = _capacityBytes;
     }
 
     /// <summary>Raised before a process starts.</summary>
@@ -51,6 +59,9 @@ internal sealed class SimDatacenter
     public DatacenterId Id => Machine.Id;
 
     public int Number => Id.Value;
+
+    /// <summary>The name of its datacenter.</summary>
+    public string Home => Machine.Settings.Home ?? Machine.Name;
 
     public MemoryDisk Disk => Machine.Disk;
 
@@ -84,6 +95,24 @@ internal sealed class SimDatacenter
     /// <summary>Whether a file of its present incarnation was damaged.</summary>
     public bool MayBeDamaged { get; private set; }
 
+    /// <summary>The table that was damaged and is still in use.</summary>
+    public TableDamage? TableDamage { get; private set; }
+
+    /// <summary>Whether it has damage that a start does not find.</summary>
+    public bool HasHiddenDamage => MayBeDamaged || TableDamage is { IsMissing: false };
+
+    /// <summary>Whether it has ever lost its folder.</summary>
+    public bool WasEmptied { get; private set; }
+
+    /// <summary>Whether the machine and its disk are gone for good.</summary>
+    public bool IsDestroyed { get; private set; }
+
+    /// <summary>Whether it is in an outage, during which no process starts.</summary>
+    public bool IsOut { get; set; }
+
+    /// <summary>Whether other programs have filled its disk.</summary>
+    public bool IsCrowded => Disk.ForeignBytes > 0;
+
     /// <summary>Whether the process or its buckets may stop.</summary>
     public bool IsFailureExpected => MayBeDamaged || IsBroken;
 
@@ -95,9 +124,16 @@ internal sealed class SimDatacenter
     /// <summary>Starts a process, unless one runs.</summary>
     public void Start()
     {
-        if (Machine.HasProcess)
+        if (Machine.HasProcess || IsDestroyed || IsOut)
         {
             return;
+        }
+
+        if (WasEmptied && _cluster.Placement.Topology is var topology && topology.LastDatacenter.Value > _cluster.Faults.Datacenters
+            && topology.FindSilo(Id) is not null)
+        {
+            // An empty folder gets the present members from its seed, or from the operator.
+            Machine.Settings = Machine.Settings with { Join = TopologyText.Write(topology) };
         }
 
         Starting?.Invoke();
@@ -105,7 +141,7 @@ internal sealed class SimDatacenter
         var (world, process) = (_cluster.World, Process);
         (process.DriftPerMille, process.Skew) = (_driftPerMille, _wallOffset + _wallError);
         process.WallSyncInterval = TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30);
-        IsBroken = Disk.CapacityBytes < Unlimited;
+        IsBroken = _isDiskFull;
         Disk.Fails ??= FailsTableRead;
         Disk.Latency = _ => new ValueTask(world.Delay(DrawDiskTime(), process));
         _cluster.Checks.Supervise(process.Start(FollowStartAsync));
@@ -129,9 +165,67 @@ internal sealed class SimDatacenter
     /// <summary>Gives the machine, which is down, an empty disk.</summary>
     public void Wipe()
     {
-        (IsJoining, MayBeDamaged) = (true, false);
+        (IsJoining, WasEmptied, MayBeDamaged, TableDamage, _hasFolder, _isDiskFull) = (true, true, false, null, false, false);
         Machine.Wipe();
+        Disk.CapacityBytes = _capacityBytes;
     }
+
+    /// <summary>Gives the machine, which is down, an empty disk. The result puts the former one back, also while it is down.</summary>
+    public Action SetDiskAside()
+    {
+        var before = (Disk, IsJoining, TableDamage, _hasFolder, _isDiskFull);
+        Wipe();
+        return () => (Machine.Disk, IsJoining, TableDamage, _hasFolder, _isDiskFull) = before;
+    }
+
+    /// <summary>Ends the machine for good.</summary>
+    public void Destroy()
+    {
+        Crash(CrashLoss.All);
+        (IsDestroyed, IsBroken, MayBeDamaged, TableDamage) = (true, false, false, null);
+    }
+
+    /// <summary>Puts a new machine with an empty disk in the place of a destroyed one.</summary>
+    public void Renew()
+    {
+        IsDestroyed = false;
+        Wipe();
+        Start();
+    }
+
+    /// <summary>Whether the disk has the folder of a replica, with all tables of a bucket.</summary>
+    public bool Has(ReplicaId replica, BucketId bucket) =>
+        !IsDestroyed && _hasFolder && Replica == replica && !(TableDamage is { IsMissing: true } damage && damage.Bucket == bucket && !damage.IsOver(Disk));
+
+    /// <summary>Crashes the process and damages a table, if there is one.</summary>
+    public bool TryDamageTable()
+    {
+        if (TableDamage.Choose(this, _cluster.World.Random) is not var (bucket, fileName))
+        {
+            return false;
+        }
+
+        Crash(CrashLoss.Nothing);
+        TableDamage = TableDamage.Inflict(Disk, bucket, fileName, _cluster.World.Random);
+        _cluster.Reached(TableDamage.IsMissing ? "table missing" : "table damaged");
+        return true;
+    }
+
+    /// <summary>Forgets a damaged table once its bucket has been copied again or has left.</summary>
+    public void ReviewTables()
+    {
+        if (TableDamage is { } damage && Silo is { } silo && silo.FailureOf(damage.Bucket) is null && damage.IsOver(Disk))
+        {
+            _cluster.Reached("damaged table replaced");
+            TableDamage = null;
+        }
+    }
+
+    /// <summary>Lets other programs take all space but between a half and one and a half times the reserve, which is 5 % of the disk.</summary>
+    public void Crowd() => Disk.ForeignBytes = Math.Max(0, _capacityBytes - Disk.UsedBytes - (_capacityBytes * (25 + _cluster.World.Random.Next(50)) / 1000));
+
+    /// <summary>Makes the disk large and removes the files of other programs.</summary>
+    public void Enlarge() => (Disk.ForeignBytes, Disk.CapacityBytes, _capacityBytes) = (0, Unlimited, Unlimited);
 
     /// <summary>Runs a call in the present process. The call fails if the process dies, as a connection would.</summary>
     /// <param name="call">The call.</param>
@@ -154,8 +248,8 @@ internal sealed class SimDatacenter
     public void SetWallError(TimeSpan error)
     {
         WasClockSetBack |= error < _wallError;
-        Process.Skew = _wallOffset + error;
         _wallError = error;
+        Machine.Process?.Skew = _wallOffset + error;
     }
 
     public void JumpWallClock(TimeSpan by)
@@ -185,8 +279,8 @@ internal sealed class SimDatacenter
     public void FillDisk()
     {
         // What room is left is taken by what storage does to make room, and by what must not wait. If even that is used up the log fails as on a broken disk.
-        IsBroken = true;
-        Disk.CapacityBytes = (Disk.UsedBytes * 103 / 100) + 2_048;
+        IsBroken = _isDiskFull = true;
+        Disk.CapacityBytes = Disk.ForeignBytes + (Disk.UsedBytes * 103 / 100) + 2_048;
     }
 
     /// <summary>Leaves its process no memory for more records, also after a start.</summary>
@@ -205,7 +299,7 @@ internal sealed class SimDatacenter
     public void HealDisk()
     {
         _stalledUntil = _slowUntil = TimeSpan.Zero;
-        Disk.CapacityBytes = Unlimited;
+        (Disk.CapacityBytes, _isDiskFull) = (_capacityBytes, false);
 
         // A process that is starting may have met the full disk already, and tell of it only later.
         var isStarting = Silo is null && Machine.HasProcess;
@@ -255,13 +349,14 @@ internal sealed class SimDatacenter
 
     public IEnumerable<string> Describe() =>
     [
-        $"dc{Number}: {Replica}, {string.Join(' ', Machine.Datacenter?.Store.Readiness.Reasons.Select(static each => each.Text) ?? ["down"])}",
+        $"dc{Number}: {Replica}, {Disk.UsedBytes} + {Disk.ForeignBytes} of {Disk.CapacityBytes} bytes, {TableDamage} "
+        + $"{string.Join(' ', Machine.Datacenter?.Store.Readiness.Reasons.Select(static each => each.Text) ?? ["down"])}",
         .. Machine.Log.Lines.Where(static line => line.Level >= LogLevel.Warning).TakeLast(3).Select(static line => $"  log: {line.Text}"),
         .. Silo?.Placement.AllBuckets.Select(bucket => $"  bucket {bucket}: active {Silo.IsActive(bucket)}, {Silo.StatusOf(bucket)}") ?? [],
     ];
 
     // For two seconds of ten, each datacenter at times of its own.
-    private bool IsMemoryShort() => _cluster.Faults.MemoryIsShortAtTimes && ((long)_cluster.World.Time.TotalSeconds + (Number * 3)) % 10 < 2;
+    private bool IsMemoryShort() => _cluster.Faults.Uses(SimFeatures.MemoryShort) && ((long)_cluster.World.Time.TotalSeconds + (Number * 3)) % 10 < 2;
 
     private TimeSpan DrawDiskTime()
     {
@@ -306,7 +401,8 @@ internal sealed class SimDatacenter
 
         _cluster.Reached("damaged records copied again", MayBeDamaged && storage.Replica != Replica);
         MayBeDamaged &= storage.Replica == Replica;
-        (Replica, IsJoining) = (storage.Replica, Machine.Datacenter!.Uplink.IsJoining);
+        WasEmptied |= Replica != ReplicaId.None && storage.Replica != Replica;
+        (Replica, IsJoining, _hasFolder) = (storage.Replica, Machine.Datacenter!.Uplink.IsJoining, true);
         return storage;
     }
 

@@ -75,4 +75,16 @@ internal enum SimFaultKind
 
     /// <summary>Each operation of a disk takes up to 400 ms.</summary>
     SlowDisk,
+
+    /// <summary>A machine, or all machines of its datacenter, stay down for many seconds, often until the faults end.</summary>
+    Outage,
+
+    /// <summary>A silo that has a sibling is gone for good, with its disk. The operator has to get rid of it.</summary>
+    Destruction,
+
+    /// <summary>Other programs fill a small disk to about its reserve. That lasts beyond the faults if its datacenter has another silo.</summary>
+    Crowding,
+
+    /// <summary>A table is missing or has a flipped bit, and the process is restarted.</summary>
+    TableDamage,
 }

@@ -18,7 +18,7 @@ internal sealed class SimGate : IActivationGate
     {
         _cluster = cluster;
         _random = new SplitMix64(seed ^ 0x9E37_79B9_7F4A_7C15);
-        _refusedPercent = _random.Next(4) == 0 || seed % 4 == 3 ? 1 + _random.Next(MaxRefusedPercent) : 0;
+        _refusedPercent = _random.Next(3) == 0 ? 1 + _random.Next(MaxRefusedPercent) : 0;
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,4 @@
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
 using OrleansStore.Storage.Testing;
 
@@ -11,23 +10,12 @@ internal sealed class SimNemesis(SimCluster cluster)
     /// <summary>How often each datacenter reads all its records, and so finds damage.</summary>
     public static readonly TimeSpan ScrubInterval = TimeSpan.FromSeconds(10);
 
-    // The datacenter whose data were lost last; until it votes everywhere no other data are lost, for a quorum of intact copies must be left.
-    private SimDatacenter? _damaged;
+    private readonly RollingReplacement _replacement = new(cluster);
 
-    // Those that are still to be replaced, in their order.
-    private readonly Queue<SimDatacenter> _toBeReplaced = [];
-
-    // What the next one of them answers, since when it is asked, and how often data were lost by then: what was true before another loss is none of the
-    // answer's.
-    private (Task<StopAdvice> Answer, TimeSpan Since, int Losses)? _advice;
-    private int _losses;
-
-    // How often whoever replaces machines looks for the answer, and after how long it is asked for anew: a process that dies takes it with it.
-    private static readonly TimeSpan ReplacementInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
-
-    /// <summary>One line for each fault.</summary>
+    /// <summary>One line for each fault and each command of the operator.</summary>
     public List<string> Log { get; } = [];
+
+    private SimLosses Losses => cluster.Losses;
 
     private MemoryPeerNetwork Network => cluster.Machines.Network;
 
@@ -35,11 +23,15 @@ internal sealed class SimNemesis(SimCluster cluster)
 
     private IReadOnlyList<SimDatacenter> Datacenters => cluster.Datacenters;
 
+    public void Note(string what) => Log.Add($"{World.Time.TotalSeconds:0.00} s {what}");
+
     public void Start() => World.After(TimeSpan.FromMilliseconds(1 + World.Random.Next(2 * cluster.Faults.FaultEveryMs)), () =>
     {
         if (cluster.IsHostile)
         {
-            Inject(cluster.Faults.DrawKind(World.Random), cluster.Any(), cluster.Any(), World.Milliseconds(3_000));
+            // The newest silo is the likeliest to be in the middle of something.
+            var victim = World.Random.Next(4) == 0 && Datacenters.Count > cluster.Faults.Datacenters ? Datacenters[^1] : cluster.Any();
+            Inject(cluster.Faults.DrawKind(World.Random), victim, cluster.Any(), World.Milliseconds(3_000));
             Start();
         }
     });
@@ -49,7 +41,7 @@ internal sealed class SimNemesis(SimCluster cluster)
     public void Heal(IReadOnlyCollection<SimDatacenter> absent)
     {
         cluster.IsHostile = false;
-        foreach (var datacenter in Datacenters)
+        foreach (var datacenter in cluster.All)
         {
             cluster.Machines.Heal(datacenter.Number);
             Network.Congest(datacenter.Id, null);
@@ -57,6 +49,12 @@ internal sealed class SimNemesis(SimCluster cluster)
             datacenter.SetWallError(TimeSpan.Zero);
             datacenter.HealMemory();
             datacenter.HealDisk();
+            EndOutage(datacenter);
+            if (!datacenter.IsCrowded && cluster.Faults.Uses(SimFeatures.SmallDisks))
+            {
+                datacenter.Enlarge();
+            }
+
             if (datacenter.IsBroken)
             {
                 Restart(datacenter, CrashLoss.Random, TimeSpan.Zero);
@@ -69,18 +67,10 @@ internal sealed class SimNemesis(SimCluster cluster)
         }
     }
 
-    /// <summary>
-    /// As many datacenters as the others must do without. The one whose data were lost last is among them while it does not vote everywhere: of the others a
-    /// quorum is intact.
-    /// </summary>
+    /// <summary>As many machines as the others must do without. One that has lost data is among them, so that the others are intact.</summary>
     public IReadOnlyCollection<SimDatacenter> DrawMinority()
     {
-        var absent = new List<SimDatacenter>();
-        if (_damaged is { } damaged && (damaged.MayBeDamaged || damaged.IsJoining))
-        {
-            absent.Add(damaged);
-        }
-
+        var absent = Losses.Unrepaired.Distinct().ToList();
         while (absent.Count < (cluster.Faults.Uses(SimFeatures.Policies) ? 1 : (cluster.Faults.ReplicationFactor - 1) / 2))
         {
             var next = cluster.Any();
@@ -99,7 +89,7 @@ internal sealed class SimNemesis(SimCluster cluster)
         foreach (var datacenter in Datacenters.Where(static each => each is { IsFailureExpected: true, Machine.Failure: not null }))
         {
             var failure = datacenter.Machine.Failure;
-            Log.Add($"{World.Time.TotalSeconds:0.00} s dc{datacenter.Number} exited");
+            Note($"dc{datacenter.Number} exited");
             cluster.Reached("poisoned log", datacenter is { IsBroken: true, Silo.StorageFailure: not null });
             var isOutdated = failure is StoreException { Code: ErrorCode.DataOutdated };
             cluster.Reached("damage found", isOutdated);
@@ -121,11 +111,11 @@ internal sealed class SimNemesis(SimCluster cluster)
     }
 
     /// <summary>Runs until the scrub has found any damage that still exists, so that it does not disturb the final checks.</summary>
-    public void AwaitRepair() => World.Poll(() => !Datacenters.Any(static each => each.MayBeDamaged), 3 * ScrubInterval);
+    public void AwaitRepair() => World.Poll(() => !Datacenters.Any(static each => each.MayBeDamaged || each.TableDamage is not null), 3 * ScrubInterval);
 
     private void Inject(SimFaultKind kind, SimDatacenter datacenter, SimDatacenter other, TimeSpan duration)
     {
-        if (NeedsProcess(kind) && (!datacenter.IsUp || datacenter.IsPaused || datacenter.IsBroken))
+        if (datacenter.IsDestroyed || (NeedsProcess(kind) && (!datacenter.IsUp || datacenter.IsPaused || datacenter.IsBroken)))
         {
             return;
         }
@@ -136,10 +126,11 @@ internal sealed class SimNemesis(SimCluster cluster)
         }
 
         var isJoint = kind is SimFaultKind.Crash or SimFaultKind.CrashAll && cluster.IsAnyGroupJoint;
-        if (InjectIntoProcess(kind, datacenter, duration) || InjectIntoNetwork(kind, datacenter, other, duration) || InjectIntoDisk(kind, datacenter, duration))
+        if (InjectIntoProcess(kind, datacenter, duration) || InjectIntoNetwork(kind, datacenter, other, duration) || InjectIntoDisk(kind, datacenter, duration)
+            || InjectLoss(kind, datacenter, duration))
         {
             cluster.Reached($"fault {kind}");
-            Log.Add($"{World.Time.TotalSeconds:0.00} s {kind} dc{datacenter.Number} for {duration.TotalSeconds:0.0} s");
+            Note($"{kind} dc{datacenter.Number} for {duration.TotalSeconds:0.0} s");
             if (isJoint)
             {
                 cluster.Reached("joint configuration during a crash");
@@ -157,7 +148,7 @@ internal sealed class SimNemesis(SimCluster cluster)
         switch (kind)
         {
             case SimFaultKind.Crash:
-                Restart(datacenter, (CrashLoss)(1 + World.Random.Next(3)), cluster.Faults.ReturnsAtOnce ? duration / 15 : duration);
+                Restart(datacenter, (CrashLoss)(1 + World.Random.Next(3)), cluster.Faults.Uses(SimFeatures.ReturnsAtOnce) ? duration / 15 : duration);
                 return true;
             case SimFaultKind.CrashAll when World.Random.Next(2) == 0:
                 foreach (var each in Datacenters.Where(each => each.IsUp))
@@ -165,6 +156,10 @@ internal sealed class SimNemesis(SimCluster cluster)
                     Restart(each, (CrashLoss)(1 + World.Random.Next(3)), World.Milliseconds(1_000));
                 }
 
+                return true;
+            case SimFaultKind.Outage:
+                var isWhole = World.Random.Next(3) == 0;
+                Datacenters.Where(each => each == datacenter || (isWhole && each.Home == datacenter.Home)).ToList().ForEach(each => BeginOutage(each, 6 * duration));
                 return true;
             case SimFaultKind.Pause:
                 datacenter.Process.Pause();
@@ -287,25 +282,66 @@ internal sealed class SimNemesis(SimCluster cluster)
                 datacenter.FailDisk(World.Random.Next(2) == 0 ? DiskOperationKind.Sync : DiskOperationKind.Write);
                 RestartBroken(datacenter, duration);
                 return true;
-            case SimFaultKind.Wipe when MayLoseData():
-                datacenter.Crash(CrashLoss.All);
-                Wipe(datacenter, duration);
-                return true;
-            case SimFaultKind.Replacement when _toBeReplaced.Count == 0 && cluster.Faults.SurvivesLosses:
-                foreach (var next in Datacenters.Skip(datacenter.Number - 1).Concat(Datacenters.Take(datacenter.Number - 1)))
-                {
-                    _toBeReplaced.Enqueue(next);
-                }
-
-                ReplaceWhereAllowed();
-                return true;
-            case SimFaultKind.BitFlip when MayLoseData() && (cluster.Faults.MisdirectsWrites ? datacenter.TryMisdirectWrite() : datacenter.TryFlipBit()):
-                _damaged = datacenter;
-                cluster.Reached(cluster.Faults.MisdirectsWrites ? "misdirected write" : "flipped bit");
-                Restart(datacenter, CrashLoss.Nothing, duration);
+            case SimFaultKind.Crowding when cluster.Faults.Uses(SimFeatures.SmallDisks):
+                datacenter.Crowd();
                 return true;
             default:
                 return false;
+        }
+    }
+
+    private bool InjectLoss(SimFaultKind kind, SimDatacenter datacenter, TimeSpan duration)
+    {
+        switch (kind)
+        {
+            case SimFaultKind.Wipe when Losses.AllowsAccident:
+                cluster.Reached("wipe while buckets move or split", !cluster.HasSettled);
+                Wipe(datacenter, duration);
+                return true;
+            case SimFaultKind.Replacement when cluster.Faults.SurvivesLosses:
+                return _replacement.TryBegin(datacenter);
+            case SimFaultKind.BitFlip when Losses.AllowsAccident:
+                var misdirects = cluster.Faults.Uses(SimFeatures.MisdirectedWrites);
+                if (!(misdirects ? datacenter.TryMisdirectWrite() : datacenter.TryFlipBit()))
+                {
+                    return false;
+                }
+
+                Losses.Note(datacenter);
+                cluster.Reached(misdirects ? "misdirected write" : "flipped bit");
+                Restart(datacenter, CrashLoss.Nothing, duration);
+                return true;
+            case SimFaultKind.TableDamage when Losses.AllowsAccident && datacenter.TryDamageTable():
+                Losses.Note(datacenter);
+                World.After(duration / 4, datacenter.Start);
+                return true;
+            case SimFaultKind.Destruction when cluster.Faults.Uses(SimFeatures.Silos) && MayDestroy(datacenter):
+                Losses.Note(datacenter);
+                datacenter.Destroy();
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    // A silo that has stored nothing yet can be spared by any store.
+    private bool MayDestroy(SimDatacenter datacenter) =>
+        Datacenters.Any(each => each != datacenter && each.Home == datacenter.Home && !each.IsDestroyed)
+        && (Losses.AllowsAccident || (datacenter is { IsJoining: true, WasEmptied: false } && !cluster.Checks.Copies.HasAnyPart(datacenter)));
+
+    private void BeginOutage(SimDatacenter datacenter, TimeSpan duration)
+    {
+        datacenter.Crash(CrashLoss.Random);
+        datacenter.IsOut = true;
+        World.After(duration, () => EndOutage(datacenter));
+    }
+
+    private static void EndOutage(SimDatacenter datacenter)
+    {
+        if (datacenter.IsOut)
+        {
+            datacenter.IsOut = false;
+            datacenter.Start();
         }
     }
 
@@ -315,66 +351,11 @@ internal sealed class SimNemesis(SimCluster cluster)
         World.After(duration, datacenter.HealDisk);
     }
 
-    /// <summary>Replaces the next datacenter as soon as it says that it may go, and goes on with the one after it.</summary>
-    private void ReplaceWhereAllowed()
+    /// <summary>Ends the process of a machine, and starts it with an empty disk after a while.</summary>
+    public void Wipe(SimDatacenter datacenter, TimeSpan duration)
     {
-        if (!cluster.IsHostile)
-        {
-            _toBeReplaced.Clear();
-            return;
-        }
-
-        var next = _toBeReplaced.Peek();
-        if (_advice is { Answer.IsCompleted: true } advice)
-        {
-            _advice = null;
-            if (advice.Answer is { IsCompletedSuccessfully: true, Result.IsSafe: true } && advice.Losses == _losses && next.IsUp && IsIntact())
-            {
-                _toBeReplaced.Dequeue();
-                next.Crash(CrashLoss.All);
-                Wipe(next, World.Milliseconds(500));
-                cluster.Reached("replaced in turn");
-            }
-        }
-
-        if (!_toBeReplaced.TryPeek(out next))
-        {
-            cluster.Reached("all replaced in turn");
-            return;
-        }
-
-        // As an operator does: once whoever lost its data last says ready, the next one is asked. An answer may be a moment old, and miss a machine that died
-        // in that moment.
-        if (_damaged is null or { IsReady: true } && next is { IsUp: true, IsPaused: false }
-            && (_advice is null || World.Time - _advice.Value.Since >= AnswerPatience))
-        {
-            _advice = (World.Outside.Start(() => next.CallAsync(static store => store.AdviseStopAsync())), World.Time, _losses);
-        }
-
-        World.After(ReplacementInterval, ReplaceWhereAllowed);
-    }
-
-    /// <summary>
-    /// Whether nothing is wrong that nobody has noticed yet, and so no answer can tell; and that of five datacenters only one joins: the rest of a run counts
-    /// on that.
-    /// </summary>
-    private bool IsIntact() =>
-        Datacenters.All(datacenter => datacenter is { IsBroken: false, MayBeDamaged: false } && (Datacenters.Count == 3 || !datacenter.IsJoining));
-
-    private bool MayLoseData() => cluster.HasSettled && cluster.Faults.SurvivesLosses &&
-        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false })
-            && (_damaged is null || _damaged.IsReady)
-        && Datacenters.All(VotesInLateKeyspaces);
-
-    // Readiness does not cover a keyspace that appears later and has the lost folder among its first members. An ok-to-stop check reports that case, but
-    // an unplanned loss makes no such check.
-    private bool VotesInLateKeyspaces(SimDatacenter datacenter) =>
-        cluster.Placement.Topology.Keyspaces.All(keyspace => keyspace.FounderOf(datacenter.Id) == datacenter.Replica) || datacenter.Silo!.VotesEverywhere();
-
-    private void Wipe(SimDatacenter datacenter, TimeSpan duration)
-    {
-        _losses++;
-        _damaged = datacenter;
+        Losses.Note(datacenter);
+        datacenter.Crash(CrashLoss.All);
         datacenter.Wipe();
         World.After(duration, datacenter.Start);
     }

@@ -60,6 +60,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
             ToPosition(state.CompactedTo),
             [.. skipped.Concat(state.Entries).Select(ToEntry)],
             state.Snapshot is { } snapshot ? ToPosition(snapshot.Metadata.LastEntry) : null));
+        cluster.Checks.Memory.ObserveLogged(datacenter, skipped.Concat(state.Entries).Sum(static entry => (long)entry.Data.Length));
         return opened with { Log = new WatchedLog(this, opened.Log) };
     }
 
@@ -73,6 +74,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
             cluster.Checks.ObserveDurable(completion.Bucket, Replica, number);
         }
 
+        cluster.Checks.ObserveMembers(cluster[datacenter.Value], completion.Bucket);
         silo.OnCompleted(completion);
     }
 
@@ -101,6 +103,14 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
             append.InstalledSnapshot is { } installed ? ToPosition(installed) : null,
             ToEntries(append.Entries.Span),
             append.CompactedTo is { } compacted ? ToPosition(compacted) : null);
+        var bytes = 0L;
+        foreach (var entry in append.Entries.Span)
+        {
+            bytes += entry.Data.Length;
+        }
+
+        cluster.Checks.Memory.ObserveLogged(datacenter, bytes);
+        cluster.Checks.ObserveMembers(cluster[datacenter.Value], bucket);
         cluster.Checks.Observe(queued, Snapshots.Newest(bucket) is { } newest ? ToPosition(newest.Metadata.LastEntry) : null);
     }
 

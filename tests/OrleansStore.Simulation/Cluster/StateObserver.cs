@@ -1,9 +1,6 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus;
-using OrleansStore.Consensus.Membership;
-using OrleansStore.Placement;
 using OrleansStore.Service.Wire;
-using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Cluster;
 
@@ -17,7 +14,6 @@ internal sealed class StateObserver(SimCluster cluster)
     private readonly Dictionary<BucketId, TimeSpan> _lockEnds = [];
     private readonly HashSet<(ReplicaId, BucketId)> _withRecords = [];
     private readonly HashSet<(ReplicaId, BucketId)> _departed = [];
-    private readonly HashSet<KeyspaceId> _withSoleVoter = [];
 
     /// <summary>The number of replies of buckets that were lost.</summary>
     public int LostReplies { get; private set; }
@@ -67,26 +63,6 @@ internal sealed class StateObserver(SimCluster cluster)
         cluster.Reached("leader change in a doubling", status.Role == RaftRole.Candidate && cluster.Placement.IsSplitting(bucket));
         cluster.Reached("child without records", status.IsHollow && cluster.Placement.IsChild(bucket));
         ObservePlace(datacenter, bucket, status);
-        ObserveVotes(bucket, status.Config);
-    }
-
-    private void ObserveVotes(BucketId bucket, GroupConfig config)
-    {
-        if (config.Voters.Length == 1)
-        {
-            _withSoleVoter.Add(bucket.Keyspace);
-        }
-
-        cluster.Reached("voters exchanged within a datacenter", config.IsJoint && HasSiblings([.. config.Voters.Union(config.VotersOutgoing)]));
-        if (HasSiblings([.. config.Voters]) || HasSiblings([.. config.VotersOutgoing]))
-        {
-            cluster.Checks.Report(new Violation(VerifiedProperty.Topology, $"a datacenter has two votes in bucket {bucket}: {config}"));
-        }
-
-        // A sole voter can hand over only to a second one. That is allowed if the keyspace has had one voter, because a majority of two needs both.
-        bool HasSiblings(ReplicaId[] voters) => !(voters.Length == 2 && _withSoleVoter.Contains(bucket.Keyspace))
-            && voters.Select(static voter => new DatacenterId(voter.Datacenter)).Distinct()
-                .CountBy(cluster.Placement.Topology.HomeOf).Any(static home => home.Value > 1);
     }
 
     private void ObservePlace(SimDatacenter datacenter, BucketId bucket, ReplicaStatus status)

@@ -106,7 +106,8 @@ internal sealed class SimAbandonment(SimCluster cluster) : SimUser(cluster)
 
     private void ChangePrimary(int round)
     {
-        var spec = new KeyspaceWish(Cluster.WorkKeyspace) { Primary = Cluster.Datacenters[round % Cluster.Faults.Datacenters].Machine.Name };
+        var names = Cluster.Placement.Topology.Datacenters.Where(static each => !each.IsDraining).Select(static each => each.Name).ToList();
+        var spec = new KeyspaceWish(Cluster.WorkKeyspace) { Primary = names[round % names.Count] };
         Call(store => store.PutKeyspaceAsync(spec, CancellationToken.None), Step);
     }
 

@@ -33,7 +33,7 @@ internal sealed class SimAccess(SimCluster cluster) : SimUser(cluster)
 
     public override void Finish()
     {
-        var read = Cluster.Machines.Execute(1, new GetRequest(StoreKey.FromText(Forbidden), ReadConsistency.Linearizable), Guarded).Result;
+        var read = Cluster.Machines.Execute(Cluster.Any().Number, new GetRequest(StoreKey.FromText(Forbidden), ReadConsistency.Linearizable), Guarded).Result;
         Require(read.Status == ReadStatus.NotFound, VerifiedProperty.Access, $"the key that no caller may write is {read.Status}");
 
         Require(Cluster.Datacenters.All(Serves), VerifiedProperty.Liveness, "a healthy datacenter does not serve a valid token");
@@ -46,8 +46,9 @@ internal sealed class SimAccess(SimCluster cluster) : SimUser(cluster)
         bool Serves(SimDatacenter datacenter) => Cluster.Machines.Finish(World.Outside.Start(() => SendAsync(datacenter, _valid.Token, Granted)));
     }
 
-    protected override Task WorkAsync() => Task.WhenAll(Cluster.Datacenters.Select(datacenter => RepeatAsync(600, async () =>
+    protected override Task WorkAsync() => Task.WhenAll(Cluster.Datacenters.Select(_ => RepeatAsync(600, async () =>
     {
+        var datacenter = Cluster.Any();
         var (token, key) = (Next(3) == 0 ? _revoked.Token : _valid.Token, Next(2) == 0 ? Forbidden : Granted);
         if (await SendAsync(datacenter, token, key))
         {
@@ -99,9 +100,10 @@ internal sealed class SimAccess(SimCluster cluster) : SimUser(cluster)
     private void SetMode(AccessMode mode)
     {
         Cluster.Machines.Run(1, (store, _) => store.FindAccessControl()!.Options.Modes!.SetAsync(mode, CancellationToken.None));
-        Cluster.Machines.RunUntil(() => Cluster.Machines.Numbers.All(number => Cluster.Machines[number].Store.FindAccessControl()!.Mode == mode));
+        Cluster.Machines.RunUntil(() => Cluster.Machines.Running.All(number => Cluster.Machines[number].Store.FindAccessControl()!.Mode == mode));
     }
 
     private T Change<T>(Func<AccessTable, TableChange<T>> plan) =>
-        Cluster.Machines.Run(1, (store, context) => TableWriter.CommitAsync(store.FindAccessControl()!, plan, context.Timeout, CancellationToken.None));
+        Cluster.Machines.Run(
+            Cluster.Datacenters[0].Number, (store, context) => TableWriter.CommitAsync(store.FindAccessControl()!, plan, context.Timeout, CancellationToken.None));
 }

@@ -246,7 +246,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
         var status = WriteStatus.OutcomeUnknown;
 
         // Who asks for the outcome of a write that is still under way gets an answer that binds it, too.
-        var patience = ownKey is not null && Cluster.Faults.ClientsAreImpatient ? World.Milliseconds(100) : timeout + Grace;
+        var patience = ownKey is not null && Cluster.Faults.Uses(SimFeatures.ImpatientClients) ? World.Milliseconds(100) : timeout + Grace;
         if (await EndWriteAsync(call, operation, mark, patience) is { } reply)
         {
             (id, status) = (reply.RequestId, reply.Result.Status);

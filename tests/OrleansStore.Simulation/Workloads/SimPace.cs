@@ -15,10 +15,10 @@ internal sealed class SimPace
     public int Clients { get; }
 
     /// <summary>Many clients or few, who rest together at times: buckets fall asleep then, and are all wanted at once afterwards.</summary>
-    public static SimPace Draw(ulong seed)
+    public static SimPace Draw(ulong seed, bool isLong)
     {
         var random = new SplitMix64(seed ^ 0xD1B5_4A32_D192_ED03);
-        return new SimPace(4 + random.Next(29), random);
+        return new SimPace(isLong ? 4 + random.Next(21) : 1 + random.Next(3), random);
     }
 
     /// <summary>How long a client rests that wants to go on now. Time must not go back from one call to the next.</summary>

@@ -36,6 +36,7 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
                 0 or 1 => CountAsync(store, [Keys[Next(KeyCount)]], timeout),
                 2 => CountAsync(store, Next(KeyCount) is var first ? [Keys[first], Keys[(first + 1) % KeyCount]] : [], timeout),
                 3 => ListAsync(store, DrawBound(), timeout),
+                4 => ListAsync(store, bound: null, timeout, isLinearizable: true),
                 _ => ReadAsync(store, Keys[Next(KeyCount)], DrawBound(), timeout),
             });
         }
@@ -118,10 +119,11 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
         }
     }
 
-    private async Task ListAsync(StoreRouter store, TimeSpan? bound, TimeSpan timeout)
+    private async Task ListAsync(StoreRouter store, TimeSpan? bound, TimeSpan timeout, bool isLinearizable = false)
     {
         var (begun, context) = (World.Time, Context(timeout, bound));
-        var scan = new ScanRequest(NamespaceId.Default, "{seen-"u8.ToArray(), consistency: bound is null ? ReadConsistency.Eventual : ReadConsistency.Bounded);
+        var level = isLinearizable ? ReadConsistency.Linearizable : bound is null ? ReadConsistency.Eventual : ReadConsistency.Bounded;
+        var scan = new ScanRequest(NamespaceId.Default, "{seen-"u8.ToArray(), consistency: level);
         var call = store.ScanAsync(scan, context, CancellationToken.None).AsTask();
         if (!await IsAnsweredAsync(call, timeout))
         {

@@ -128,13 +128,13 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
         Cluster.Reached("read in a keyspace");
     }
 
-    /// <summary>Repeats a change until the latest topology shows it. A datacenter with an older topology may refuse it.</summary>
+    /// <summary>Repeats a change until the latest topology shows it. An older topology may refuse it, and so does one with a datacenter that has not joined.</summary>
     private async Task ChangeUntilAsync(bool exists, Func<IStoreService, Task> change)
     {
         while (Cluster.Placement.Topology.FindKeyspace(Name) is not null != exists)
         {
             await World.Delay(TimeSpan.FromMilliseconds(50));
-            await TryAsync(change, ErrorCode.KeyspaceNotFound, ErrorCode.KeyspaceDeleting, ErrorCode.KeyspaceDiffers);
+            await TryAsync(change, ErrorCode.KeyspaceNotFound, ErrorCode.KeyspaceDeleting, ErrorCode.KeyspaceDiffers, ErrorCode.BadRequest);
         }
     }
 

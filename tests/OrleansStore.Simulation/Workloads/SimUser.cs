@@ -20,6 +20,8 @@ internal abstract class SimUser(SimCluster cluster)
 
     protected SimCluster Cluster => cluster;
 
+    protected OperatorConsole Console => cluster.Console;
+
     protected VirtualWorld World => cluster.World;
 
     protected ClaimsPrincipal Principal { get; } = new(new ClaimsIdentity());

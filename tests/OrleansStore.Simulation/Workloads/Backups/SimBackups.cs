@@ -24,12 +24,11 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     public const string Credits = "credits";
 
     private const string Debits = "debits";
-    private const int Clients = 4;
     private const int Accounts = 24;
 
     private readonly MemoryBackupTarget _target = new();
     private readonly List<LedgerWrite> _writes = [];
-    private readonly List<(TimeSpan BegunAt, BackupId Id)> _taken = [];
+    private readonly BackupChores _chores = new(cluster);
     private int _temporaryKeyspaces;
     private string? _temporary;
 
@@ -37,7 +36,7 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     {
         Backup = new BackupOptions
         {
-            Targets = new Dictionary<string, IBackupTarget> { ["memory"] = _target },
+            Targets = new Dictionary<string, IBackupTarget> { [BackupChores.Target] = _target },
             Keys = Cluster.Faults.Uses(SimFeatures.Encryption) ? TestKeys.Of(1) : null,
 
             // A hold of one tick postpones nothing. Backups must be consistent all the same.
@@ -55,18 +54,40 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     public override void Finish()
     {
         // The lock of a backup whose process died has to expire first.
-        for (var (before, end) = (_taken.Count, World.Time + TimeSpan.FromMinutes(2)); _taken.Count == before; World.RunFor(TimeSpan.FromSeconds(1)))
+        for (var (before, end) = (_chores.Taken.Count, World.Time + TimeSpan.FromMinutes(2)); _chores.Taken.Count == before; World.RunFor(TimeSpan.FromSeconds(1)))
         {
             Require(World.Time < end, VerifiedProperty.Liveness, "no backup succeeds in a healthy store");
-            Cluster.Machines.Finish(World.Outside.Start(BackUpAsync));
+            Cluster.Machines.Finish(World.Outside.Start(async () =>
+            {
+                await _chores.BackUpAsync();
+                return true;
+            }));
         }
 
         _target.Before = null;
-        _taken.ForEach(each => Check(each.BegunAt, Restore(each.Id)));
+        foreach (var (begunAt, id) in _chores.Taken)
+        {
+            var backup = Restore(id);
+            Check(begunAt, backup);
+            foreach (var (name, _) in _chores.Restored.Where(each => each.Id == id))
+            {
+                var differences = ReadAll(Cluster.Machines, name).ToHashSet();
+                differences.SymmetricExceptWith(backup[Credits]);
+                Require(differences.Count == 0, VerifiedProperty.Backups, $"the keyspace {name} differs from its backup in {string.Join(", ", differences)}");
+            }
+        }
     }
 
-    protected override Task WorkAsync() => Task.WhenAll(
-        [RepeatAsync(2_000, BackUpAsync), RepeatAsync(6_000, ChangeKeyspacesAsync), .. Enumerable.Range(0, Clients).Select(_ => RepeatAsync(200, WriteAsync))]);
+    protected override async Task WorkAsync()
+    {
+        var writers = Enumerable.Range(0, Cluster.Faults.IsLong ? 4 : 1).Select(_ => RepeatAsync(200, WriteAsync));
+        await Task.WhenAll(
+            [RepeatAsync(2_000, _chores.BackUpAsync), RepeatAsync(4_000, _chores.IssueAnyAsync), RepeatAsync(6_000, ChangeKeyspacesAsync), .. writers]);
+        await _chores.AbortRestoresAsync();
+    }
+
+    private static Dictionary<string, string> ReadAll(VirtualCluster store, string keyspace) =>
+        store.ListAll(NamespaceId.Default, keyspace).ToDictionary(static each => each.Key.GetText(), static each => each.GetText());
 
     private Task<bool> WriteAsync() => TryAsync(
         async store =>
@@ -97,22 +118,8 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
 
             _temporary = (await store.PutKeyspaceAsync(new KeyspaceWish($"temporary{++_temporaryKeyspaces}") { Buckets = 1 }, CancellationToken.None)).Name;
         },
-        ErrorCode.KeyspaceNotFound);
-
-    private Task<bool> BackUpAsync() => TryAsync(
-        async store =>
-        {
-            var begunAt = World.Time;
-            var ended = await PerformAsync(store, new CreateBackupRequest(null));
-            Cluster.Reached(ended.Error is not null ? "backup failed" : Cluster.IsHostile ? "backup under faults" : "backup after faults");
-            if (ended.Error is null)
-            {
-                _taken.Add((begunAt, ended.Backup!.Value));
-            }
-        },
-        ErrorCode.DiskFull,
-        ErrorCode.MemoryFull,
-        ErrorCode.LockHeld);
+        ErrorCode.KeyspaceNotFound,
+        ErrorCode.BadRequest);
 
     private static async Task<OperationStatus> PerformAsync(IStoreService store, StoreRequest<OperationStatus> request)
     {
@@ -132,8 +139,8 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         var ended = restored.Run(1, () => PerformAsync(restored[1].Store, new RestoreRequest(new RestoreSpec(id) { UsesDefaultPlacement = true })));
         Require(ended.Error is null, VerifiedProperty.Backups, $"the backup {id} cannot be restored: {ended.Error}");
         Cluster.Reached("backup restored");
-        return manifest.Summary.Keyspaces.Intersect([Debits, Credits, .. _writes.Select(static write => write.AlsoIn).OfType<string>()]).ToDictionary(
-            static name => name, name => restored.ListAll(NamespaceId.Default, name).ToDictionary(static each => each.Key.GetText(), each => each.GetText()));
+        return manifest.Summary.Keyspaces.Intersect([Debits, Credits, .. _writes.Select(static write => write.AlsoIn).OfType<string>()])
+            .ToDictionary(static name => name, name => ReadAll(restored, name));
     }
 
     /// <summary>A backup is an instant if every write in it was sent before any write outside it was acknowledged, and each is whole.</summary>

@@ -7,10 +7,12 @@ internal static class DiskAudit
 {
     /// <summary>Returns the differences from a store whose disks hold the intact copies of each live block, and otherwise only copies that lie aside.</summary>
     /// <param name="cluster">The store. All its datacenters run.</param>
+    /// <param name="copies">The number of copies that each block must have.</param>
     /// <param name="flipped">The names of the copies that were damaged.</param>
-    public static List<string> FindDifferences(VirtualCluster cluster, IEnumerable<string> flipped)
+    public static List<string> FindDifferences(VirtualCluster cluster, int copies, IEnumerable<string> flipped)
     {
-        var live = List(NamespaceId.Files).SelectMany(name => cluster.BlocksOf(1, name.Key.GetText(), SimulatedFiles.Keyspace)).ToList();
+        var through = cluster.Running.First();
+        var live = List(NamespaceId.Files).SelectMany(name => cluster.BlocksOf(through, name.Key.GetText(), SimulatedFiles.Keyspace)).ToList();
         var (liveKeys, contents) = (live.Select(static block => block.Key).ToHashSet(), live.Select(static block => ContentOf(block.Key)).ToHashSet());
         List<string> differences =
         [
@@ -19,10 +21,10 @@ internal static class DiskAudit
                where kind != ContentKind.Receipt && !liveKeys.Contains(record.Key) && !(kind == ContentKind.Layout && contents.Contains(ContentOf(record.Key)))
                select $"A {kind} record of the content {ContentOf(record.Key)} belongs to no file.",
             .. from block in live
-               where block.Record.Copies.Where(static copy => !copy.IsDamaged).DistinctBy(static copy => copy.Datacenter).Count() != SimFiles.Copies
+               where block.Record.Copies.Where(static copy => !copy.IsDamaged).DistinctBy(static copy => copy.Datacenter).Count() != copies
                select $"A block of {ContentOf(block.Key)} has the copies {string.Join(", ", block.Record.Copies)}.",
         ];
-        foreach (var silos in cluster.Numbers.GroupBy(silo => cluster[silo].Buckets.Topology.Home))
+        foreach (var silos in cluster.Running.GroupBy(silo => cluster[silo].Buckets.Topology.Home))
         {
             int number = silos.Key.Value;
             var named = live.SelectMany(block => block.Record.Copies.Where(copy => copy.Datacenter == VirtualCluster.IdOf(number))

@@ -10,6 +10,7 @@ using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
+using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Files;
 
@@ -18,9 +19,7 @@ namespace OrleansStore.Simulation.Workloads.Files;
 /// <summary>Runs the file clients of <c>ostore verify</c> and damages copies of blocks. At the end it reads all files and audits the disks.</summary>
 internal sealed class SimFiles : SimUser
 {
-    public const int Copies = 3;
-
-    private const int Clients = 6;
+    private const int Copies = 3;
     private const int InlineBytes = 128;
     private const int FlipsAtOnce = 4;
 
@@ -62,7 +61,7 @@ internal sealed class SimFiles : SimUser
 
     public override void Prepare()
     {
-        var policy = new KeyspacePolicy { History = KeyspacePolicy.MinHistory, InlineBytes = InlineBytes, FileCopies = Copies };
+        var policy = new KeyspacePolicy { History = KeyspacePolicy.MinHistory, InlineBytes = InlineBytes, FileCopies = Math.Min(Copies, Cluster.Faults.Datacenters) };
         Cluster.Machines.PutKeyspace(new KeyspaceWish(SimulatedFiles.Keyspace) { Buckets = 4, Policy = policy });
 
         // SimEncryption searches for this text. The random bytes prevent compression, and a writer that does not know all disks yet always encrypts.
@@ -86,7 +85,7 @@ internal sealed class SimFiles : SimUser
     protected override async Task WorkAsync()
     {
         using var stop = new CancellationTokenSource();
-        var working = RunClientsAsync(Clients, client => client.RunAsync(stop.Token));
+        var working = RunClientsAsync(Cluster.Faults.IsLong ? 6 : 2, client => client.RunAsync(stop.Token));
         await RepeatAsync(6_000, () => TryAsync(FlipBitsAsync));
         stop.Cancel();
         await working;
@@ -94,7 +93,7 @@ internal sealed class SimFiles : SimUser
 
     private Task RunClientsAsync(int count, Func<FileClient, Task> work) => Task.WhenAll(Enumerable.Range(0, count).Select(number =>
     {
-        var files = new SimulatedFiles(Cluster, 1 + (number % Cluster.Datacenters.Count), World.Random.Fork());
+        var files = new SimulatedFiles(Cluster, Cluster.Datacenters[number % Cluster.Datacenters.Count].Number, World.Random.Fork());
         return work(new FileClient(_workload, files, World.Random.Fork(), World.Outside.Time));
     }));
 
@@ -107,11 +106,11 @@ internal sealed class SimFiles : SimUser
         for (var flips = 0; flips < FlipsAtOnce && blocks.Count > 0; flips++)
         {
             var block = BlockRecord.Decode(blocks[Next(blocks.Count)].Value);
-            if (block.Copies.Length == Copies && block.Copies.All(copy => !copy.IsDamaged && Cluster.Machines.PathOf(copy) is not null)
+            if (block.Copies.Length == Copies && Cluster.Faults.Datacenters >= Copies && block.Copies.All(copy => !copy.IsDamaged && Find(copy) is not null)
                 && _flippedBlocks.Add(block.Id))
             {
                 var copy = block.Copies[Next(Copies)];
-                var (disk, path) = (Cluster[copy.Datacenter.Value].Disk, Cluster.Machines.PathOf(copy)!);
+                var (disk, path) = Find(copy)!.Value;
                 disk.FlipBit(path, Next(8 * disk.Content(path).Length));
                 _flippedFiles.Add(Path.GetFileName(path));
                 Cluster.Reached("copy of a block damaged");
@@ -119,18 +118,26 @@ internal sealed class SimFiles : SimUser
         }
     }
 
+    private (MemoryDisk Disk, string Path)? Find(BlockCopy copy) =>
+        (from machine in Cluster.Datacenters
+         where !machine.IsDestroyed
+         from path in Cluster.Machines.CopyFilesOf(machine.Number)
+         where path.EndsWith($".{copy.Id}", StringComparison.Ordinal)
+         select ((MemoryDisk, string)?)(machine.Disk, path)).FirstOrDefault();
+
     // A disk that has failed to store a block stays drained until an operator resumes it.
     private void ResumeDrainedDisks()
     {
         var disks = Execute(new ListDisksRequest()).Disks.Select(static each => each.Disk);
         var topology = Cluster.Placement.Topology;
-        foreach (var disk in disks.Where(each => each.Status == DiskStatus.Draining && !topology.Find(each.Datacenter)!.IsDraining
-            && topology.FindSilo(each.Owner) is not { State: SiloState.Draining }))
+        foreach (var disk in disks.Where(each => each.Status == DiskStatus.Draining && topology.Find(each.Datacenter) is { IsDraining: false }
+            && topology.FindSilo(each.Owner == DatacenterId.None ? each.Datacenter : each.Owner) is { State: SiloState.Active }))
         {
             Execute(new ChangeDiskRequest(disk.Id, DiskAction.Resume));
         }
 
-        T Execute<T>(StoreRequest<T> request) => Cluster.Machines.Run(1, (store, _) => store.ExecuteAsync(request, Administrator, CancellationToken.None));
+        T Execute<T>(StoreRequest<T> request) =>
+            Cluster.Machines.Run(Cluster.Any().Number, (store, _) => store.ExecuteAsync(request, Administrator, CancellationToken.None));
     }
 
     private void ReadBack()
@@ -144,7 +151,7 @@ internal sealed class SimFiles : SimUser
     {
         var end = World.Time + SettleLimit;
         World.RunFor(KeyspacePolicy.MinHistory);
-        while (DiskAudit.FindDifferences(Cluster.Machines, _flippedFiles) is { Count: > 0 } differences)
+        while (DiskAudit.FindDifferences(Cluster.Machines, Math.Min(Copies, Cluster.Faults.Datacenters), _flippedFiles) is { Count: > 0 } differences)
         {
             Require(World.Time < end, VerifiedProperty.Files, $"the disks differ from the records: {string.Join(' ', differences.Take(10))}");
             World.RunFor(TimeSpan.FromSeconds(15));

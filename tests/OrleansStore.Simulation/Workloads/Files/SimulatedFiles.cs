@@ -20,8 +20,9 @@ internal sealed class SimulatedFiles(SimCluster cluster, int home, SplitMix64 ra
 
     public async Task<IFileReader?> OpenAsync(string path)
     {
-        var process = cluster[home].Process;
-        return await SendAsync(home, new OpenFileRequest(path), mayWrite: false) is { } file ? new Reader(cluster[home], process, file) : null;
+        var through = cluster.AtAddress(home);
+        var process = through.Process;
+        return await SendAsync(through, new OpenFileRequest(path), mayWrite: false) is { } file ? new Reader(through, process, file) : null;
     }
 
     public Task<FileWriteResult> PutAsync(PlannedPut put)
@@ -89,7 +90,7 @@ internal sealed class SimulatedFiles(SimCluster cluster, int home, SplitMix64 ra
     {
         try
         {
-            return await SendAsync(1 + random.Next(cluster.Datacenters.Count), request, mayWrite: false);
+            return await SendAsync(cluster.Any(), request, mayWrite: false);
         }
         catch (StoreException unknown) when (unknown.Code == ErrorCode.OutcomeUnknown)
         {
@@ -104,7 +105,7 @@ internal sealed class SimulatedFiles(SimCluster cluster, int home, SplitMix64 ra
         {
             try
             {
-                return await SendAsync(1 + ((home - 1 + repeats) % cluster.Datacenters.Count), create(keyed), mayWrite: true);
+                return await SendAsync(cluster.AtAddress(home + repeats), create(keyed), mayWrite: true);
             }
             catch (StoreException failure) when (failure.Code == ErrorCode.OutcomeUnknown || (repeats > 0 && failure.IsTransient))
             {
@@ -116,8 +117,8 @@ internal sealed class SimulatedFiles(SimCluster cluster, int home, SplitMix64 ra
         }
     }
 
-    private Task<T> SendAsync<T>(int number, StoreRequest<T> request, bool mayWrite) =>
-        cluster[number].CallAsync(async _ => await cluster.Machines.ExecuteAsync(number, request, Keyspace), mayWrite);
+    private Task<T> SendAsync<T>(SimDatacenter through, StoreRequest<T> request, bool mayWrite) =>
+        through.CallAsync(async _ => await cluster.Machines.ExecuteAsync(through.Number, request, Keyspace), mayWrite);
 
     private sealed class Reader(SimDatacenter datacenter, VirtualProcess process, OpenedFile file) : IFileReader
     {

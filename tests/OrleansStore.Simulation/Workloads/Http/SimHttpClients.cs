@@ -46,7 +46,7 @@ internal sealed class SimHttpClients : SimUser, IDisposable
     public override void Prepare()
     {
         Cluster.Machines.PutKeyspace(new KeyspaceWish(Name) { Buckets = 4 });
-        foreach (var datacenter in Cluster.Datacenters)
+        foreach (var datacenter in Cluster.All)
         {
             datacenter.Crashed += () => _http.Reset(datacenter.Number);
         }
@@ -150,7 +150,8 @@ internal sealed class SimHttpClients : SimUser, IDisposable
     private List<RevisionChanges> ReadHistory(BucketId bucket)
     {
         // A list loads the buckets that have left memory, but one may leave again before the list ends.
-        var list = Cluster.Machines.Begin(1, () => Cluster.Machines.ExecuteAsync(1, new InventoryRequest(NamespaceId.Default), Name));
+        var through = Cluster.Any().Number;
+        var list = Cluster.Machines.Begin(through, () => Cluster.Machines.ExecuteAsync(through, new InventoryRequest(NamespaceId.Default), Name));
         BucketView? latest = null;
         Cluster.Machines.RunUntil(() =>
         {
@@ -171,7 +172,7 @@ internal sealed class SimHttpClients : SimUser, IDisposable
     /// <summary>Draws the options of a client that prefers one datacenter, and uses the others if that one fails.</summary>
     private StoreClientOptions DrawOptions(int client) => new()
     {
-        Endpoints = [.. Cluster.Machines.Numbers.Select(offset => VirtualHttp.AddressOf(1 + ((client + offset) % Cluster.Machines.Count)))],
+        Endpoints = [.. Cluster.Datacenters.Select(each => VirtualHttp.AddressOf(1 + ((client + each.Number) % Cluster.Datacenters.Count)))],
         Timeout = TimeSpan.FromMilliseconds(500 + Next(4_500)),
         AttemptTimeout = TimeSpan.FromMilliseconds(200 + Next(1_800)),
         ConnectTimeout = TimeSpan.FromMilliseconds(100 + Next(900)),
@@ -188,7 +189,7 @@ internal sealed class SimHttpClients : SimUser, IDisposable
     /// <summary>Reads every key that was ever used, through every datacenter.</summary>
     private void ReadAll()
     {
-        foreach (var reader in Cluster.Machines.Numbers.Select(number => AddClient(new StoreClientOptions { Endpoints = [VirtualHttp.AddressOf(number)] })))
+        foreach (var reader in Cluster.Datacenters.Select(each => AddClient(new StoreClientOptions { Endpoints = [VirtualHttp.AddressOf(each.Number)] })))
         {
             for (var key = 0; key < _families.Count * KeyFamilies.Size; key++)
             {

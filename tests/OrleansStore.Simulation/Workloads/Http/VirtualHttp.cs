@@ -63,7 +63,7 @@ internal sealed class VirtualHttp(SimCluster cluster, SplitMix64 random) : IDisp
 
     private Task<HttpResponseMessage> Send(HttpRequestMessage request, TimeSpan connectTimeout, CancellationToken cancellationToken)
     {
-        var number = int.Parse(request.RequestUri!.Host.AsSpan(2), System.Globalization.CultureInfo.InvariantCulture);
+        var number = cluster.AtAddress(int.Parse(request.RequestUri!.Host.AsSpan(2), System.Globalization.CultureInfo.InvariantCulture)).Number;
         var sending = new Sending(number, request, cluster[number].Process);
         _underWay.Add(sending);
         sending.Registration = cancellationToken.UnsafeRegister(_ => GiveUp(sending, cancellationToken), null);

@@ -3,7 +3,7 @@ using OrleansStore.Service.Requests;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Verification;
 
-namespace OrleansStore.Simulation.Workloads;
+namespace OrleansStore.Simulation.Workloads.Operator;
 
 /// <summary>Encrypts all datacenters, rotates their data keys, and searches their disks for plaintext, also after each crash.</summary>
 /// <remarks>It searches in runs without encryption, too. There it must find the plaintext, which shows that the search works.</remarks>
@@ -15,7 +15,7 @@ internal sealed class SimEncryption(SimCluster cluster) : SimUser(cluster), IDis
 
     public override void Prepare()
     {
-        foreach (var datacenter in _key is null ? [] : Cluster.Datacenters)
+        foreach (var datacenter in _key is null ? [] : Cluster.All)
         {
             datacenter.Crashed += () => Search(datacenter);
         }
@@ -28,9 +28,7 @@ internal sealed class SimEncryption(SimCluster cluster) : SimUser(cluster), IDis
     protected override Task WorkAsync() => _key is null ? Task.CompletedTask : RepeatAsync(5_000, async () =>
     {
         Search(Cluster.Any());
-        var isRotated = await TryAsync(
-            async store => await store.ExecuteAsync(new RotateDataKeyRequest(), Administrator, CancellationToken.None), ErrorCode.DiskFull);
-        Cluster.Reached("data key rotated", isRotated);
+        Cluster.Reached("data key rotated", (await Console.IssueAsync(new RotateDataKeyRequest())).IsDone);
     });
 
     private void Search(SimDatacenter datacenter)

@@ -1,19 +1,20 @@
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 
-namespace OrleansStore.Simulation.Workloads;
+namespace OrleansStore.Simulation.Workloads.Operator;
 
 /// <summary>Changes the policy of the work keyspace at any moment: which datacenters vote, which only follow, and which is the witness.</summary>
 internal sealed class SimPolicies(SimCluster cluster) : SimUser(cluster)
 {
     public override void Prepare() => Cluster.Machines.PutKeyspace(Draw());
 
-    protected override Task WorkAsync() => RepeatAsync(2_000 + Next(10_000), async () =>
+    protected override Task WorkAsync() => RepeatAsync(2_000 + Next(Cluster.Faults.IsLong ? 10_000 : 5_000), async () =>
     {
         // The store refuses a policy that names a datacenter which has just been drained.
         var spec = Draw();
-        if (Cluster.IsHostile && await TryAsync(async store => await store.PutKeyspaceAsync(spec, CancellationToken.None), ErrorCode.BadRequest))
+        if (Cluster.IsHostile && (await Console.IssueAsync(new PutKeyspaceRequest(spec))).IsDone)
         {
             Cluster.Reached(spec.Policy.Asynchronous is [] ? "policy changed" : "asynchronous datacenter");
         }
@@ -23,11 +24,11 @@ internal sealed class SimPolicies(SimCluster cluster) : SimUser(cluster)
     {
         // A policy without datacenters leaves the placement to the ring.
         string[] all = Next(6) == 0 ? [] : [.. Cluster.Placement.Topology.Goal.Datacenters.Select(each => $"dc{each.Id.Value}").OrderBy(_ => Next(1000))];
-        var voters = Math.Min(all.Length, Cluster.Faults.SurvivesLosses ? 3 : 1 + Next(3));
+        var voters = Math.Min(all.Length, Cluster.Faults.Uses(SimFeatures.FewVoters) ? 1 + Next(3) : 3);
         var full = voters == 3 && Next(3) > 0 ? 2 : voters;
         return new KeyspaceWish(Cluster.WorkKeyspace)
         {
-            Buckets = Cluster.FoundingBuckets,
+            Buckets = Cluster.Buckets.IsEmpty ? Cluster.FoundingBuckets : null,
             Primary = full == 0 || Next(2) == 0 ? KeyspaceWish.Ring : all[Next(full)],
             Policy = new KeyspacePolicy
             {

@@ -5,7 +5,7 @@ using OrleansStore.Simulation.Cluster;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
 
-namespace OrleansStore.Simulation.Workloads;
+namespace OrleansStore.Simulation.Workloads.Operator;
 
 /// <summary>Restarts processes under the first or the present release, whichever their data allow, and finalizes the upgrade at any moment.</summary>
 /// <remarks>A replica stops if it meets an entry that its release does not know, and the checks report that.</remarks>

@@ -1,0 +1,41 @@
+using OrleansStore.Service.Replicas;
+using OrleansStore.Verification;
+
+namespace OrleansStore.Simulation.Cluster;
+
+/// <summary>Checks that applying entries takes no more memory than a fixed budget beyond their own size, whatever they remove.</summary>
+internal sealed class MemoryAudit(SimCluster cluster)
+{
+    private const long BudgetBytes = 1 << 20;
+
+    // A put is held as a record and as an event, which also has the record that it has replaced.
+    private const int BytesPerLoggedByte = 4;
+
+    private readonly Dictionary<DatacenterId, (long Held, long Allowed)> _silos = [];
+
+    /// <summary>Notes entries that a silo may apply from now on.</summary>
+    public void ObserveLogged(DatacenterId silo, long bytes)
+    {
+        var (held, allowed) = _silos.GetValueOrDefault(silo);
+        _silos[silo] = (held, allowed + (BytesPerLoggedByte * bytes));
+    }
+
+    /// <summary>Compares the memory of a silo with that at the last call.</summary>
+    /// <param name="datacenter">A running silo.</param>
+    /// <param name="hasAppliedAll">Whether none of its replicas is loading, or has entries that it has not applied.</param>
+    public void Watch(SimDatacenter datacenter, bool hasAppliedAll)
+    {
+        var (held, allowed) = _silos.GetValueOrDefault(datacenter.Id);
+        var now = datacenter.Silo!.UnflushedBytes;
+        if (now - held > allowed + BudgetBytes && now - held > allowed + BudgetBytes + (BytesPerLoggedByte * SnapshotBytesOf(datacenter.Silo)))
+        {
+            cluster.Checks.Report(new Violation(
+                VerifiedProperty.Memory, $"dc{datacenter.Number} took {now - held} bytes of memory for entries of {allowed / BytesPerLoggedByte} bytes"));
+        }
+
+        _silos[datacenter.Id] = (now, hasAppliedAll ? 0 : allowed);
+    }
+
+    // A replica may just have loaded or received its snapshot. With tables, that is small.
+    private static long SnapshotBytesOf(BucketSilo silo) => silo.Placement.AllBuckets.Sum(bucket => silo.Storage.Snapshots.Newest(bucket)?.SizeBytes ?? 0);
+}
