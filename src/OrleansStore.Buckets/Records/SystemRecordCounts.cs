@@ -29,6 +29,9 @@ internal struct SystemRecordCounts
     /// <summary>Owned leases that have no expiry in the log.</summary>
     public int OpenLeases { get; private set; }
 
+    /// <summary>The records of <see cref="LockDelay"/>.</summary>
+    public int LockDelays { get; private set; }
+
     /// <summary>The content of the record that describes the latest restore. Every request consults it, so it is kept decoded.</summary>
     public RestoreState Restore { get; private set; }
 
@@ -67,6 +70,10 @@ internal struct SystemRecordCounts
         {
             Leases += change;
             OpenLeases += record.ExpiresAt is null ? change : 0;
+        }
+        else if (LockDelay.IsKey(new StoreKey(record.Namespace, record.Key)))
+        {
+            LockDelays += change;
         }
         else if (RestoreState.Of(record) is { } restore)
         {

@@ -78,9 +78,11 @@ internal sealed record KvOperation(string Verb, byte[] Key)
         Set => Put(PutOptions.KeepLease),
         CompareAndSet => Put(PutOptions.KeepLease).Requiring(HasIndex),
         Lock => Put(PutOptions.CountNewLease, Lease).Requiring(
+        [
             StepCondition.Exists(SessionIds.DescriptionOf(Lease)),
             StepCondition.LeaseIs(RecordKey, null).Or(StepCondition.LeaseIs(RecordKey, Lease)),
-            StepCondition.Missing(LockDelay.KeyOf(RecordKey))),
+            .. LockDelay.ConditionsFor(RecordKey),
+        ]),
         Unlock => Put(PutOptions.None).Requiring(StepCondition.LeaseIs(RecordKey, Lease)),
         Delete => OrderedStep.Delete(RecordKey),
         CompareAndDelete => OrderedStep.Delete(RecordKey).Requiring(StepCondition.Missing(RecordKey).Or(HasIndex)),

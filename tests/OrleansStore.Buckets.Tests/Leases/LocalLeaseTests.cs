@@ -131,6 +131,31 @@ public sealed class LocalLeaseTests
         bool IsDelayed(string key) => Reload().Records.TryGet(LockDelay.KeyOf(Make.Key(key)), out _);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Tables, 10_240)]
+    [InlineData(FeatureLevels.Growth, 10_001)]
+    public void LockDelay_OfVeryManyKeys_TakesOneRecordForTheRest(ushort level, int records)
+    {
+        var keys = Enumerable.Range(0, 10_240).Select(static number => $"k{number}").ToArray();
+        _state.Apply(new RaiseFeatureLevelCommand(Make.At(0), level));
+        var before = _state.Records.Count;
+        Grant(One, new LocalLease(LocalLease.Endless, LeaseEnd.Delete, TimeSpan.FromSeconds(9)));
+        Grant(Two, new LocalLease(LocalLease.Endless, LeaseEnd.Delete, TimeSpan.FromSeconds(2)));
+        keys[1..].Chunk(100).ToList().ForEach(some => Attach(One, some));
+        Attach(Two, keys[0]);
+
+        Revoke(One);
+        Revoke(Two);
+        Assert.Equal(records, _state.Records.Count - before);
+        Assert.Equal((true, true, level == FeatureLevels.Growth), (IsDelayed(keys[0], 1_999), IsDelayed(keys[1], 1_999), IsDelayed("other", 1_999)));
+        Assert.True(IsDelayed("k9999", 8_999));
+        Enumerable.Range(0, 100).ToList().ForEach(_ => _state.Apply(new AdvanceTimeCommand(Make.At(9_000))));
+        Assert.False(IsDelayed("k9999", 9_000));
+
+        bool IsDelayed(string key, long at) => _state.Write(at, new Transaction(new OrderedTransaction(
+            [OrderedStep.Read(Make.Key(key)).Requiring(LockDelay.ConditionsFor(Make.Key(key)))]))).Status != WriteStatus.Applied;
+    }
+
     [Fact]
     public void LocalLeases_ExceedTheCountsOfOrdinaryOnes()
     {

@@ -183,13 +183,27 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
 
             if (isDefault && terms is { LockDelay: { Ticks: > 0 } delay })
             {
-                Put(Operation.Put(LockDelay.KeyOf(new StoreKey(record.Namespace, record.Key)), default, expiry: Expiry.After(delay)));
+                Delay(new StoreKey(record.Namespace, record.Key), delay);
             }
         }
 
         if (sweep is not null)
         {
             records.Add(sweep);
+        }
+    }
+
+    /// <summary>Starts the lock-delay of a key. If the bucket has too many, it delays all keys instead, which is safe and needs no further memory.</summary>
+    private void Delay(StoreKey key, TimeSpan delay)
+    {
+        var expiry = Expiry.After(delay);
+        if (settings.FeatureLevel < FeatureLevels.Growth || records.Own.LockDelays < LockDelay.MaxRecords)
+        {
+            Put(Operation.Put(LockDelay.KeyOf(key), default, expiry: expiry));
+        }
+        else if (!records.Reader.TryGet(LockDelay.AllKeys, out var present) || present.ExpiresAt < expiry.EndsAt(journal.Time))
+        {
+            Put(Operation.Put(LockDelay.AllKeys, default, expiry: expiry));
         }
     }
 
