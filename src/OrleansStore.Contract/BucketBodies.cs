@@ -18,7 +18,7 @@ namespace OrleansStore.Contract;
 /// <param name="Bytes">The size of the records.</param>
 /// <param name="Witness">The datacenter that votes and keeps only the latest writes.</param>
 /// <param name="Silo">On the Orleans engine: the address of the silo on which the bucket's grain is active.</param>
-/// <param name="ApplyWaitsFor">Why committed entries are held back: <c>split</c>, <c>flush</c>, <c>table-reads</c> or <c>replay</c>.</param>
+/// <param name="ApplyWaitsFor">Why committed entries are held back: <c>split</c>, <c>flush</c>, <c>disk-space</c>, <c>table-reads</c> or <c>replay</c>.</param>
 internal sealed record BucketAnswer(
     uint Bucket, string Keyspace, string Datacenter, string Role, string? Leader, string Primary, IReadOnlyList<string> Voters, IReadOnlyList<string> Learners,
     ulong Term, ulong Commit, ulong Applied, ulong Snapshot, ulong Revision, int Records, long Bytes, string? Witness = null, string? Silo = null,

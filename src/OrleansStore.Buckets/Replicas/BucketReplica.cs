@@ -110,7 +110,8 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
     public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
-        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || Split.IsActive;
+        || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || Split.IsActive
+        || _parts.Snapshots.WantsTables;
 
     /// <summary>The replica that shall lead whenever it can; <see cref="ReplicaId.None"/> for no preference.</summary>
     public ReplicaId PreferredLeader { get => _core.PreferredLeader; set => _core.PreferredLeader = value; }
@@ -364,7 +365,7 @@ public sealed class BucketReplica : ISnapshotSource
             _parts.Proposals.ReleaseDeferred();
         }
 
-        if (!IsHeld && _parts.Duties.ProposeExpiries(acceptsWrites: RefusesWritesWith is null))
+        if (!IsHeld && !_parts.Flushes.IsFull && _parts.Duties.ProposeExpiries(acceptsWrites: RefusesWritesWith is null))
         {
             // Locks have expired. Delay hibernation until no replica has a due time for them any more.
             _parts.Sleep.MarkUsed();
@@ -560,7 +561,7 @@ public sealed class BucketReplica : ISnapshotSource
     /// <inheritdoc cref="RaftCore.CountResponses"/>
     internal void CountResponses(HeartbeatProxy proxy) => _core.CountResponses(proxy);
 
-    /// <summary>Applies all entries that are known to be committed, including the deferred ones.</summary>
+    /// <summary>Applies all entries that are known to be committed, including the deferred ones, unless they must wait for a flush.</summary>
     internal void ApplyCommitted()
     {
         _parts.Replay.End();

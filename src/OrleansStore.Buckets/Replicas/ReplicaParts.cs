@@ -52,14 +52,15 @@ internal sealed class ReplicaParts
         Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
         Snapshots.CountReplayed(start.Entries.Span);
         Split = new ReplicaSplit(core, Applied, Clock, pendingSplit, Snapshots, effects);
-        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, new FlushBarrier(Applied, Conditions, Snapshots), Replay);
+        Flushes = new FlushBarrier(core, Applied, Conditions, Snapshots);
+        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, Flushes, Replay);
         Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, Split, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
         Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
 
         // The handling of requests, sleep, and the output of the core.
-        var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership);
+        var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership, Flushes);
         var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, Conditions, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
         Votes = new VoteHandler(
@@ -143,6 +144,8 @@ internal sealed class ReplicaParts
     public ReadyProcessor Readys { get; }
 
     public ReplicaSplit Split { get; }
+
+    public FlushBarrier Flushes { get; }
 
     public ApplyGate ApplyGate { get; }
 

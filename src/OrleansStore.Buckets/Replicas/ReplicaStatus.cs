@@ -46,6 +46,9 @@ public readonly record struct ReplicaStatus(
 
     internal Splits.SplitStage SplitStage { get; init; }
 
+    /// <inheritdoc cref="Splits.ReplicaSplit.LacksSpace"/>
+    internal bool SplitLacksSpace { get; init; }
+
     /// <inheritdoc cref="BucketReplica.IsChangingMembers"/>
     internal bool IsChangingMembers { get; init; }
 
@@ -64,6 +67,7 @@ public readonly record struct ReplicaStatus(
         NeedsKeeper = applied.State.NeedsKeeper,
         Splits = applied.State.Range.Splits,
         SplitStage = parts.Split.Stage,
+        SplitLacksSpace = parts.Split.LacksSpace,
         IsChangingMembers = parts.Conditions.IsChangingMembers,
         ApplyWaitsFor = parts.ApplyGate.WaitsFor,
     };

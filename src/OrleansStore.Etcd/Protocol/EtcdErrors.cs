@@ -70,7 +70,10 @@ internal static class EtcdErrors
         WriteStatus.Throttled => TooManyRequests(),
         WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.QuotaExceeded => NoSpace(),
         WriteStatus.LeaseEnded => LeaseNotFound(),
-        WriteStatus.RangeTooLarge => Of(StatusCode.ResourceExhausted, "the range needs more than a quarter of the server's memory. Nothing was changed"),
+        WriteStatus.RangeTooLarge => Of(
+            StatusCode.ResourceExhausted,
+            "the range needs more than a quarter of the server's memory, " +
+            $"or the request keeps more than {StoreLimits.MaxTransactionBytes} bytes of values with ignore_value. Nothing was changed"),
         WriteStatus.LeaseLimit => Of(StatusCode.ResourceExhausted, "etcdserver: too many leases, or too many keys of one lease"),
         WriteStatus.NotUpgraded => Of(StatusCode.Unavailable, "etcdserver: not capable"),
         _ => OutcomeUnknown(),

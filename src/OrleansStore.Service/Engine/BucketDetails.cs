@@ -27,6 +27,7 @@ internal sealed record BucketDetails(
     /// <summary>The address of the silo on which the bucket's grain is active; null on the embedded engine.</summary>
     public string? Silo { get; init; }
 
-    /// <summary>Why committed entries are not applied: <c>split</c>, <c>flush</c>, <c>table-reads</c> or <c>replay</c>. Null if none is held back.</summary>
+    /// <summary>Why committed entries are not applied: <c>split</c>, <c>flush</c>, <c>disk-space</c>, <c>table-reads</c> or <c>replay</c>.</summary>
+    /// <remarks>Null if none is held back.</remarks>
     public string? ApplyWaitsFor { get; init; }
 }

@@ -24,6 +24,12 @@ internal sealed class ReplicaConditions
     /// <summary>Returns whether the changes of all buckets exceed their budget. That can change many times between two ticks.</summary>
     public Func<bool> IsBudgetExceeded { get; set; } = static () => false;
 
+    /// <summary>Returns the memory that the changes of all buckets take.</summary>
+    public Func<long> ReadSiloChangeBytes { get; set; } = static () => 0;
+
+    /// <summary>Whether the placement takes the bucket away from one of its voters. Unlike <see cref="IsChangingMembers"/>, followers know this too.</summary>
+    public bool IsMoving { get; set; }
+
     /// <summary>Whether the keyspace has local reads, so that a follower in use keeps a read lease.</summary>
     public bool ReadsLocally { get; set; }
 

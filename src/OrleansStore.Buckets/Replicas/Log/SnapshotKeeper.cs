@@ -97,6 +97,9 @@ internal sealed class SnapshotKeeper(
     /// <summary>Has a flush order a snapshot as soon as it can, however short the log is.</summary>
     public void Request() => _isWanted = true;
 
+    /// <summary>As <see cref="Request"/>, for a state that has dropped its records. An earlier lack of space does not delay this snapshot.</summary>
+    public void RequestLogOnly() => (_isWanted, _retryAt) = (true, default);
+
     /// <summary>As <see cref="Request"/>, if an index is applied and the newest snapshot does not cover it.</summary>
     public void RequestCovering(LogIndex index) => _isWanted |= MayTake && index <= applied.Index && index > LatestIndex;
 
@@ -219,7 +222,11 @@ internal sealed class SnapshotKeeper(
         // retains them until the next snapshot.
         var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
         var allowed = isDueEarly ? state.ResidentRecordBytes / SleepingLogDivisor : state.ResidentRecordBytes;
-        if ((!_isWanted && !_wantsTables && !state.Tables.IsFlushDue && gain < Math.Max(minGain, allowed)) || AwaitsRetry)
+
+        // A replica that has just been removed will free its records with a log-only snapshot, which cannot replace a full one at the same index.
+        var isRemoved = applied.ConfigIndex == applied.Index && !core.Config.IsMember(core.Id);
+        var isWorthwhile = !isRemoved && (state.Tables.IsFlushDue || gain >= Math.Max(minGain, allowed));
+        if (!(_isWanted || _wantsTables || isWorthwhile) || AwaitsRetry)
         {
             return;
         }
@@ -233,7 +240,9 @@ internal sealed class SnapshotKeeper(
         {
             Flush = flush,
             Basis = state.Tables.Pin(),
-            ExpectedBytes = state.RecordBytes + (flush is null ? state.HistoryBytes : -flush.View.Totals.Records.Bytes) + OverheadBytes,
+
+            // A log-only snapshot is tiny, and frees the records of a bucket that has left. It must not wait for space.
+            ExpectedBytes = state.IsHollow ? 0 : state.RecordBytes + (flush is null ? state.HistoryBytes : -flush.View.Totals.Records.Bytes) + OverheadBytes,
         };
     }
 }

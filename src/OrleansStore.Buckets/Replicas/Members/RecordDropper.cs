@@ -36,7 +36,7 @@ internal sealed class RecordDropper(
     {
         applied.DropRecords(hasMovedAway);
         uncommitted.Invalidate();
-        snapshots.Request();
+        snapshots.RequestLogOnly();
         members.OnMembersChanged();
     }
 }

@@ -10,8 +10,8 @@ internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSpli
 {
     /// <summary>The reason why the next committed entry is not applied; null if none is held back.</summary>
     public string? WaitsFor => applied.Index >= core.CommitIndex ? null
-        : split.ApplyLimit <= applied.Index ? "split"
-        : flushes.IsWaiting ? "flush"
+        : split.ApplyLimit <= applied.Index ? (split.LacksSpace ? "disk-space" : "split")
+        : flushes.IsWaiting ? (flushes.LacksSpace ? "disk-space" : "flush")
         : core.ApplyLimit <= applied.Index ? "table-reads"
         : replay.IsActive ? "replay"
         : null;
@@ -20,7 +20,12 @@ internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSpli
     public void Advance()
     {
         split.Advance();
-        core.ApplyLimit = Lower(Lower(prefetcher.ReadAhead(), flushes.Advance(prefetcher.Urgent)), split.ApplyLimit);
+        if (split.Stage != SplitStage.None && flushes.IsFull)
+        {
+            split.AllowFlushes();
+        }
+
+        core.ApplyLimit = Lower(Lower(prefetcher.ReadAhead(), flushes.Advance()), split.ApplyLimit);
         core.ApplyAllowanceBytes = replay.TakeAllowance() ?? core.ApplyAllowanceBytes;
     }
 

@@ -12,7 +12,7 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Finds the reasons for which a leader refuses a transaction before proposing it: capacity, quotas, restores and feature levels.</summary>
-internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions conditions, SettingsProposer settings, Leadership leadership)
+internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions conditions, SettingsProposer settings, Leadership leadership, FlushBarrier flushes)
 {
     private BucketState State => applied.State;
 
@@ -20,7 +20,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     public WriteStatus? FindShortage(Transaction transaction) =>
         conditions.RefusesWritesWith is { } status && (conditions.RefusesDeletes || (!IsExempt(transaction) && NeedsCapacity(transaction, status)))
             ? ThrottleIfHandingOver(status)
-            : null;
+            : FindFlushShortage(transaction);
 
     /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
     public bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
@@ -42,7 +42,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
         }
 
         // A retry of a request that has committed, or may commit, must learn that outcome instead of failing on the quota.
-        return FindUnsupported(part.Transaction, part.NeedsLevel4 ? FeatureLevels.Trimming : LevelOf(part.Transaction))
+        return FindFlushShortage(part.Transaction)
+            ?? FindUnsupported(part.Transaction, part.NeedsLevel4 ? FeatureLevels.Trimming : LevelOf(part.Transaction))
             ?? (ExceedsQuota(request, part.Transaction) && !State.Knows(part) ? WriteStatus.QuotaExceeded : null);
     }
 
@@ -59,12 +60,20 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     private bool NeedsCapacity(Transaction transaction, WriteStatus shortage) =>
         shortage == WriteStatus.MemoryFull ? StateGrowth.Grows(State, transaction) : !StateGrowth.OnlyDeletes(State, transaction);
 
+    // Followers that cannot flush have only a little room while the bucket moves. If new values used it up, the move could not commit.
+    private WriteStatus? FindFlushShortage(Transaction transaction) =>
+        flushes.IsFull ? ThrottleIfHandingOver(flushes.LacksSpace && conditions.IsSpaceShort ? WriteStatus.DiskFull : WriteStatus.Throttled)
+        : conditions.IsMoving && State.HasTables && leadership.NeedsSparedVoter && !IsExempt(transaction) && !StateGrowth.OnlyDeletes(State, transaction)
+            ? WriteStatus.Throttled
+            : null;
+
     // The caller repeats a throttled write, and then reaches the successor.
     private WriteStatus ThrottleIfHandingOver(WriteStatus shortage) => leadership.ExpectsSuccessor() ? WriteStatus.Throttled : shortage;
 
     // This checks the store-wide floor, not just this bucket's level, because the other participants of a transaction must also support the protocol.
     private WriteStatus? FindUnsupported(Transaction transaction, ushort level) =>
         settings.LevelOfProposals < level ? WriteStatus.NotUpgraded
-        : State.HasTooLargeRange(transaction) || RangeMemory.Exceeds(State, transaction, conditions.MaxRangeBytes) ? WriteStatus.RangeTooLarge
+        : State.HasTooLargeRange(transaction) || RangeMemory.Exceeds(State, transaction, conditions.MaxRangeBytes)
+            || RangeMemory.KeepsTooMuch(State, transaction) ? WriteStatus.RangeTooLarge
         : null;
 }

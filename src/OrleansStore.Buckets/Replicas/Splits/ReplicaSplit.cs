@@ -29,6 +29,7 @@ internal sealed class ReplicaSplit(
     private (HashRange Range, MonotonicTime Until) _wanted;
     private MonotonicTime _retryAt;
     private bool _mayFlush;
+    private bool _lackedSpace;
 
     // The last order, and the state that it divides. Invariant: both are set from the stage Preparing on.
     private (SplitOrder Order, BucketState Source)? _running;
@@ -38,6 +39,9 @@ internal sealed class ReplicaSplit(
 
     /// <summary>Whether the log holds a split that is not applied, committed or not.</summary>
     public bool IsPending => pending.Exists;
+
+    /// <summary>Whether the split is committed, and the last attempt to divide the state has found the disk too full.</summary>
+    public bool LacksSpace => _lackedSpace && pending.IsDue;
 
     public bool IsActive => Stage != SplitStage.None || IsPending;
 
@@ -83,11 +87,15 @@ internal sealed class ReplicaSplit(
         }
     }
 
+    /// <summary>Lets a replica flush that has prepared or is preparing. The split still happens, but then divides the new tables.</summary>
+    public void AllowFlushes() => snapshots.IsPaused &= Stage >= SplitStage.Dividing;
+
     /// <summary>Takes the result of an order. It is discarded if the replica has moved on.</summary>
     /// <param name="order">The order.</param>
     /// <param name="hasSucceeded">False if the work has failed, for example for lack of space. It is ordered again after a delay.</param>
     /// <param name="half">The parent's half after a commit; otherwise null.</param>
-    public void Complete(SplitOrder order, bool hasSucceeded, BucketState? half)
+    /// <param name="lacksSpace">Whether a full disk was the reason for a failure.</param>
+    public void Complete(SplitOrder order, bool hasSucceeded, BucketState? half, bool lacksSpace = false)
     {
         if (!ReferenceEquals(order, _running?.Order))
         {
@@ -95,12 +103,12 @@ internal sealed class ReplicaSplit(
         }
         else if (hasSucceeded)
         {
-            (Stage, _half) = (half is null ? SplitStage.Prepared : SplitStage.Divided, half);
+            (Stage, _half, _lackedSpace) = (half is null ? SplitStage.Prepared : SplitStage.Divided, half, false);
         }
         else
         {
             Reset();
-            _retryAt = clock.Now + RetryDelay;
+            (_retryAt, _lackedSpace) = (clock.Now + RetryDelay, lacksSpace);
         }
     }
 

@@ -1,10 +1,15 @@
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>Makes the apply wait for flushes. A small entry can load much from tables, so the size of a batch does not bound its memory.</summary>
-internal sealed class FlushBarrier(AppliedState applied, ReplicaConditions conditions, SnapshotKeeper snapshots)
+/// <remarks>
+/// A replica that cannot flush goes on up to a ceiling, because it may have to apply a split, or the deletes that free the disk. There, a follower stops
+/// applying. A leader stops proposing instead, because it must apply its log to serve reads and to move the bucket.
+/// </remarks>
+internal sealed class FlushBarrier(RaftCore core, AppliedState applied, ReplicaConditions conditions, SnapshotKeeper snapshots)
 {
     private const ulong EntriesPerStep = 8;
 
@@ -12,11 +17,23 @@ internal sealed class FlushBarrier(AppliedState applied, ReplicaConditions condi
     private const int RangeDivisor = 4;
     private const long OverrunBytes = 64 * 1024;
 
+    // The ceiling, as a multiple of the limit on ranges. A follower that has stopped also stops acknowledging, so it needs more room to let its bucket move.
+    private const double CeilingFactor = 4.0 / 3;
+    private const double MovingCeilingFactor = 5.0 / 3;
+
+    // The entries up to here never wait. A new activation must not show an older state than the last one.
+    private readonly LogIndex _recovered = core.CommitIndex;
+
     public bool IsWaiting { get; private set; }
 
+    /// <summary>Whether the changes have reached the ceiling, so that a leader must propose no more.</summary>
+    public bool IsFull => Exceeds(CeilingFactor);
+
+    /// <summary>Whether the last flush has failed, which in practice means that the disk is full.</summary>
+    public bool LacksSpace => snapshots.AwaitsRetry;
+
     /// <summary>Requests a flush if one is needed, and returns the last entry that may be applied now; null for no limit.</summary>
-    /// <param name="urgent">The last entry that must not wait.</param>
-    public LogIndex? Advance(LogIndex urgent)
+    public LogIndex? Advance()
     {
         IsWaiting = false;
         if (applied.State is not { HasTables: true, Tables: var tables })
@@ -24,15 +41,21 @@ internal sealed class FlushBarrier(AppliedState applied, ReplicaConditions condi
             return null;
         }
 
-        // A bucket that cannot flush goes on. It may have to apply a split, or the deletes that free the disk.
         tables.IsOverrun = conditions.IsBudgetExceeded();
-        IsWaiting = tables.FlushableBytes > (tables.IsOverrun ? OverrunBytes : conditions.MaxRangeBytes / RangeDivisor)
-            && applied.Index >= urgent && snapshots is { IsPaused: false, AwaitsRetry: false };
-        if (IsWaiting && !snapshots.IsTaking)
+        var isDue = IsFull || (tables.FlushableBytes > (tables.IsOverrun ? OverrunBytes : conditions.MaxRangeBytes / RangeDivisor)
+            && snapshots is { IsPaused: false, AwaitsRetry: false });
+        if (isDue && applied.Index >= _recovered)
         {
-            snapshots.RequestTables();
+            IsWaiting = !LacksSpace || (core.Role != RaftRole.Leader && Exceeds(conditions.IsMoving ? MovingCeilingFactor : CeilingFactor));
+            if (!snapshots.IsTaking)
+            {
+                snapshots.RequestTables();
+            }
         }
 
         return applied.Index + (IsWaiting ? 0 : tables.IsOverrun ? 1 : EntriesPerStep);
     }
+
+    private bool Exceeds(double factor) => applied.State is { HasTables: true, Tables.FlushableBytes: > OverrunBytes and var bytes }
+        && Math.Max(bytes, conditions.ReadSiloChangeBytes()) > factor * conditions.MaxRangeBytes;
 }

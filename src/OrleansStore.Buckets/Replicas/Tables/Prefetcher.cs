@@ -18,10 +18,7 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
     // The entries up to here are applied without waiting. A new activation must not show an older state than the last one.
     private LogIndex _urgent = core.CommitIndex;
 
-    /// <summary>The last entry that is applied without waiting.</summary>
-    public LogIndex Urgent => _urgent;
-
-    /// <summary>Lets the next flush apply all committed entries, even if that blocks.</summary>
+    /// <summary>Lets the next flush apply the committed entries without reading ahead, even if that blocks.</summary>
     public void Hurry() => _urgent = core.CommitIndex;
 
     /// <summary>Starts the reads for new entries, and returns the last entry that may be applied now; null for no limit.</summary>

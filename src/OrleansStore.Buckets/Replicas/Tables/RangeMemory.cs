@@ -25,6 +25,17 @@ internal static class RangeMemory
         return HeldBy(plan.Steps, state.Records).Any(record => (bytes += BytesPerRecord + record.Bytes.Length) > maxBytes);
     }
 
+    /// <summary>Whether puts would load too many values to keep them. From feature level 5, the transaction itself fails at the same limit.</summary>
+    public static bool KeepsTooMuch(BucketState state, Transaction transaction) => state.FeatureLevel < FeatureLevels.Growth
+        && transaction.Ordered is { } ordered && KeptBy(ordered.Steps, state.Records) > StoreLimits.MaxTransactionBytes;
+
+    private static long KeptBy(ImmutableArray<OrderedStep> steps, RecordReader records) => steps.Sum(step => step.Kind switch
+    {
+        OrderedStepKind.If => Math.Max(KeptBy(step.Then, records), KeptBy(step.Otherwise, records)),
+        OrderedStepKind.Put when step.Options.HasFlag(PutOptions.KeepValue) && records.TryGet(step.Write!.Key, out var record) => record.ValueBytes,
+        _ => 0L,
+    });
+
     private static IEnumerable<PackedRecord> HeldBy(ImmutableArray<PlanStep> steps, RecordReader records) => steps.SelectMany(step => step switch
     {
         PlanStep.Branch branch => HeldBy(branch.Then, records).Concat(HeldBy(branch.Otherwise, records)),

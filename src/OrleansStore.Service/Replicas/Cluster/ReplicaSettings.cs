@@ -45,6 +45,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.IsMemoryShort = view.IsMemoryShort;
         replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
         replica.Conditions.ReadsLocally = topology.Placement.KeyspaceOf(bucket) is { Rules.ReadsLocally: true };
+        replica.Conditions.IsMoving = config.Voters.Any(voter => !topology.Placement.IsHeldBy(bucket, new SiloId(voter.Datacenter)));
         replica.MayLead = view.MayLead;
         replica.FeatureFloor = view.FeatureFloor;
         replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);
