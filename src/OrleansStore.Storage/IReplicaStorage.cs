@@ -60,5 +60,7 @@ public interface IReplicaStorage : IAsyncDisposable
     ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken);
 
     /// <summary>As <see cref="OpenAsync"/>, but may skip the entries before a snapshot with tables; see <see cref="LogState.IsPartial"/>.</summary>
-    internal ValueTask<OpenedReplica> OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, cancellationToken);
+    /// <remarks>If the other entries exceed <paramref name="maxLogBytes"/>, it may load none; see <see cref="LogState.UnreadLast"/>.</remarks>
+    internal ValueTask<OpenedReplica> OpenRecentAsync(BucketId bucket, long maxLogBytes, CancellationToken cancellationToken) =>
+        OpenAsync(bucket, cancellationToken);
 }

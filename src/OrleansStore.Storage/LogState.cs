@@ -11,9 +11,12 @@ namespace OrleansStore.Storage;
 public sealed record LogState(HardState HardState, EntryId CompactedTo, IReadOnlyList<Entry> Entries, DueTime DueTime, SnapshotDescriptor? Snapshot)
 {
     /// <summary>The last index of the log, even if that entry has been compacted.</summary>
-    public LogIndex LastIndex => Entries.Count > 0 ? Entries[^1].Index : CompactedTo.Index;
+    public LogIndex LastIndex => Entries.Count > 0 ? Entries[^1].Index : UnreadLast ?? CompactedTo.Index;
 
-    /// <summary>Whether older entries were left in storage. The snapshot then covers the first of <see cref="Entries"/>.</summary>
+    /// <summary>The last index of a log that was too long to load, so that <see cref="Entries"/> is empty; otherwise null.</summary>
+    internal LogIndex? UnreadLast { get; init; }
+
+    /// <summary>Whether older entries were left in storage. The snapshot, or a replay, then covers the first of <see cref="Entries"/>.</summary>
     internal bool IsPartial => Entries.Count > 0 && Entries[0].Index > CompactedTo.Index.Next;
 
     /// <summary>The approximate size of the entries that were left in storage.</summary>

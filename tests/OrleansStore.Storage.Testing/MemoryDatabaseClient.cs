@@ -65,8 +65,9 @@ internal sealed class MemoryDatabaseClient(MemoryDatabase database, Func<ValueTa
     public ValueTask<IReadOnlyList<StoredReplica>> ListAsync(CancellationToken cancellationToken) => CallAsync(database.List);
 
     public ValueTask<ReplicaOpening?> OpenReplicaAsync(
-        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken) =>
-        CallAsync(() => database.Open(bucket, claim));
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes, CancellationToken cancellationToken) =>
+        CallAsync(() => database.Open(bucket, claim) is var opening && opening?.Entries.Sum(static entry => (long)entry.Data.Length) is { } bytes
+            && bytes > maxBytes ? opening with { Entries = [], SkippedBytes = bytes } : opening);
 
     public ValueTask<IReadOnlyCollection<BucketId>> FlushAsync(long number, IReadOnlyCollection<BucketChange> changes, CancellationToken cancellationToken) =>
         CallAsync(() => database.Flush(number, changes));

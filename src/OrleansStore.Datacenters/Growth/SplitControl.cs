@@ -97,7 +97,10 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var map = whole.In(IdOf(whole.Topology, name))!;
         var voters = map.Buckets.Where(map.IsSplitting).SelectMany(bucket => map.SilosOf(bucket).ToArray()).Distinct().ToList();
         var obstacle = voters.Find(silo => !local.IsReachable(silo) || !local.HasRoom(silo));
-        var reason = obstacle != SiloId.None
+
+        // A silo that is short of space may have reported how much it needs.
+        var reason = obstacle != SiloId.None && !(local.IsReachable(obstacle)
+            && Obstacles.GetValueOrDefault(map.Keyspace)?.StartsWith($"{map.Topology.NameOf(obstacle)} cannot finish", StringComparison.Ordinal) == true)
                 ? $"{map.Topology.NameOf(obstacle)} {(local.IsReachable(obstacle) ? "is short of disk space or memory" : "cannot be reached")}."
             : voters.Count > 0 && local.Contents.BackupTime is not null ? "A backup is running."
             : voters.Count > 0 ? Obstacles.GetValueOrDefault(map.Keyspace)

@@ -247,6 +247,7 @@ internal sealed class SiloParts
         RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Topology, Clock),
         SnapshotSaver = new SnapshotSaver(Storage, Topology, Work, options.MaxConcurrentSnapshots, environment.Logger),
         SnapshotLoader = SnapshotLoader,
+        Replayer = new LogReplayer(Storage, SnapshotLoader, TableBudget, TableThreads),
         TableBudget = TableBudget,
         TableThreads = TableThreads,
         Outbox = Outbox,

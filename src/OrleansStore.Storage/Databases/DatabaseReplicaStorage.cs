@@ -140,12 +140,12 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     }
 
     /// <inheritdoc/>
-    public ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, loadsAll: true, cancellationToken);
+    public ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, maxLogBytes: null, cancellationToken);
 
-    ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) =>
-        OpenAsync(bucket, loadsAll: false, cancellationToken);
+    ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, long maxLogBytes, CancellationToken cancellationToken) =>
+        OpenAsync(bucket, maxLogBytes, cancellationToken);
 
-    private async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, bool loadsAll, CancellationToken cancellationToken)
+    private async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, long? maxLogBytes, CancellationToken cancellationToken)
     {
         CloseEarlier(bucket);
         await _log.FlushAsync(cancellationToken);
@@ -153,7 +153,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         {
             var term = _home.Claim.Term;
             var opening = await _environment.RetryAsync(
-                token => _environment.Database.OpenReplicaAsync(bucket, term.Id, FirstNeeded, token), cancellationToken);
+                token => _environment.Database.OpenReplicaAsync(bucket, term.Id, FirstNeeded, maxLogBytes ?? long.MaxValue, token), cancellationToken);
             if (opening is not null)
             {
                 var rules = new AppendRules(bucket, _snapshots, _environment.Options.MaxBatchBytes);
@@ -175,7 +175,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
             await _home.Claim.WaitForNewTermAsync(term, cancellationToken);
         }
 
-        LogIndex FirstNeeded(StoredReplica replica) => loadsAll ? LogIndex.None : LogState.FirstNeededWith(_snapshots.Describe(replica));
+        LogIndex FirstNeeded(StoredReplica replica) => maxLogBytes is null ? LogIndex.None : LogState.FirstNeededWith(_snapshots.Describe(replica));
     }
 
     /// <summary>Flushes the queued appends and ends all writers. The claim remains with the <c>DatabaseHome</c>.</summary>
@@ -295,9 +295,13 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         var replica = opening.Replica;
         var snapshot = _snapshots.Newest(writer.Bucket);
         RequireCovered(replica, snapshot);
-        var state = new LogState(replica.HardState, replica.CompactedTo, opening.Entries, replica.DueTime, snapshot) { SkippedBytes = opening.SkippedBytes };
+        var state = new LogState(replica.HardState, replica.CompactedTo, opening.Entries, replica.DueTime, snapshot)
+        {
+            SkippedBytes = opening.SkippedBytes,
+            UnreadLast = opening.Entries.Count == 0 && replica.LastIndex > replica.CompactedTo.Index ? replica.LastIndex : null,
+        };
         rules.Start(state);
-        if (snapshot is null || SnapshotInstallation.Agrees(state, snapshot.Metadata))
+        if (snapshot is null || await SnapshotInstallation.AgreesAsync(state, snapshot.Metadata, writer, cancellationToken))
         {
             return state;
         }
@@ -308,7 +312,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         var result = rules.Check(append);
         rules.Accept(result);
         await _log.AppendAsync(writer, append, result, cancellationToken);
-        return state with { HardState = hardState, CompactedTo = snapshot.Metadata.LastEntry, Entries = [] };
+        return state with { HardState = hardState, CompactedTo = snapshot.Metadata.LastEntry, Entries = [], UnreadLast = null };
     }
 
     private void RequireCovered(in StoredReplica replica, SnapshotDescriptor? snapshot)

@@ -82,10 +82,14 @@ internal interface IReplicaDatabase : IAsyncDisposable
     /// <summary>
     /// Takes a new writer epoch and a hold, and loads the replica. A pending write of an earlier writer is either included in the result or has no effect.
     /// </summary>
-    /// <remarks>The function chooses the first entry that is needed. Earlier ones may be left out, except for the last entry of the log.</remarks>
+    /// <remarks>
+    /// The function chooses the first entry that is needed. Earlier ones may be left out, except for the last entry of the log. If the needed ones exceed
+    /// <paramref name="maxBytes"/>, all are left out.
+    /// </remarks>
     /// <returns>Null if the claim is gone. No epoch or hold is taken in that case.</returns>
     /// <exception cref="CorruptionException">A stored entry is damaged, or one is missing.</exception>
-    ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken);
+    ValueTask<ReplicaOpening?> OpenReplicaAsync(
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes, CancellationToken cancellationToken);
 
     /// <summary>
     /// Writes the changes of many buckets in one commit. A change is written only if its writer is the bucket's newest and has not yet made a flush with this

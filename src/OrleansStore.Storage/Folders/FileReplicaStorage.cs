@@ -145,12 +145,12 @@ public sealed class FileReplicaStorage : IReplicaStorage
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
-    public ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, loadsAll: true, cancellationToken);
+    public ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) => OpenAsync(bucket, maxLogBytes: null, cancellationToken);
 
-    ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) =>
-        OpenAsync(bucket, loadsAll: false, cancellationToken);
+    ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, long maxLogBytes, CancellationToken cancellationToken) =>
+        OpenAsync(bucket, maxLogBytes, cancellationToken);
 
-    private async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, bool loadsAll, CancellationToken cancellationToken)
+    private async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, long? maxLogBytes, CancellationToken cancellationToken)
     {
         FileReplicaLog writer;
         lock (_gate)
@@ -168,11 +168,12 @@ public sealed class FileReplicaStorage : IReplicaStorage
         // does not take long.
         cancellationToken.ThrowIfCancellationRequested();
         await _log.FlushAsync(bucket, append: null);
-        var state = await _log.LoadAsync(bucket, loadsAll ? LogIndex.None : LogState.FirstNeededWith(_snapshots.Newest(bucket)), cancellationToken);
+        var first = maxLogBytes is null ? LogIndex.None : LogState.FirstNeededWith(_snapshots.Newest(bucket));
+        var state = await _log.LoadAsync(bucket, first, maxLogBytes ?? long.MaxValue, cancellationToken);
         if (_snapshots.Newest(bucket) is { } snapshot)
         {
             state = state with { Snapshot = snapshot };
-            if (!SnapshotInstallation.Agrees(state, snapshot.Metadata))
+            if (!await SnapshotInstallation.AgreesAsync(state, snapshot.Metadata, writer, cancellationToken))
             {
                 state = await InstallAsync(bucket, state, snapshot.Metadata);
             }
@@ -198,7 +199,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
     {
         var hardState = SnapshotInstallation.Raise(state.HardState, snapshot);
         await _log.FlushAsync(bucket, new LogAppend { HardState = hardState, InstalledSnapshot = snapshot.LastEntry });
-        return state with { HardState = hardState, CompactedTo = snapshot.LastEntry, Entries = [] };
+        return state with { HardState = hardState, CompactedTo = snapshot.LastEntry, Entries = [], UnreadLast = null };
     }
 
     /// <summary>

@@ -6,17 +6,22 @@ namespace OrleansStore.Storage.Log;
 /// <summary>Reads the durable state of buckets on any thread. A segment that is being read stays open, even if the loop deletes it meanwhile.</summary>
 internal sealed class LogReader(SegmentIndex index, LogEncryption? encryption)
 {
-    /// <summary>Loads the durable state of a bucket, except for its snapshot and the entries before an index. The last entry is always loaded.</summary>
-    public async ValueTask<LogState> LoadAsync(BucketId bucket, LogIndex first, CancellationToken cancellationToken)
+    /// <summary>Loads the durable state of a bucket, except for its snapshot and the entries before an index. The last entry is always needed.</summary>
+    /// <remarks>If the needed entries exceed <paramref name="maxBytes"/>, none is loaded.</remarks>
+    public async ValueTask<LogState> LoadAsync(BucketId bucket, LogIndex first, long maxBytes, CancellationToken cancellationToken)
     {
         using var decryptor = encryption?.CreateDecryptor();
-        if (index.AcquireFrom(bucket, first) is not var (summary, runs, skippedBytes))
+        if (index.AcquireFrom(bucket, first, maxBytes) is not var (summary, runs, skippedBytes))
         {
             return new LogState(HardState.Empty, default, [], DueTime.None, Snapshot: null);
         }
 
         var entries = await ReadAndReleaseAsync(runs, decryptor, cancellationToken);
-        return new LogState(summary.HardState, summary.CompactedTo, entries, summary.DueTime, Snapshot: null) { SkippedBytes = skippedBytes };
+        return new LogState(summary.HardState, summary.CompactedTo, entries, summary.DueTime, Snapshot: null)
+        {
+            SkippedBytes = skippedBytes,
+            UnreadLast = entries.Count == 0 && summary.LastIndex > summary.CompactedTo.Index ? summary.LastIndex : null,
+        };
     }
 
     /// <summary>Reads durable entries of a bucket; see <see cref="IReplicaLog.ReadEntriesAsync"/>.</summary>

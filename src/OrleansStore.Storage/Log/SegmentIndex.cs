@@ -110,8 +110,8 @@ internal sealed class SegmentIndex(List<SegmentFile> segments, Dictionary<Bucket
     }
 
     /// <summary>Returns a bucket's metadata, its runs from an index on (at least the last), and the size of the others; null for an unknown bucket.</summary>
-    /// <remarks>The caller must pass the segment of each run to <see cref="ReleaseAsync"/>.</remarks>
-    public (BucketSummary Summary, Run[] Runs, long SkippedBytes)? AcquireFrom(BucketId bucket, LogIndex first)
+    /// <remarks>Returns no runs if they exceed the size limit. The caller must pass the segment of each run to <see cref="ReleaseAsync"/>.</remarks>
+    public (BucketSummary Summary, Run[] Runs, long SkippedBytes)? AcquireFrom(BucketId bucket, LogIndex first, long maxBytes)
     {
         lock (_gate)
         {
@@ -121,8 +121,12 @@ internal sealed class SegmentIndex(List<SegmentFile> segments, Dictionary<Bucket
             }
 
             first = first < log.LastIndex ? first : log.LastIndex;
-            var skippedBytes = Enumerable.Range(0, log.Runs.FirstEndingAtOrAfter(first)).Sum(position => (long)log.Runs[position].RecordBytes);
-            return (log.Summary, Acquire(log, first, new LogIndex(ulong.MaxValue), long.MaxValue), skippedBytes);
+            var (skippedBytes, allBytes) = (SumFirst(log.Runs.FirstEndingAtOrAfter(first)), SumFirst(log.Runs.Count));
+            return allBytes - skippedBytes > maxBytes
+                ? (log.Summary, [], allBytes)
+                : (log.Summary, Acquire(log, first, new LogIndex(ulong.MaxValue), long.MaxValue), skippedBytes);
+
+            long SumFirst(int runs) => Enumerable.Range(0, runs).Sum(position => (long)log.Runs[position].RecordBytes);
         }
     }
 

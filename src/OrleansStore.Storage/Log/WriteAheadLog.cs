@@ -120,8 +120,8 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     public List<(SegmentHeader Header, string Path, long End)> ListSegments() => _index.ListSegments();
 
     /// <inheritdoc cref="LogReader.LoadAsync"/>
-    public ValueTask<LogState> LoadAsync(BucketId bucket, LogIndex first, CancellationToken cancellationToken) =>
-        _reader.LoadAsync(bucket, first, cancellationToken);
+    public ValueTask<LogState> LoadAsync(BucketId bucket, LogIndex first, long maxBytes, CancellationToken cancellationToken) =>
+        _reader.LoadAsync(bucket, first, maxBytes, cancellationToken);
 
     /// <inheritdoc cref="LogReader.ReadEntriesAsync"/>
     public ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(

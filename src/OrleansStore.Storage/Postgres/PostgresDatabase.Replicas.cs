@@ -24,15 +24,15 @@ internal sealed partial class PostgresDatabase
     }
 
     public async ValueTask<ReplicaOpening?> OpenReplicaAsync(
-        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken)
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes, CancellationToken cancellationToken)
     {
         using var decryptor = _encryption is { } encryption ? new Decryptor(encryption.Keyring) : null;
-        var opening = await OpenStoredAsync(bucket, claim, firstNeeded, cancellationToken);
+        var opening = await OpenStoredAsync(bucket, claim, firstNeeded, maxBytes, cancellationToken);
         return opening is null ? null : opening with { Entries = await DecryptAsync(decryptor, bucket, opening.Entries) };
     }
 
     private ValueTask<ReplicaOpening?> OpenStoredAsync(
-        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken) => PoolAsync(
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
             // First lock the row. That waits for a running flush of an earlier writer, and later flushes see the new epoch. The state that is read next can
@@ -44,7 +44,7 @@ internal sealed partial class PostgresDatabase
                 return null;
             }
 
-            var opening = await LoadAsync(connection, bucket, claim, firstNeeded, cancellationToken);
+            var opening = await LoadAsync(connection, bucket, claim, firstNeeded, maxBytes, cancellationToken);
             await transaction.CommitAsync(cancellationToken);
             return opening;
         },
@@ -106,7 +106,8 @@ internal sealed partial class PostgresDatabase
     }
 
     private static async Task<ReplicaOpening> LoadAsync(
-        NpgsqlConnection connection, BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, CancellationToken cancellationToken)
+        NpgsqlConnection connection, BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes,
+        CancellationToken cancellationToken)
     {
         const string load = $"""
             SELECT {ReplicaColumns}, EXISTS (SELECT FROM orleansstore.holder h WHERE h.bucket = r.bucket AND h.claim_id <> $2)
@@ -114,14 +115,21 @@ internal sealed partial class PostgresDatabase
             WHERE r.bucket = $1
             """;
         const string log = "SELECT index, term, type, checksum, data FROM orleansstore.log_entry WHERE bucket = $1 AND index >= $2 ORDER BY index";
-        const string skipped = "SELECT coalesce(sum(octet_length(data)), 0) FROM orleansstore.log_entry WHERE bucket = $1 AND index < $2";
+        const string sizes = """
+            SELECT coalesce(sum(octet_length(data)) FILTER (WHERE index < $2), 0), coalesce(sum(octet_length(data)), 0)
+            FROM orleansstore.log_entry WHERE bucket = $1
+            """;
         var (replica, hasOthers) = (await QueryAsync(
             connection, load, [Number(bucket.Packed), Uuid(claim)], static reader => (ReadReplica(reader), reader.GetBoolean(12)), cancellationToken))[0];
         var first = Math.Min(firstNeeded(replica).Value, replica.LastIndex.Value);
         var isPartial = first > replica.CompactedTo.Index.Next.Value;
-        var skippedBytes = isPartial
-            ? (await QueryAsync(connection, skipped, [Number(bucket.Packed), Number(first)], static row => row.GetInt64(0), cancellationToken))[0]
-            : 0;
+        var (skippedBytes, allBytes) = (await QueryAsync(
+            connection, sizes, [Number(bucket.Packed), Number(first)], static row => (row.GetInt64(0), row.GetInt64(1)), cancellationToken))[0];
+        if (allBytes - skippedBytes > maxBytes)
+        {
+            return new ReplicaOpening(replica, [], hasOthers, allBytes);
+        }
+
         var entries = await QueryAsync(connection, log, [Number(bucket.Packed), Number(first)], row => ReadEntry(bucket, row), cancellationToken);
         RequireConsecutive(bucket, entries, isPartial ? new LogIndex(first) : replica.CompactedTo.Index.Next);
         var last = entries.Count > 0 ? entries[^1].Index : replica.CompactedTo.Index;

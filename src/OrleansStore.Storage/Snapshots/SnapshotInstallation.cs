@@ -9,14 +9,22 @@ namespace OrleansStore.Storage.Snapshots;
 internal static class SnapshotInstallation
 {
     /// <summary>Whether the log holds the snapshot's last entry, so that the later entries can be kept.</summary>
-    public static bool Agrees(LogState state, SnapshotMetadata snapshot)
+    public static async ValueTask<bool> AgreesAsync(LogState state, SnapshotMetadata snapshot, IReplicaLog log, CancellationToken cancellationToken)
     {
         if (snapshot.Index <= state.CompactedTo.Index)
         {
             return true;
         }
 
-        return snapshot.Index <= state.LastIndex && state.Entries[(int)(snapshot.Index - state.Entries[0].Index)].Term == snapshot.Term;
+        if (snapshot.Index > state.LastIndex)
+        {
+            return false;
+        }
+
+        var entries = state.UnreadLast is null ? state.Entries : await log.ReadEntriesAsync(snapshot.Index, snapshot.Index.Next, 0, cancellationToken);
+        return entries.Count > 0
+            ? entries[(int)(snapshot.Index - entries[0].Index)].Term == snapshot.Term
+            : throw new StoreException(ErrorCode.WriterFenced, $"A newer writer has changed the log of bucket {log.Bucket} in the meantime.");
     }
 
     /// <summary>Returns the hard state to use after the snapshot is installed.</summary>

@@ -1,4 +1,6 @@
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Silos;
+using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Growth;
@@ -48,6 +50,36 @@ public sealed class FullSiloTests
         store.AwaitCount(4);
         store.Cluster.RunUntil(() => progress.Left + store.Cluster[3].Buckets.Growth.Moves.Left == 0);
         store.AssertAll("old");
+    }
+
+    [Theory]
+    [InlineData(3, BelowEverything)]
+    [InlineData(1, (512 << 20) - 200_000)]
+    public void AddedSilo_RelievesAReplica_ThatLacksSpaceForACommittedSplit(int datacenters, long freeBytes)
+    {
+        using var store = new SplittingStore(datacenters, spares: 1);
+        var (full, added) = (datacenters, datacenters + 1);
+        store.Cluster.PutKeyspace(new KeyspaceWish("other") { Buckets = 1, Primary = "dc1" });
+        Write(store.Cluster, 1, "other", "large", new string('x', 1_000_000));
+        store.HoldSnapshots(store.Child, full);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(full, store.Parent) is { ApplyWaitsFor: "split" });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(1));
+        store.LeaveFree(full, freeBytes);
+        store.Cluster.Kill(full);
+        store.Cluster.Start(full);
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        var (reason, status) = (store.Cluster[1].Splits.Describe(SplittingStore.Name).WaitsFor, store.StatusOf(full, store.Parent)!.Value);
+
+        store.Cluster.AddSilo(added, seed: full);
+        store.AwaitCount(4);
+        store.Cluster.RunUntil(() => store.Cluster[full].Buckets.Topology.Departed.Count() == 6);
+        store.Cluster.RunUntil(() => !store.Cluster.DiskOf(full).Files().Any(static file => file.Path.EndsWith(".table", StringComparison.Ordinal)));
+        store.Cluster.Kill(full);
+        store.AssertAll("old");
+        store.WriteAll("new");
+        Assert.Matches($"^dc{full} cannot finish the split of bucket .* add a silo", reason);
+        Assert.Equal("disk-space", status.ApplyWaitsFor);
     }
 
     [Fact]

@@ -43,14 +43,14 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
     public async ValueTask<OpenedReplica> OpenAsync(BucketId bucket, CancellationToken cancellationToken) =>
         await WatchAsync(await Inner.OpenAsync(bucket, cancellationToken), cancellationToken);
 
-    async ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, CancellationToken cancellationToken) =>
-        await WatchAsync(await Inner.OpenRecentAsync(bucket, cancellationToken), cancellationToken);
+    async ValueTask<OpenedReplica> IReplicaStorage.OpenRecentAsync(BucketId bucket, long maxLogBytes, CancellationToken cancellationToken) =>
+        await WatchAsync(await Inner.OpenRecentAsync(bucket, maxLogBytes, cancellationToken), cancellationToken);
 
     private async ValueTask<OpenedReplica> WatchAsync(OpenedReplica opened, CancellationToken cancellationToken)
     {
         var (bucket, state) = (opened.Log.Bucket, opened.State);
-        var skipped = state.IsPartial
-            ? await opened.Log.ReadEntriesAsync(state.CompactedTo.Index.Next, state.Entries[0].Index, long.MaxValue, cancellationToken)
+        var skipped = (state.IsPartial ? state.Entries[0].Index : state.UnreadLast?.Next) is { } end
+            ? await opened.Log.ReadEntriesAsync(state.CompactedTo.Index.Next, end, long.MaxValue, cancellationToken)
             : [];
         cluster.Checks.Observe(new ReplicaRecovered(
             bucket,

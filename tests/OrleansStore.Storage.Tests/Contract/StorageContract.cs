@@ -151,11 +151,30 @@ public abstract class StorageContract
             await writer.CommitAsync();
         }
 
-        var recent = (await process.Storage.OpenRecentAsync(Bucket, CancellationToken.None)).State;
+        var recent = (await process.Storage.OpenRecentAsync(Bucket, long.MaxValue, CancellationToken.None)).State;
 
         Assert.Equal((loaded, loaded > 0 ? 0 : index), (recent.Entries.Count, recent.CompactedTo.Index.Value));
         Assert.InRange(recent.SkippedBytes, 200, 1000);
         Assert.Equal(2 * loaded, (await process.OpenAsync(Bucket)).State.Entries.Count);
+    }
+
+    [ContractTheory, Trait("Category", "Integration")]
+    [InlineData(1, 8, 0)]
+    [InlineData(2, 5, 5)]
+    public async Task OpenRecent_LeavesALongLogUnread_AndStillChecksItAgainstTheSnapshot(ulong term, ulong last, ulong compacted)
+    {
+        await using var process = await StartAsync();
+        await process.AppendAsync((await process.OpenAsync(Bucket)).Log, Entries(1, 8));
+        var position = new SnapshotMetadata(new LogIndex(5), new Term(term), Config);
+        await using (var writer = await process.Storage.Snapshots.CreateAsync(Bucket, default, position, 0, CancellationToken.None))
+        {
+            await writer.CommitAsync();
+        }
+
+        var (log, state, _) = await process.Storage.OpenRecentAsync(Bucket, maxLogBytes: 100, CancellationToken.None);
+
+        Assert.Equal((0, last, compacted), (state.Entries.Count, state.LastIndex.Value, state.CompactedTo.Index.Value));
+        await process.AppendAsync(log, Entries(last + 1, 1));
     }
 
     [ContractFact, Trait("Category", "Integration")]

@@ -1,6 +1,5 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus;
-using OrleansStore.Consensus.Membership;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Resources;
 
@@ -28,7 +27,7 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
             Compacted = stored.IsPartial ? stored.Entries[0].Id : stored.CompactedTo,
             Entries = stored.Entries.Skip(stored.IsPartial ? 1 : 0).ToArray(),
             Applied = applied,
-            Config = stored.Snapshot?.Metadata.Config ?? FoundingConfigOf(bucket),
+            Config = loaded.Config,
             PromisedUntil = promisedUntil > promisedByOthers ? promisedUntil : promisedByOthers,
         };
         var snapshot = stored.Snapshot is { } descriptor ? new RaftSnapshot(descriptor.Metadata, descriptor.Metadata.Index.Value) : null;
@@ -38,6 +37,9 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
         if (stored.IsPartial)
         {
             replica.RetainedLog.Recover(stored.CompactedTo, stored.SkippedBytes);
+
+            // The replica cannot count the replayed entries that were left in storage, and the next start should not need them again.
+            replica.RequestSnapshot(stored.Entries[0].Index);
         }
 
         if (loaded.State.IsHollow && stored.Snapshot is { TableMark: not 0 })
@@ -47,13 +49,6 @@ internal sealed class ReplicaFactory(SiloOptions options, SiloTopology topology,
 
         return replica;
     }
-
-    // Every replica of a bucket starts from the same configuration, regardless of later changes to datacenters or the ring. Otherwise two replicas could each
-    // lead their own group. A replica that is not a founder is not a member of this configuration, so it neither campaigns nor votes until a leader has brought
-    // it up to date.
-    private GroupConfig FoundingConfigOf(BucketId bucket) => topology.Placement.IsChild(bucket)
-        ? GroupConfig.Empty
-        : GroupConfig.Create(topology.Placement.FoundersOf(bucket).ToArray().Select(datacenter => topology.FounderOf(bucket, datacenter)));
 
     /// <summary>The rank in the campaign order; the last rank if the bucket is about to leave this datacenter.</summary>
     private int PriorityOf(BucketId bucket)

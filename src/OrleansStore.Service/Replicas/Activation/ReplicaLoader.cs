@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus.Membership;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Resources;
@@ -11,8 +12,8 @@ namespace OrleansStore.Service.Replicas.Activation;
 /// <summary>Reads the replica of one bucket from storage in the background, and holds the engine's permission to keep it in memory.</summary>
 /// <remarks>The result is consumed in a turn, so that only turns change the state of the host.</remarks>
 internal sealed class ReplicaLoader(
-    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, SnapshotLoader snapshots, WorkGroup work,
-    BucketLimits limits)
+    BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, SnapshotLoader snapshots, LogReplayer replayer,
+    WorkGroup work, BucketLimits limits)
 {
     private volatile Task<StoredReplica?>? _finished;
 
@@ -26,6 +27,13 @@ internal sealed class ReplicaLoader(
 
     /// <summary>Whether a load has ended and its result has not been taken.</summary>
     public bool HasResult => _finished is not null;
+
+    // Every replica of a bucket starts from the same configuration, regardless of later changes to datacenters or the ring. Otherwise two replicas could each
+    // lead their own group. A replica that is not a founder is not a member of this configuration, so it neither campaigns nor votes until a leader has brought
+    // it up to date.
+    private GroupConfig FoundingConfig => topology.Placement.IsChild(bucket)
+        ? GroupConfig.Empty
+        : GroupConfig.Create(topology.Placement.FoundersOf(bucket).ToArray().Select(datacenter => topology.FounderOf(bucket, datacenter)));
 
     /// <summary>Loads the replica and schedules a turn. <see cref="ActivationQueue"/> calls this.</summary>
     /// <returns>A task that completes when the load has succeeded or failed. It never faults.</returns>
@@ -61,7 +69,7 @@ internal sealed class ReplicaLoader(
             return null;
         }
 
-        var opened = await storage.Opened.OpenRecentAsync(bucket, work.Stopping);
+        var opened = await storage.Opened.OpenRecentAsync(bucket, replayer.MaxLoadedBytes, work.Stopping);
         var (state, applied) = (BucketState.Create(limits), LogIndex.None);
         try
         {
@@ -76,14 +84,11 @@ internal sealed class ReplicaLoader(
                 applied = snapshot.Metadata.Index;
             }
 
-            if (snapshots.NeedsReplay(state, opened.State, applied))
-            {
-                applied = await snapshots.ReplayAsync(bucket, state, opened.State, applied);
-            }
+            var stored = await replayer.RunAsync(new StoredReplica(opened, state, applied, opened.State.Snapshot?.Metadata.Config ?? FoundingConfig));
 
             // Invariant "one writer per replica": do not start while an earlier activation may still hold the claim.
             await opened.Claim.WaitAsync(work.Stopping);
-            return new StoredReplica(opened, state, applied);
+            return stored;
         }
         catch
         {

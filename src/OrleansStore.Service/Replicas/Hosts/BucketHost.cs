@@ -334,7 +334,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 Snapshots.OnSaved(replica, time, snapshotted, _log.Writer);
                 break;
             case HostInput.Divided divided:
-                replica.Split.Complete(divided.Order, divided.HasSucceeded, divided.Half);
+                replica.Split.Complete(divided.Order, divided.HasSucceeded, divided.Half, divided.LacksSpace);
                 break;
             case HostInput.Unneeded unneeded when _log.HoldsClaim:
                 replica.DeclineSnapshot(time, unneeded.Content);

@@ -68,6 +68,8 @@ internal sealed class HostServices
 
     public required SnapshotLoader SnapshotLoader { get; init; }
 
+    public required LogReplayer Replayer { get; init; }
+
     public required TableBudget TableBudget { get; init; }
 
     public required TableThreads TableThreads { get; init; }

@@ -24,8 +24,9 @@ internal sealed class ReplicaLifecycle(
     BucketId bucket, Mailbox mailbox, HostServices services, LogWriter log, PendingReplies replies, HistoryPolls history, MembershipDriver membership,
     BucketSnapshots snapshots, CutParticipant cuts, SleepTimer sleep)
 {
-    private readonly ReplicaLoader _loader =
-        new(bucket, mailbox, services.Gate, services.Topology, services.Storage, services.SnapshotLoader, services.Work, services.Options.Limits);
+    private readonly ReplicaLoader _loader = new(
+        bucket, mailbox, services.Gate, services.Topology, services.Storage, services.SnapshotLoader, services.Replayer, services.Work,
+        services.Options.Limits);
 
     // The lease promise of the last activation, which the next one must keep (invariant "lease safety").
     private MonotonicTime _promisedUntil;
@@ -67,6 +68,7 @@ internal sealed class ReplicaLifecycle(
                 Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
+                Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
                 State = HostState.Active;
                 break;

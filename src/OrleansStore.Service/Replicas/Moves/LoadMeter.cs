@@ -75,7 +75,7 @@ internal sealed class LoadMeter(
         return new ReplicaLoad(bucket.Packed, halves.Sum(half => hosts.StatusOf(half)?.RecordBytes ?? storage.SnapshotBytesOf(half)), sample.Rate)
         {
             StoredBytes = halves.Sum(storage.StoredBytesOf),
-            SplitWaitsFor = status?.Role == RaftRole.Leader ? splits.ObstacleOf(bucket) : null,
+            SplitWaitsFor = splits.ObstacleOf(bucket),
             Leads = status?.Role == RaftRole.Leader,
             IsRecent = sample == default ? HasArrivedSinceStart(bucket) : clock.Now < sample.RecentUntil,
             IsArriving = placement.LearnersOf(bucket).Contains(topology.Local)

@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Consensus;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Storage;
@@ -29,15 +27,24 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
             return (await SnapshotContent.ReadAsync(storage.Opened, snapshot), snapshot);
         }
 
-        await _conversions.WaitAsync();
         try
         {
-            return await threads.Work.CallBlockingAsync(() => ConvertAsync(snapshot, tables));
+            return await RunInPiecesAsync(() => ConvertAsync(snapshot, tables));
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull && FitsInMemory(snapshot))
         {
             // The bucket must serve the deletes that free the disk.
             return (await SnapshotContent.ReadAsync(storage.Opened, snapshot), snapshot);
+        }
+    }
+
+    /// <summary>Runs work that moves a state to tables in pieces. It waits for its turn, because it holds one piece in memory.</summary>
+    public async Task<T> RunInPiecesAsync<T>(Func<Task<T>> work)
+    {
+        await _conversions.WaitAsync();
+        try
+        {
+            return await threads.Work.CallBlockingAsync(work);
         }
         finally
         {
@@ -45,32 +52,19 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
         }
     }
 
-    /// <summary>Whether a state has tables, or needs them for a log that was written with a higher memory limit.</summary>
-    public bool NeedsReplay(BucketState state, LogState log, LogIndex applied) => state.HasTables || (!state.IsHollow
-        && storage.Opened.Tables is not null && log.Entries.Sum(entry => entry.Index > applied ? entry.SizeBytes : 0L) > budget.ChangeBytes);
-
-    /// <summary>Applies the committed entries of a log to the state of its snapshot, up to the first split or change of the members.</summary>
-    /// <remarks>After a start, every entry may need a read from the disk. In a turn, that would delay the heartbeats of other buckets.</remarks>
-    /// <returns>The index that the state has reached.</returns>
-    public Task<LogIndex> ReplayAsync(BucketId bucket, BucketState state, LogState log, LogIndex applied) => threads.Work.CallBlockingAsync(async () =>
+    /// <summary>Returns false if the disk is full. The bucket must then still load, to serve the deletes that free it.</summary>
+    public async Task<bool> TryFlushAsync(BucketId bucket, BucketState state)
     {
-        var hasSpace = true;
-        var committed = log.Entries.SkipWhile(entry => entry.Index <= applied).TakeWhile(entry => entry.Index <= log.HardState.Commit);
-        foreach (var entry in committed.TakeWhile(static entry => entry.Type != EntryType.ConfigChange && !SplitCommand.IsIn(entry)))
+        try
         {
-            threads.Work.Stopping.ThrowIfCancellationRequested();
-            if (hasSpace && state.FeatureLevel >= FeatureLevels.Tables && state.Tables.FlushableBytes > budget.ConversionBytes)
-            {
-                hasSpace = await TryFlushAsync(bucket, state);
-            }
-
-            state.Tables.IsOverrun = !hasSpace || budget.IsExceeded;
-            state.Apply(entry.Data);
-            applied = entry.Index;
+            await FlushAsync(bucket, state.BeginFlush(), storage.Opened.Tables!);
+            return true;
         }
-
-        return applied;
-    });
+        catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
+        {
+            return false;
+        }
+    }
 
     private bool FitsInMemory(SnapshotDescriptor snapshot) => snapshot.SizeBytes <= budget.MaxLoadedBytes;
 
@@ -97,20 +91,6 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
         {
             written?.Release();
             throw;
-        }
-    }
-
-    /// <summary>Returns false if the disk is full. The bucket must then still load, to serve the deletes that free it.</summary>
-    private async Task<bool> TryFlushAsync(BucketId bucket, BucketState state)
-    {
-        try
-        {
-            await FlushAsync(bucket, state.BeginFlush(), storage.Opened.Tables!);
-            return true;
-        }
-        catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
-        {
-            return false;
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
             await services.DelayAsync(UnloadDelay);
         }
 
-        return await services.Storage.Opened.OpenRecentAsync(_child, services.Work.Stopping);
+        return await services.Storage.Opened.OpenRecentAsync(_child, maxLogBytes: 0, services.Work.Stopping);
     }
 
     private async Task DivideTablesAsync(SplitOrder order)

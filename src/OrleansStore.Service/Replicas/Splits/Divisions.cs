@@ -168,6 +168,11 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
 
             return result.HasSucceeded;
         }
+        catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
+        {
+            result = result with { LacksSpace = true };
+            throw;
+        }
         finally
         {
             order.Tables?.Dispose();

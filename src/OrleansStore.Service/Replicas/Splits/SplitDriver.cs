@@ -12,6 +12,7 @@ using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Replicas.Upkeep;
 using OrleansStore.Service.Wire;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Service.Replicas.Splits;
 
@@ -36,8 +37,15 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
     private (PlacementMap? Map, List<BucketId> Parents) _open = (null, []);
     private MonotonicTime _nextWake;
 
-    /// <summary>Returns the reason why this silo has not split a bucket that it leads; null if it knows none.</summary>
-    public string? ObstacleOf(BucketId bucket) => _obstacles.GetValueOrDefault(bucket).Reason;
+    /// <summary>Returns the reason why this silo has not divided its replica, or has not split a bucket that it leads; null if it knows none.</summary>
+    public string? ObstacleOf(BucketId bucket) => services.Hosts.StatusOf(bucket) switch
+    {
+        { SplitLacksSpace: true } =>
+            $"{services.Topology.Placement.Topology.NameOf(services.Topology.Local)} cannot finish the split of bucket {bucket.Number}, which needs disk space "
+            + $"for a copy of {ByteText.Of(services.Storage.StoredBytesOf(bucket))}. Free some, or add a silo to its datacenter.",
+        { Role: RaftRole.Leader } => _obstacles.GetValueOrDefault(bucket).Reason,
+        _ => null,
+    };
 
     public void Tick()
     {

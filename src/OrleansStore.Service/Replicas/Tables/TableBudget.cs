@@ -26,6 +26,9 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     /// <summary>A snapshot that is larger than this is converted to tables as it is read, in pieces of this size.</summary>
     public long ConversionBytes => ChangeBytes / 8;
 
+    /// <summary>A longer log is read and applied in pieces of this size. Dozens of buckets may load at the same time.</summary>
+    public long LoadedLogBytes => ChangeBytes / 32;
+
     /// <summary>The largest snapshot that is loaded into memory if the disk has no room to convert it.</summary>
     public long MaxLoadedBytes => Share / 2;
 

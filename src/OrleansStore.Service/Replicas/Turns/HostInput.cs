@@ -132,7 +132,7 @@ internal abstract record HostInput
     }
 
     /// <summary>The work for a split has ended. It has a half if the split was committed.</summary>
-    public sealed record Divided(SplitOrder Order, bool HasSucceeded, BucketState? Half) : HostInput
+    public sealed record Divided(SplitOrder Order, bool HasSucceeded, BucketState? Half, bool LacksSpace = false) : HostInput
     {
         public override void Discard() => Half?.Tables.Release();
     }

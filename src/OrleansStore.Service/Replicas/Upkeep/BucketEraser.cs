@@ -107,7 +107,7 @@ internal sealed class BucketEraser(
         OpenedReplica opened;
         try
         {
-            opened = await storage.Opened.OpenRecentAsync(bucket, work.Stopping);
+            opened = await storage.Opened.OpenRecentAsync(bucket, maxLogBytes: 0, work.Stopping);
         }
         catch (StoreException reason) when (reason.IsTransient)
         {
