@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -11,6 +12,22 @@ namespace OrleansStore.Embedded.Tests.Datacenters;
 public sealed class TopologyTests
 {
     private const int Keys = 60;
+
+    // The new datacenter cannot be an acceptor before it has joined, so the draining one has to stay one.
+    [Fact]
+    public void OnlyDatacenter_CanBeReplaced()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2, Spares = 1 });
+        Write(store, 1, "before");
+
+        store.Join(2, Change(store, 1, DatacenterChangeKind.Add, 2, insteadOf: 1).Join!);
+        store.AwaitReady();
+        KeyspaceCalls.Change(store, 2, new DatacenterChange(DatacenterChangeKind.Remove, "dc1"));
+        store.Kill(1);
+
+        Read(store, 2, "before");
+        Put(store, 2, new KeyspaceWish("later") { Buckets = 1 });
+    }
 
     [Fact]
     public void Store_KeepsEveryWrite_WhenAllItsFoundersAreReplaced()

@@ -26,7 +26,7 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
             select (Silo: silo, member.Replica)).ToList();
         var found = TakeEvenly(candidates);
         var staying = TakeEvenly(candidates.Where(each => !next.Find(each.Silo.Datacenter)!.IsDraining));
-        return [.. (ToleratedFailures(staying.Count) >= ToleratedFailures(found.Count) ? staying : found).Order()];
+        return [.. (staying.Count > 0 && ToleratedFailures(staying.Count) >= ToleratedFailures(found.Count) ? staying : found).Order()];
     }
 
     /// <summary>Returns new acceptors for the current topology, if they should change and this datacenter should propose that; otherwise null.</summary>
