@@ -133,8 +133,11 @@ internal sealed class SiloPlanner
     private void Relieve(SiloShare source)
     {
         var isBlocked = false;
-        var movable = source.Replicas.FindAll(static each => each is { IsStuck: false, IsArriving: false });
-        foreach (var replica in movable.OrderByDescending(static each => each.StoredBytes).TakeWhile(_ => source.MissingBytes > 0))
+
+        // Below the reserve, the copies to this silo may never arrive. They go elsewhere first, which frees no space.
+        var isFull = source.Load!.AvailableBytes < source.Load.ReserveBytes;
+        var movable = source.Replicas.FindAll(each => !each.IsStuck && (isFull || !each.IsArriving));
+        foreach (var replica in movable.OrderBy(static each => (!each.IsArriving, -each.StoredBytes)).TakeWhile(_ => source.MissingBytes > 0))
         {
             var target = Shares.Where(share => share.CanReceive && share.CanKeep(replica)).MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
             isBlocked |= target is null;

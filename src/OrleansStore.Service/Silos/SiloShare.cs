@@ -79,6 +79,6 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     {
         Replicas.Remove(replica);
         Held -= replica.Weight;
-        LeavingBytes += replica.StoredBytes;
+        LeavingBytes += replica.IsArriving ? 0 : replica.StoredBytes;
     }
 }

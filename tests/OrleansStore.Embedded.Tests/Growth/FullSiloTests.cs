@@ -32,6 +32,19 @@ public sealed class FullSiloTests
     }
 
     [Fact]
+    public void AddedSilo_TakesTheBuckets_ThatCannotArriveAtAFullOne()
+    {
+        using var store = new SplittingStore(datacenters: 2, policy: new() { Synchronous = ["dc1"] }, spares: 1);
+        store.LeaveFree(2, BelowEverything);
+        store.Cluster.PutKeyspace(new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } });
+
+        store.Cluster.AddSilo(3, seed: 2);
+
+        Assert.Equal([3, 0, 3], store.Cluster.AwaitBalance().Select(static silo => silo.Replicas));
+        store.AssertAll("old");
+    }
+
+    [Fact]
     public void Split_WaitsForSpace_UntilAnAddedSiloProvidesIt()
     {
         using var store = new SplittingStore(spares: 1);
