@@ -12,6 +12,7 @@ internal sealed class MemoryAudit(SimCluster cluster)
     private const int BytesPerLoggedByte = 4;
 
     private readonly Dictionary<DatacenterId, (long Held, long Allowed)> _silos = [];
+    private readonly HashSet<(DatacenterId Silo, BucketId Bucket)> _loading = [];
 
     /// <summary>Notes entries that a silo may apply from now on.</summary>
     public void ObserveLogged(DatacenterId silo, long bytes)
@@ -20,9 +21,16 @@ internal sealed class MemoryAudit(SimCluster cluster)
         _silos[silo] = (held, allowed + (BytesPerLoggedByte * bytes));
     }
 
+    /// <summary>Notes the log of a replica that is being loaded, and has no status until it has replayed it.</summary>
+    public void ObserveOpened(DatacenterId silo, BucketId bucket, long bytes)
+    {
+        _loading.Add((silo, bucket));
+        ObserveLogged(silo, bytes);
+    }
+
     /// <summary>Compares the memory of a silo with that at the last call.</summary>
     /// <param name="datacenter">A running silo.</param>
-    /// <param name="hasAppliedAll">Whether none of its replicas is loading, or has entries that it has not applied.</param>
+    /// <param name="hasAppliedAll">Whether none of its replicas has entries that it has not applied.</param>
     public void Watch(SimDatacenter datacenter, bool hasAppliedAll)
     {
         var (held, allowed) = _silos.GetValueOrDefault(datacenter.Id);
@@ -33,7 +41,9 @@ internal sealed class MemoryAudit(SimCluster cluster)
                 VerifiedProperty.Memory, $"dc{datacenter.Number} took {now - held} bytes of memory for entries of {allowed / BytesPerLoggedByte} bytes"));
         }
 
-        _silos[datacenter.Id] = (now, hasAppliedAll ? 0 : allowed);
+        var isLoading = _loading.Any(each => each.Silo == datacenter.Id);
+        _loading.RemoveWhere(each => each.Silo == datacenter.Id && (datacenter.Silo.IsActive(each.Bucket) || !cluster.Placement.Contains(each.Bucket)));
+        _silos[datacenter.Id] = (now, hasAppliedAll && !isLoading ? 0 : allowed);
     }
 
     // A replica may just have loaded or received its snapshot. With tables, that is small.

@@ -73,9 +73,9 @@ internal sealed class SimDatacenter
     /// <summary>Its buckets; null until they have their storage.</summary>
     public BucketSilo? Silo { get; private set; }
 
-    /// <summary>The work keyspace; null while the process does not know it, or may soon refuse callers because its users and roles are old.</summary>
-    public StoreRouter? Store =>
-        _store?.FindAccessControl() is { Mode: AccessMode.On } access && !(access.TableAge < AccessControl.MaxTableAge / 2) ? null : _store;
+    /// <summary>The work keyspace; null if the silo does not know it, was removed, or may soon refuse callers because its users and roles are old.</summary>
+    public StoreRouter? Store => Machine.Datacenter is { Uplink.IsRemoved: true } ? null
+        : _store?.FindAccessControl() is { Mode: AccessMode.On } access && !(access.TableAge < AccessControl.MaxTableAge / 2) ? null : _store;
 
     public bool IsUp => Silo is not null;
 

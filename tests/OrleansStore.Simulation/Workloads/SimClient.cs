@@ -306,8 +306,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
     /// <summary>Whether an answer comes in time: a process that dies takes it with it.</summary>
     private async Task<bool> IsAnsweredAsync(Task call, TimeSpan patience)
     {
-        var end = World.Delay(patience);
-        if (await Task.WhenAny(call, end) == call)
+        if (await AnswersWithinAsync(call, patience))
         {
             return true;
         }

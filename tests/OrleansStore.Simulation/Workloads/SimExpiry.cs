@@ -52,5 +52,5 @@ internal sealed class SimExpiry(SimCluster cluster) : SimUser(cluster)
 
     /// <returns>Null if no answer came in time.</returns>
     private async Task<T?> ResultOfAsync<T>(Task<StoreReply<T>> call)
-        where T : class => await Task.WhenAny(call, World.Delay(2 * Timeout)) == call ? (await call).Result : null;
+        where T : class => await AnswersWithinAsync(call, 2 * Timeout) ? (await call).Result : null;
 }

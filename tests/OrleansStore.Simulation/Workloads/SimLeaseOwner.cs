@@ -158,7 +158,7 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
         }
 
         var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
-        if (await Task.WhenAny(call, World.Delay(Timeout + Grace)) != call)
+        if (!await AnswersWithinAsync(call, Timeout + Grace))
         {
             return null;
         }
@@ -174,6 +174,6 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
         }
 
         var call = store.WriteAsync(transaction, default, new RequestContext(Timeout, Insider), CancellationToken.None).AsTask();
-        return await Task.WhenAny(call, World.Delay(Timeout + Grace)) == call ? (await call).Result : null;
+        return await AnswersWithinAsync(call, Timeout + Grace) ? (await call).Result : null;
     }
 }

@@ -118,7 +118,7 @@ internal sealed class SimLockUser(SimCluster cluster, int number) : SimUser(clus
         }
 
         var call = store.ReadAsync(token.Key, ReadConsistency.Linearizable, new RequestContext(timeout, Insider), CancellationToken.None).AsTask();
-        if (await Task.WhenAny(call, World.Delay(timeout + Grace)) != call)
+        if (!await AnswersWithinAsync(call, timeout + Grace))
         {
             return null;
         }
@@ -140,6 +140,6 @@ internal sealed class SimLockUser(SimCluster cluster, int number) : SimUser(clus
         }
 
         var call = store.WriteAsync(transaction, default, new RequestContext(timeout, Insider), CancellationToken.None).AsTask();
-        return await Task.WhenAny(call, World.Delay(timeout + Grace)) == call ? (await call).Result : null;
+        return await AnswersWithinAsync(call, timeout + Grace) ? (await call).Result : null;
     }
 }

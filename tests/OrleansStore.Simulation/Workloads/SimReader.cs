@@ -168,7 +168,7 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
     private void Keep(RequestContext context) => _position = context.Seen!.ToString();
 
     private async Task<bool> IsAnsweredAsync(Task call, TimeSpan timeout) =>
-        await Task.WhenAny(call, World.Delay(timeout + Grace)) == call;
+        await AnswersWithinAsync(call, timeout + Grace);
 
     private static StoreKey MarkOf(StoreKey sum) =>
         StoreKey.FromText(Encoding.ASCII.GetString(sum.Bytes.Span).Replace("/sum", "/last", StringComparison.Ordinal));

@@ -148,7 +148,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
         }
     }
 
-    private async Task<bool> IsAnsweredAsync(Task call) => await Task.WhenAny(call, World.Delay(Timeout + Grace)) == call;
+    private async Task<bool> IsAnsweredAsync(Task call) => await AnswersWithinAsync(call, Timeout + Grace);
 
     private static StoreKey KeyOf(int key) => StoreKey.FromText($"number-{key}");
 

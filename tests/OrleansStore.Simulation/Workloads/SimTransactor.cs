@@ -209,7 +209,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     {
         var operation = Cluster.Checks.WideHistory.BeginRead(number, key, World.Time);
         var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
-        if (await Task.WhenAny(call, World.Delay(timeout + Grace)) == call
+        if (await AnswersWithinAsync(call, timeout + Grace)
             && (await call).Result is { Status: ReadStatus.Found or ReadStatus.NotFound } result)
         {
             // Each bucket counts revisions of its own.
@@ -269,7 +269,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
 
         var key = transaction.Operations[Next(transaction.Operations.Length)].Key;
         var call = store.GetOutcomeAsync(key, id, firstSent: null, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
-        if (await Task.WhenAny(call, World.Delay(timeout + Grace)) == call)
+        if (await AnswersWithinAsync(call, timeout + Grace))
         {
             var result = (await call).Result;
             Cluster.Reached($"wide outcome {result.Status}");
@@ -286,7 +286,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     {
         var (begun, context) = (World.Time, new RequestContext(timeout, Principal));
         var call = swap?.SendAsync(store, identity, context) ?? store.WriteAsync(transaction, identity, context, CancellationToken.None).AsTask();
-        if (await Task.WhenAny(call, World.Delay((patience ?? timeout) + Grace)) != call)
+        if (!await AnswersWithinAsync(call, (patience ?? timeout) + Grace))
         {
             return null;
         }

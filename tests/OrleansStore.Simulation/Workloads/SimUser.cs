@@ -64,6 +64,10 @@ internal abstract class SimUser(SimCluster cluster)
     /// <summary>The work keyspace in a random datacenter; null if that one does not serve.</summary>
     protected StoreRouter? AnyStore() => cluster.Any() is { Store: { } store, IsPaused: false } ? store : null;
 
+    /// <summary>Whether a call has a result in time. A process that dies takes it with it, and one that cannot serve throws a transient error.</summary>
+    protected async Task<bool> AnswersWithinAsync(Task call, TimeSpan timeout) =>
+        await Task.WhenAny(call, World.Delay(timeout)) == call && call.Exception?.InnerException is not StoreException { IsTransient: true };
+
     /// <summary>Between distant datacenters, often reads in another one right after a reply, when a stale answer is likeliest.</summary>
     protected async Task ReadElsewhereAsync(StoreRouter last, Func<StoreRouter, Task> read)
     {
