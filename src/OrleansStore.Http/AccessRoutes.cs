@@ -34,13 +34,13 @@ internal static class AccessRoutes
         api.Get("/v1/access/users/{name}", "getUser", UserHandler.ReadAsync, "Shows a user.").With(Name).Returns<UserAnswer>().Fails(NotFound);
         api.Put("/v1/access/users/{name}", "putUser", UserHandler.PutAsync, "Creates a user, or replaces its roles.")
             .With(Name, CreateOnly).Body(typeof(UserBody), isRequired: false)
-            .Returns<UserAnswer>(200, "Replaced.").Returns<UserAnswer>(201, "Created.").Fails(NotFound, OutcomeUnknown);
+            .Returns<UserAnswer>(200, "Replaced.").Returns<UserAnswer>(201, "Created.").Fails(NotFound, Unsafe, OutcomeUnknown);
         api.Delete("/v1/access/users/{name}", "deleteUser", UserHandler.DeleteAsync, "Deletes a user and all its credentials.")
-            .With(Name).Returns(204, "Deleted.").Fails(NotFound, OutcomeUnknown);
+            .With(Name).Returns(204, "Deleted.").Fails(NotFound, Unsafe, OutcomeUnknown);
         api.Post("/v1/access/users/{name}/grant", "grantRoles", UserHandler.GrantAsync, "Adds roles to a user.")
             .With(Name).Body(typeof(UserBody)).Returns<UserAnswer>().Fails(NotFound, OutcomeUnknown);
         api.Post("/v1/access/users/{name}/revoke", "revokeRoles", UserHandler.RevokeAsync, "Removes roles from a user, which must have all of them.")
-            .With(Name).Body(typeof(UserBody)).Returns<UserAnswer>().Fails(NotFound, OutcomeUnknown);
+            .With(Name).Body(typeof(UserBody)).Returns<UserAnswer>().Fails(NotFound, Unsafe, OutcomeUnknown);
     }
 
     private static void MapRoles(RouteGroup api)
@@ -49,14 +49,14 @@ internal static class AccessRoutes
         api.Get("/v1/access/roles/{name}", "getRole", RoleHandler.ReadAsync, "Shows a role.").With(Name).Returns<RoleAnswer>().Fails(NotFound);
         api.Put("/v1/access/roles/{name}", "putRole", RoleHandler.PutAsync, "Creates a role, or replaces its rights.")
             .With(Name, CreateOnly).Body(typeof(RoleBody), isRequired: false)
-            .Returns<RoleAnswer>(200, "Replaced.").Returns<RoleAnswer>(201, "Created.").Fails(OutcomeUnknown);
+            .Returns<RoleAnswer>(200, "Replaced.").Returns<RoleAnswer>(201, "Created.").Fails(Unsafe, OutcomeUnknown);
         api.Delete("/v1/access/roles/{name}", "deleteRole", RoleHandler.DeleteAsync, "Deletes a role that no user has.")
             .With(Name).Returns(204, "Deleted.").Fails(NotFound, PreconditionFailed, OutcomeUnknown);
         api.Post("/v1/access/roles/{name}/grant", "grantRights", RoleHandler.GrantAsync, "Adds rights to a role, and creates the role if necessary.")
             .With(Name).Body(typeof(RoleBody)).Returns<RoleAnswer>(200, "Changed.").Returns<RoleAnswer>(201, "Created.").Fails(OutcomeUnknown);
         api.Post("/v1/access/roles/{name}/revoke", "revokeRights", RoleHandler.RevokeAsync, "Removes rights from a role.")
             .WithDescription("Each right must be in a rule with exactly the given keyspace and prefix. Otherwise nothing changes.")
-            .With(Name).Body(typeof(RoleBody)).Returns<RoleAnswer>().Fails(NotFound, OutcomeUnknown);
+            .With(Name).Body(typeof(RoleBody)).Returns<RoleAnswer>().Fails(NotFound, Unsafe, OutcomeUnknown);
     }
 
     private static void MapCredentials(RouteGroup api)
@@ -71,7 +71,7 @@ internal static class AccessRoutes
         api.Get("/v1/access/credentials/{id}", "getCredential", CredentialHandler.ReadAsync, "Shows a credential.")
             .With(id).Returns<CredentialAnswer>().Fails(NotFound);
         api.Delete("/v1/access/credentials/{id}", "deleteCredential", CredentialHandler.DeleteAsync, "Revokes a credential and the logins made with it.")
-            .With(id).Returns(204, "Revoked.").Fails(NotFound, OutcomeUnknown);
+            .With(id).Returns(204, "Revoked.").Fails(NotFound, Unsafe, OutcomeUnknown);
     }
 
     private static void MapMode(RouteGroup api)

@@ -39,9 +39,7 @@ internal static class AccessWarnings
 
     /// <summary>Returns a warning if no credential in the table has the right <c>admin</c>.</summary>
     public static string? OfAdministrators(AccessTable table, WallTime now) =>
-        table.Credentials.Any(each => !each.IsExpired(now) && table.GrantsOf(table.FindUser(each.UserId)!).Has(StoreRights.Admin))
-            ? null
-            : "No user has both the right admin and a valid credential, so only a root token can administer the store.";
+        table.HasAdministrator(now) ? null : "No user has both the right admin and a valid credential, so only a root token can administer the store.";
 
     public static ReadinessReason? Of(string code, string? text) => text is null ? null : Warn(code, text);
 

@@ -40,6 +40,10 @@ internal static class Administration
         {
             return await call.Front.Store.ExecuteAsync(request, call.Context, call.Ended);
         }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.Unsafe && request is PlannedRequest<T>)
+        {
+            throw EtcdErrors.Invalid($"etcdserver: invalid auth management: {refusal.Message}");
+        }
         catch (StoreException refusal) when (refusal.Code is ErrorCode.NotFound or ErrorCode.PreconditionFailed or ErrorCode.Unsafe)
         {
             throw EtcdErrors.Of(StatusCode.FailedPrecondition, refusal.Message);
@@ -60,19 +64,6 @@ internal static class Administration
                 "etcdserver: permission denied: only administrators manage users and roles, even while authentication is off. " +
                 "Log in as one, or as root with the token of `ostore access root-token`");
         }
-    }
-
-    /// <summary>Refuses to take roles from users if a closed store would be left without an administrator. The root token is exempt.</summary>
-    public static void RequireRemainingAdministrator(this EtcdCall call, AccessTable table, WallTime now, Func<AccessUser, string, bool> losesRole)
-    {
-        if (call.Front.Authenticator.Mode == AccessMode.On && call.Context.Principal is not Caller { Kind: CallerKind.Root }
-            && !table.Credentials.Any(credential => !credential.IsExpired(now) && RemainsAdministrator(table.FindUser(credential.UserId)!)))
-        {
-            throw AccessValidation.Invalid("etcdserver: invalid auth management: this would remove the last administrator. Create another one first");
-        }
-
-        bool RemainsAdministrator(AccessUser user) =>
-            user.Roles.Any(role => !losesRole(user, role) && table.FindRole(role)?.Rights.HasFlag(StoreRights.Admin) == true);
     }
 
     private sealed class PlannedRequest<T>(string name, string? description, Func<AccessTable, WallTime, TableChange<T>> plan) : TableRequest<T>

@@ -41,10 +41,9 @@ internal static class RoleHandler
     /// <summary>Deletes a role, and removes it from its users in the same change.</summary>
     public static async ValueTask<AuthRoleDeleteResponse> DeleteAsync(EtcdCall call, AuthRoleDeleteRequest request) => new()
     {
-        Header = await call.ChangeTableAsync($"role {request.Role}", (table, now) =>
+        Header = await call.ChangeTableAsync($"role {request.Role}", (table, _) =>
         {
             var role = FindChangeable(table, request.Role);
-            call.RequireRemainingAdministrator(table, now, (_, held) => held == role.Name);
             var users = table.Users.Where(user => user.Roles.Contains(role.Name)).ToList();
             AccessValidation.CheckCount(users.Count, MaxUsersOfDeletedRole, "users that lose a role by its deletion");
             return [AccessRecords.Delete(role), .. users.Select(user => AccessRecords.Put(user with { Roles = user.Roles.Remove(role.Name) }))];

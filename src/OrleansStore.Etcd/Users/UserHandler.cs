@@ -49,12 +49,8 @@ internal static class UserHandler
 
     public static async ValueTask<AuthUserDeleteResponse> DeleteAsync(EtcdCall call, AuthUserDeleteRequest request) => new()
     {
-        Header = await call.ChangeTableAsync($"user {Names.StoredUser(request.Name)}", (table, now) =>
-        {
-            var name = Names.FindUser(table, request.Name).Name;
-            call.RequireRemainingAdministrator(table, now, (holder, _) => holder.Name == name);
-            return UserChanges.Delete(table, name).Writes;
-        }),
+        Header = await call.ChangeTableAsync(
+            $"user {Names.StoredUser(request.Name)}", (table, _) => UserChanges.Delete(table, Names.FindUser(table, request.Name).Name).Writes),
     };
 
     public static async ValueTask<AuthUserGrantRoleResponse> GrantAsync(EtcdCall call, AuthUserGrantRoleRequest request) => new()
@@ -66,10 +62,9 @@ internal static class UserHandler
 
     public static async ValueTask<AuthUserRevokeRoleResponse> RevokeAsync(EtcdCall call, AuthUserRevokeRoleRequest request) => new()
     {
-        Header = await call.ChangeTableAsync($"user {Names.StoredUser(request.Name)}: role {request.Role}", (table, now) =>
+        Header = await call.ChangeTableAsync($"user {Names.StoredUser(request.Name)}: role {request.Role}", (table, _) =>
         {
             var (user, role) = (Names.FindUser(table, request.Name), Names.StoredRole(table, request.Role));
-            call.RequireRemainingAdministrator(table, now, (holder, held) => holder.Name == user.Name && held == role);
             return user.Roles.Contains(role)
                 ? UserChanges.ChangeRoles(table, user.Name, [], [role]).Writes
                 : throw new StoreException(ErrorCode.NotFound, "etcdserver: role is not granted to the user");

@@ -73,7 +73,7 @@ internal static partial class AccessRecords
             }
             else
             {
-                items.Add(TryDecode(Encoding.ASCII.GetString(record.Key.Bytes.Span[Prefix.Length..]), record.Value.Span));
+                items.Add(TryDecode(SuffixOf(record.Key), record.Value.Span));
             }
         }
 
@@ -81,6 +81,22 @@ internal static partial class AccessRecords
         {
             UnreadableRecords = items.Count(static item => item is null),
         };
+    }
+
+    /// <summary>Returns the table that the puts and deletes of this class would leave. It keeps the version.</summary>
+    public static AccessTable Preview(AccessTable table, IEnumerable<Operation> writes)
+    {
+        var items = table.Users.Select(static user => ("u/" + user.Name, (object?)user))
+            .Concat(table.Roles.Select(static role => ("r/" + role.Name, (object?)role)))
+            .Concat(table.Credentials.Select(static credential => ("c/" + credential.Info.Id, (object?)credential)))
+            .ToDictionary(StringComparer.Ordinal);
+        foreach (var write in writes)
+        {
+            var key = SuffixOf(write.Key);
+            items[key] = write.Kind == OperationKind.Put ? TryDecode(key, write.Value.Span) : null;
+        }
+
+        return new AccessTable(table.Version, items.Values.OfType<AccessUser>(), items.Values.OfType<AccessRole>(), items.Values.OfType<StoredCredential>());
     }
 
     private static object? TryDecode(string key, ReadOnlySpan<byte> value)
@@ -147,6 +163,8 @@ internal static partial class AccessRecords
     }
 
     private static StoreKey KeyOf(string suffix) => new(NamespaceId.System, Encoding.ASCII.GetBytes(PrefixText + suffix));
+
+    private static string SuffixOf(StoreKey key) => Encoding.ASCII.GetString(key.Bytes.Span[Prefix.Length..]);
 
     private sealed record UserJson(ulong Id, string[] Roles);
 

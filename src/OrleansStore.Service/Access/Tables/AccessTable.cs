@@ -84,5 +84,8 @@ internal sealed class AccessTable
     /// <summary>Returns the rights of a user of this table.</summary>
     public Grants GrantsOf(AccessUser user) => _grants[user.Name].Value;
 
+    /// <summary>Returns whether a valid credential has the right <c>admin</c>.</summary>
+    public bool HasAdministrator(WallTime now) => Credentials.Any(each => !each.IsExpired(now) && GrantsOf(_usersById[each.UserId]).Has(StoreRights.Admin));
+
     private Grants Combine(AccessUser user) => new([.. user.Roles.Select(FindRole).OfType<AccessRole>()]);
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Pipeline;
@@ -26,8 +27,17 @@ internal abstract class TableRequest<TResult> : StoreRequest<TResult>
             table =>
             {
                 // The table is now current, and a change commits only on this table. A revoked administrator therefore cannot grant itself new rights.
-                router.Access.RequireAdministrator(context.Principal);
-                return Plan(table, router.Access.Wall());
+                var (caller, now) = (router.Access.RequireAdministrator(context.Principal), router.Access.Wall());
+                var change = Plan(table, now);
+                if (!change.Writes.IsEmpty && router.Access.Mode == AccessMode.On && caller.Kind != CallerKind.Root
+                    && table.HasAdministrator(now) && !AccessRecords.Preview(table, change.Writes).HasAdministrator(now))
+                {
+                    throw new StoreException(
+                        ErrorCode.Unsafe,
+                        "No administrator with a valid credential would remain, so nothing changed. Create another one first, or use a root token.");
+                }
+
+                return change;
             },
             context.Timeout,
             cancellationToken);
