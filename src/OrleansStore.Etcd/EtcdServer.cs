@@ -38,7 +38,7 @@ internal static class EtcdServer
             endpoint.Use(next => connection =>
             {
                 connection.Features.Set(new OwnWrites());
-                return next(connection);
+                return OrderlyClose.ServeAsync(connection, next);
             });
             if (tls is null)
             {

@@ -82,6 +82,30 @@ public sealed class GatewayTests(EtcdFixture store) : IDisposable, IClassFixture
         Assert.Equal(clientUrl, (string?)JsonNode.Parse(payload)!["members"]![0]!["clientURLs"]?[0]);
     }
 
+    [LinuxFact]
+    public async Task Connection_EndsWithoutAReset_IfTheClientClosesItDuringAWatch()
+    {
+        // The flags 4 leave the request open. The frame of type 6 is a ping, whose answer shows that the server has read everything.
+        byte[] headers = [0x83, 0x86, 4, 9, .. "/v3/watch"u8, 1, 1, .. "x"u8];
+        byte[] settings = [0, 0, 0, 4, 0, 0, 0, 0, 0], ping = [0, 0, 8, 6, 0, 0, 0, 0, 0, .. "pingpong"u8];
+        byte[] request = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. settings, 0, 0, (byte)headers.Length, 1, 4, 0, 0, 0, 1, .. headers, .. ping];
+        using var socket = new TcpClient();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await socket.ConnectAsync(store.Endpoint.Host, store.Endpoint.Port);
+        var (stream, frame) = (socket.GetStream(), new byte[9]);
+        await stream.WriteAsync(request);
+        do
+        {
+            await stream.ReadExactlyAsync(frame, timeout.Token);
+            await stream.ReadExactlyAsync(new byte[(frame[1] << 8) | frame[2]], timeout.Token);
+        }
+        while (frame[3] != 6);
+
+        socket.Client.Shutdown(SocketShutdown.Send);
+
+        Assert.Null(await Record.ExceptionAsync(() => stream.CopyToAsync(Stream.Null, timeout.Token)));
+    }
+
     [Fact]
     public async Task WebPage_CannotWrite()
     {
