@@ -1,12 +1,13 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 
 namespace OrleansStore.Cli.Tests.Support;
 
-/// <summary>A real nginx on loopback that runs the shipped configuration. Only the addresses are replaced.</summary>
-internal sealed class NginxProxy : IAsyncDisposable
+/// <summary>A real nginx or HAProxy on loopback that runs the shipped configuration. Only the addresses are replaced.</summary>
+internal sealed class ReverseProxy : IAsyncDisposable
 {
     // One process, because workers would run as another user, who cannot enter the test's directory.
-    private const string MainFile = """
+    private const string NginxMainFile = """
         daemon off;
         master_process off;
         pid nginx.pid;
@@ -28,19 +29,19 @@ internal sealed class NginxProxy : IAsyncDisposable
     private readonly TestFolder _folder = new();
     private readonly Process _process;
 
-    private NginxProxy(IReadOnlyList<Uri> upstreams)
+    private ReverseProxy(string program, IReadOnlyList<Uri> upstreams)
     {
-        var site = File.ReadAllText(Path.Combine(Repository.Root, "infra", "nginx", "orleansstore.conf"));
+        var site = ReadConfiguration(program);
         foreach (var (port, address) in ((int[])[5101, 5102, 5103, 8080]).Zip(upstreams.Append(Address)))
         {
-            Assert.Contains($"127.0.0.1:{port};", site);
-            site = site.Replace($"127.0.0.1:{port};", $"{address.Authority};", StringComparison.Ordinal);
+            Assert.Contains($"127.0.0.1:{port}", site);
+            site = site.Replace($"127.0.0.1:{port}", address.Authority, StringComparison.Ordinal);
         }
 
-        File.WriteAllText(Path.Combine(_folder.Path, "site.conf"), site);
-        File.WriteAllText(Path.Combine(_folder.Path, "nginx.conf"), MainFile);
-        string[] arguments = ["-p", _folder.Path, "-c", Path.Combine(_folder.Path, "nginx.conf")];
-        _process = Process.Start(new ProcessStartInfo(ProgramFactAttribute.Find("nginx")!, arguments) { RedirectStandardError = true })!;
+        File.WriteAllText(_folder.Child("site.conf"), site);
+        File.WriteAllText(_folder.Child("nginx.conf"), NginxMainFile);
+        string[] arguments = program == "nginx" ? ["-p", _folder.Path, "-c", _folder.Child("nginx.conf")] : ["-db", "-f", _folder.Child("site.conf")];
+        _process = Process.Start(new ProcessStartInfo(ProgramFactAttribute.Find(program)!, arguments) { RedirectStandardError = true })!;
         Client = new HttpClient { BaseAddress = Address };
     }
 
@@ -48,14 +49,15 @@ internal sealed class NginxProxy : IAsyncDisposable
 
     public HttpClient Client { get; }
 
-    /// <summary>Starts nginx in front of three datacenters.</summary>
-    public static async Task<NginxProxy> StartAsync(params IReadOnlyList<Uri> upstreams)
+    public static string ReadConfiguration(string program) =>
+        File.ReadAllText(Repository.PathOf(program == "nginx" ? "infra/nginx/orleansstore.conf" : "infra/haproxy/haproxy.cfg"));
+
+    /// <summary>Starts the program in front of three datacenters.</summary>
+    public static async Task<ReverseProxy> StartAsync(string program, params IReadOnlyList<Uri> upstreams)
     {
         Assert.Equal(3, upstreams.Count);
-        var proxy = new NginxProxy(upstreams);
-
-        // nginx writes the file after it has bound its port.
-        await Until.TrueAsync("nginx listens", () => proxy._process.HasExited || File.Exists(Path.Combine(proxy._folder.Path, "nginx.pid")));
+        var proxy = new ReverseProxy(program, upstreams);
+        await Until.TrueAsync($"{program} listens", async () => proxy._process.HasExited || await proxy.IsListeningAsync());
         Assert.False(proxy._process.HasExited, proxy._process.HasExited ? await proxy._process.StandardError.ReadToEndAsync() : null);
         return proxy;
     }
@@ -76,5 +78,11 @@ internal sealed class NginxProxy : IAsyncDisposable
         await _process.WaitForExitAsync();
         _process.Dispose();
         _folder.Dispose();
+    }
+
+    private async Task<bool> IsListeningAsync()
+    {
+        using var connection = new TcpClient();
+        return await Record.ExceptionAsync(() => connection.ConnectAsync(Address.Host, Address.Port)) is null;
     }
 }
