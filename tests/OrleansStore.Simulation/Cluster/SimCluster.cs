@@ -15,6 +15,7 @@ namespace OrleansStore.Simulation.Cluster;
 internal sealed class SimCluster : IDisposable
 {
     public const int BucketCount = 8;
+    public const int SegmentBytes = 16_384;
 
     private const byte Doublings = 2;
     private const int Spares = 3;
@@ -249,7 +250,7 @@ internal sealed class SimCluster : IDisposable
         },
         Storage = new StorageOptions
         {
-            SegmentBytes = 16_384, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
+            SegmentBytes = SegmentBytes, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
         },
     };
 }

@@ -113,8 +113,11 @@ internal sealed class SimDatacenter
     /// <summary>Whether other programs have filled its disk.</summary>
     public bool IsCrowded => Disk.ForeignBytes > 0;
 
+    /// <summary>Whether less than one segment of the log is left of its reserve, so that any write may fail.</summary>
+    public bool HasNoSpaceAtAll => IsCrowded && Disk.CapacityBytes - Disk.ForeignBytes - Disk.UsedBytes < SimCluster.SegmentBytes;
+
     /// <summary>Whether the process or its buckets may stop.</summary>
-    public bool IsFailureExpected => MayBeDamaged || IsBroken;
+    public bool IsFailureExpected => MayBeDamaged || IsBroken || HasNoSpaceAtAll;
 
     public bool WasClockSetBack { get; private set; }
 
@@ -352,8 +355,12 @@ internal sealed class SimDatacenter
         $"dc{Number}: {Replica}, {Disk.UsedBytes} + {Disk.ForeignBytes} of {Disk.CapacityBytes} bytes, {TableDamage} "
         + $"{string.Join(' ', Machine.Datacenter?.Store.Readiness.Reasons.Select(static each => each.Text) ?? ["down"])}",
         .. Machine.Log.Lines.Where(static line => line.Level >= LogLevel.Warning).TakeLast(3).Select(static line => $"  log: {line.Text}"),
-        .. Silo?.Placement.AllBuckets.Select(bucket => $"  bucket {bucket}: active {Silo.IsActive(bucket)}, {Silo.StatusOf(bucket)}") ?? [],
+        .. Silo?.Placement.AllBuckets.Select(Describe) ?? [],
     ];
+
+    private string Describe(BucketId bucket) =>
+        $"  bucket {bucket}: active {Silo!.IsActive(bucket)}, snapshot at {Silo.Storage.Snapshots.Newest(bucket)?.Metadata.Index}, "
+        + (Silo.StatusOf(bucket) is { } status ? $"splits {status.Splits}, {status.SplitStage}, waits for {status.ApplyWaitsFor}, {status}" : "no status");
 
     // For two seconds of ten, each datacenter at times of its own.
     private bool IsMemoryShort() => _cluster.Faults.Uses(SimFeatures.MemoryShort) && ((long)_cluster.World.Time.TotalSeconds + (Number * 3)) % 10 < 2;

@@ -86,13 +86,19 @@ internal sealed class SimNemesis(SimCluster cluster)
     /// <summary>Acts as the service manager: starts a process again that a fault has ended. Any other end is left for the checks to report.</summary>
     public void RestartFailed()
     {
-        foreach (var datacenter in Datacenters.Where(static each => each is { IsFailureExpected: true, Machine.Failure: not null }))
+        foreach (var datacenter in Datacenters.Where(static each => each is { Machine.Failure: not null, IsFailureExpected: true }))
         {
             var failure = datacenter.Machine.Failure;
             Note($"dc{datacenter.Number} exited");
             cluster.Reached("poisoned log", datacenter is { IsBroken: true, Silo.StorageFailure: not null });
             var isOutdated = failure is StoreException { Code: ErrorCode.DataOutdated };
             cluster.Reached("damage found", isOutdated);
+            if (datacenter.HasNoSpaceAtAll)
+            {
+                // The operator removes just enough of the other files for a start.
+                datacenter.Crowd();
+            }
+
             if (isOutdated ? datacenter.MayBeDamaged : failure is StoreException or IOException)
             {
                 Restart(datacenter, CrashLoss.Random, World.Milliseconds(500));
