@@ -51,6 +51,9 @@ public sealed class ArchitectureTests
     public void Solution_HoldsEveryProject() => AssertNone(ProjectRules.CheckSolution(Files));
 
     [Fact]
+    public void Suites_AreInATier_AndTheQuickOneUsesEveryProject() => AssertNone(TierRule.Check(Files));
+
+    [Fact]
     public void TestProjects_IncludeNothingFromOutside() => AssertNone(ProjectRules.CheckTestProjectsStayInside(Files));
 
     [Fact]

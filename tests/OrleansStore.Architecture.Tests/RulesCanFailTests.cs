@@ -307,6 +307,25 @@ public sealed class RulesCanFailTests
             File($"src/{name}/{name}.cs", $"{string.Concat(imports.Select(import => $"using OrleansStore.{import};\n"))}namespace OrleansStore.{name};");
     }
 
+    [Theory]
+    [InlineData("""<Suite Include="A.Tests" Quick="all" />""")]
+    [InlineData("""<Suite Include="A.Tests" Quick="PutTests Keys" />""")]
+    [InlineData("""<Suite Include="A.Tests" Quick="Put" />""", "has no class or folder 'Put'")]
+    [InlineData("""<Suite Include="A.Tests" Quick="none" />""", "No suite of the quick tier uses OrleansStore.A")]
+    [InlineData("", "No suite of the quick tier uses OrleansStore.A", "OrleansStore.A.Tests is in no tier")]
+    public void TierRule_RefusesMissingSuites_UnknownNames_AndUnusedProjects(string suite, params string[] expected)
+    {
+        var errors = TierRule.Check(
+        [
+            File(TierRule.ListPath, $"<Project>{suite}</Project>"),
+            File("src/OrleansStore.A/OrleansStore.A.csproj", "<Project />"),
+            File("tests/OrleansStore.A.Tests/OrleansStore.A.Tests.csproj", """<Project><ProjectReference Include="OrleansStore.A.csproj" /></Project>"""),
+            File("tests/OrleansStore.A.Tests/Keys/PutTests.cs", "public sealed class PutTests;"),
+        ]);
+
+        Assert.Equal(expected, errors, (part, error) => error.Contains(part, StringComparison.Ordinal));
+    }
+
     private static ProjectNode Project(string name, params string[] references) => new(
         $"OrleansStore.{name}",
         $"src/OrleansStore.{name}/OrleansStore.{name}.csproj",

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using OrleansStore.TestKit.Processes;
 
-namespace OrleansStore.Integration;
+namespace OrleansStore.Silo.Tests;
 
 /// <summary>The whole interface once, through real ports, each step through another datacenter.</summary>
 [Trait("Category", "Integration")]

@@ -1,4 +1,6 @@
-namespace OrleansStore.Integration;
+using OrleansStore.TestKit.Processes;
+
+namespace OrleansStore.Silo.Tests;
 
 /// <summary>Three datacenters in one process, for all tests of a class.</summary>
 public sealed class OneProcessFixture : IAsyncLifetime, IDisposable
