@@ -220,7 +220,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         }
     }
 
-    /// <summary>Reads every key and puts one of each bucket. A long run does so through each of the datacenters, and a short one spreads the requests.</summary>
+    /// <summary>Reads every key and puts one of each bucket. A long run does so through each datacenter, and a short one spreads the requests.</summary>
     /// <returns>Null where all is answered as it should be.</returns>
     private string? FindUnanswered(IReadOnlyList<SimDatacenter> datacenters)
     {

@@ -32,7 +32,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     [Fact, Trait("Category", "Simulation")]
     public void Seeds_HaveEveryPermittedPairOfFeatures() =>
-        Assert.Empty(FeatureDraw.ListPermittedPairs().Except(FixedSeeds.WithAllPairs.SelectMany(static seed => FeatureDraw.PairsOf(SimFaults.Draw(seed).Features))));
+        Assert.Empty(FeatureDraw.ListPermittedPairs()
+            .Except(FixedSeeds.WithAllPairs.SelectMany(static seed => FeatureDraw.PairsOf(SimFaults.Draw(seed).Features))));
 
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public void Run_GivesTheSameEvents_WhenRepeatedWithAllFeatures()

@@ -83,7 +83,8 @@ internal sealed class CopyAudit(SimCluster cluster)
         voters.Any(voter => voter.Datacenter == subject.Number)
         && voters.Count(voter => voter.Datacenter != subject.Number && !gone.Contains(voter)) <= voters.Length / 2;
 
-    private HashSet<ReplicaId> ListGone(BucketId bucket, GroupConfig config) => [.. config.Members.Where(member => !cluster[member.Datacenter].Has(member, bucket))];
+    private HashSet<ReplicaId> ListGone(BucketId bucket, GroupConfig config) =>
+        [.. config.Members.Where(member => !cluster[member.Datacenter].Has(member, bucket))];
 
     // A bucket that has never been used has only its planned members.
     private int CountReplicas(SimDatacenter datacenter) => cluster.Placement.AllBuckets.Count(bucket =>

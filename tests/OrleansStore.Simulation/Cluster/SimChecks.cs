@@ -305,7 +305,8 @@ internal sealed partial class SimChecks
 
         if (silo.FailureOf(bucket) is { } failure)
         {
-            if (!datacenter.IsFailureExpected && !((datacenter.IsStopping || datacenter.Machine.Datacenter!.Uplink.IsRemoved) && failure is StoreException { Code: ErrorCode.Closed }))
+            if (!datacenter.IsFailureExpected
+                && !((datacenter.IsStopping || datacenter.Machine.Datacenter!.Uplink.IsRemoved) && failure is StoreException { Code: ErrorCode.Closed }))
             {
                 NoteFailure($"bucket {bucket} of dc{datacenter.Number} failed", failure);
             }

@@ -211,7 +211,8 @@ internal sealed class SimCluster : IDisposable
     /// <summary>Describes all datacenters and their replicas, for a failure report.</summary>
     public string Describe() => string.Join('\n', [
         $"features: {Faults.Features}; latency {Faults.Latency.TotalMilliseconds} ms; {Faults.MaxAwakeBuckets} buckets stay awake",
-        $"silos: {string.Join("; ", _placement?.Topology.Silos.Select(static each => $"{each.Name} in {each.Datacenter}, {each.State}, {each.IsAbsent}") ?? [])}",
+        "silos: " + string.Join(
+            "; ", _placement?.Topology.Silos.Select(static each => $"{each.Name} in {each.Datacenter}, {each.State}, {each.IsAbsent}") ?? []),
         $"last refusal: {Console.LastRefusal}",
         $"faults: {string.Join("; ", Nemesis.Log)}",
         .. Datacenters.SelectMany(static each => each.Describe()),

@@ -48,7 +48,8 @@ internal sealed class SimLosses(SimCluster cluster)
 
     private static bool IsWhole(SimDatacenter datacenter) =>
         datacenter is { IsReady: true, IsJoining: false, MayBeDamaged: false, TableDamage: null }
-        && !datacenter.Machine.Datacenter!.Store.Readiness.Reasons.Any(static each => each.Code is ReadinessCodes.RecordsDamaged or ReadinessCodes.ReplicasFailed);
+        && !datacenter.Machine.Datacenter!.Store.Readiness.Reasons
+            .Any(static each => each.Code is ReadinessCodes.RecordsDamaged or ReadinessCodes.ReplicasFailed);
 
     // Readiness does not cover a keyspace that appears later and has the lost folder among its first members. An ok-to-stop check reports that case, but
     // an accident makes no such check.

@@ -165,7 +165,8 @@ internal sealed class SimNemesis(SimCluster cluster)
                 return true;
             case SimFaultKind.Outage:
                 var isWhole = World.Random.Next(3) == 0;
-                Datacenters.Where(each => each == datacenter || (isWhole && each.Home == datacenter.Home)).ToList().ForEach(each => BeginOutage(each, 6 * duration));
+                Datacenters.Where(each => each == datacenter || (isWhole && each.Home == datacenter.Home)).ToList()
+                    .ForEach(each => BeginOutage(each, 6 * duration));
                 return true;
             case SimFaultKind.Pause:
                 datacenter.Process.Pause();

@@ -105,5 +105,6 @@ internal sealed class SimAccess(SimCluster cluster) : SimUser(cluster)
 
     private T Change<T>(Func<AccessTable, TableChange<T>> plan) =>
         Cluster.Machines.Run(
-            Cluster.Datacenters[0].Number, (store, context) => TableWriter.CommitAsync(store.FindAccessControl()!, plan, context.Timeout, CancellationToken.None));
+            Cluster.Datacenters[0].Number,
+            (store, context) => TableWriter.CommitAsync(store.FindAccessControl()!, plan, context.Timeout, CancellationToken.None));
 }

@@ -68,13 +68,15 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
         foreach (var numbers in Enumerable.Range(0, isLarge ? 64 : 12).Chunk(PutsPerTransaction))
         {
             var value = ClusterCalls.RandomBytes(isLarge ? 32 << 10 : 200, World.Random.NextUInt64());
-            var puts = numbers.Select(each => Operation.Put(StoreKey.FromText($"{prefix}{each}"), value, expiry: expiry, owner: kind == 1 ? lease.Owner : null));
+            var puts = numbers.Select(
+                each => Operation.Put(StoreKey.FromText($"{prefix}{each}"), value, expiry: expiry, owner: kind == 1 ? lease.Owner : null));
             isSettled &= !IsStopped && await WriteAsync([.. puts]) != WriteStatus.OutcomeUnknown;
         }
 
         // A put of unknown outcome may arrive after the deletion.
         var deletion = new PrefixDeletion(NamespaceId.Default, Encoding.ASCII.GetBytes(prefix));
-        if (kind < 2 || ((await CallAsync((store, context) => store.DeletePrefixAsync(deletion, context, default)))?.Status == WriteStatus.Applied && isSettled))
+        if (kind < 2
+            || ((await CallAsync((store, context) => store.DeletePrefixAsync(deletion, context, default)))?.Status == WriteStatus.Applied && isSettled))
         {
             _ending.Add(prefix);
             Cluster.Reached("large values ended together", isLarge);
@@ -93,7 +95,8 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
         var byKey = listed.ToLookup(static record => record.Key.GetText());
         foreach (var (key, value) in expected.Where(each => byKey[each.Key].ToList() is not [var one] || !one.Value.Span.SequenceEqual(each.Value)))
         {
-            Cluster.Checks.Report(new Violation(VerifiedProperty.Keyspaces, $"a list has {key} {byKey[key].Count()} times, not once with {value.Length} bytes"));
+            Cluster.Checks.Report(
+                new Violation(VerifiedProperty.Keyspaces, $"a list has {key} {byKey[key].Count()} times, not once with {value.Length} bytes"));
         }
 
         Cluster.Reached("list of several pages", listed.Count > 8);

@@ -128,7 +128,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
         Cluster.Reached("read in a keyspace");
     }
 
-    /// <summary>Repeats a change until the latest topology shows it. An older topology may refuse it, and so does one with a datacenter that has not joined.</summary>
+    /// <summary>Repeats a change until the latest topology shows it. An older one may refuse it, as does one with a joining datacenter.</summary>
     private async Task ChangeUntilAsync(bool exists, Func<IStoreService, Task> change)
     {
         while (Cluster.Placement.Topology.FindKeyspace(Name) is not null != exists)

@@ -31,7 +31,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     /// <returns>The parent's half, if the split is committed.</returns>
     public async Task<BucketState?> RunAsync(SplitOrder order)
     {
-        _opened ??= services.Storage.SnapshotBytesOf(_child) == 0 ? await OpenChildAsync() : null;
+        _opened ??= services.Storage.SnapshotBytesOf(_child) == 0 ? await HoldAndOpenChildAsync() : null;
         var source = (order.Tables?.Tables.Mark, order.History.Moved);
         if (source != _source)
         {
@@ -50,7 +50,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     }
 
     /// <summary>Makes this the only writer of the child. An empty replica of it may be loaded, to vote.</summary>
-    private async Task<OpenedReplica?> OpenChildAsync()
+    private async Task<OpenedReplica> HoldAndOpenChildAsync()
     {
         services.Holds.Hold(_child);
         while (services.Hosts.Find(_child) is { State: HostState.Active or HostState.Activating } host && !services.Holds.IsWaiting(_child))
@@ -59,8 +59,10 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
             await services.DelayAsync(UnloadDelay);
         }
 
-        return await services.Storage.Opened.OpenRecentAsync(_child, maxLogBytes: 0, services.Work.Stopping);
+        return await OpenChildAsync();
     }
+
+    private Task<OpenedReplica> OpenChildAsync() => services.Storage.Opened.OpenRecentAsync(_child, maxLogBytes: 0, services.Work.Stopping).AsTask();
 
     private async Task DivideTablesAsync(SplitOrder order)
     {
@@ -85,12 +87,21 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
         var (parent, child) = commit.Work.Run(bucket, _halves.Kept, _halves.Moved);
         try
         {
-            if (NeedsChild && commit.CreatesChild)
+            var createsChild = NeedsChild && commit.CreatesChild;
+            if (createsChild)
             {
                 var flush = child.HasTables ? child.BeginFlush() : null;
                 var bytes = child.ResidentRecordBytes + (flush is null ? child.HistoryBytes : 0) + SnapshotOverheadBytes;
                 var snapshot = new SnapshotOrder(flush?.View ?? child.TakeView(), commit.Position) { Flush = flush, ExpectedBytes = bytes };
                 (await services.Saver.SaveAsync(_child, snapshot)).Tables?.Dispose();
+            }
+
+            // A start deletes the snapshots of a bucket that has no log record. Opening the child records its snapshot in the log, which must be durable
+            // before the parent drops that half.
+            if (commit.CreatesChild && (createsChild || !services.Storage.ListBuckets().Contains(_child)))
+            {
+                _opened?.Log.Close();
+                _opened = await (_opened is null ? HoldAndOpenChildAsync() : OpenChildAsync());
                 services.Hosts.GetOrAddAsMember(_child)?.Post(new HostInput.Due());
             }
 

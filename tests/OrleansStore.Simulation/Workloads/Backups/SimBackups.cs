@@ -54,7 +54,9 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     public override void Finish()
     {
         // The lock of a backup whose process died has to expire first.
-        for (var (before, end) = (_chores.Taken.Count, World.Time + TimeSpan.FromMinutes(2)); _chores.Taken.Count == before; World.RunFor(TimeSpan.FromSeconds(1)))
+        for (var (before, end) = (_chores.Taken.Count, World.Time + TimeSpan.FromMinutes(2));
+            _chores.Taken.Count == before;
+            World.RunFor(TimeSpan.FromSeconds(1)))
         {
             Require(World.Time < end, VerifiedProperty.Liveness, "no backup succeeds in a healthy store");
             Cluster.Machines.Finish(World.Outside.Start(async () =>
