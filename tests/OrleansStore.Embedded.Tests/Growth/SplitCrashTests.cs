@@ -28,6 +28,7 @@ public sealed class SplitCrashTests
         store.Cluster.Kill(1);
         disk.Latency = null;
         store.Cluster.Start(1);
+        store.Cluster.AwaitReady();
 
         store.AwaitCount(4);
         store.AssertAll("old");
