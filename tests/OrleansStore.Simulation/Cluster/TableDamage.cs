@@ -17,7 +17,7 @@ internal sealed record TableDamage(BucketId Bucket, string Path, bool IsMissing,
 
         // While a flush or a merge runs, the next start may choose other tables.
         var buckets = catalog.ListTables().GroupBy(static table => table.Name.Bucket)
-            .Where(tables => silo.Placement.Contains(tables.Key) && tables.Count() == catalog.CommittedOf(tables.Key).Chain.Count()
+            .Where(tables => silo.Placement.Contains(tables.Key) && tables.Count() == catalog.CommittedOf(tables.Key).Chain.Length
                 && tables.Count() == datacenter.Disk.Files().Count(file => IsOf(tables.Key, file.Path, ".table")))
             .OrderBy(tables => silo.IsAwake(tables.Key)).ThenBy(static tables => tables.Key.Packed).ToList();
         if (buckets.Count == 0)

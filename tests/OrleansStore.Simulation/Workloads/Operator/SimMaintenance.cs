@@ -59,7 +59,7 @@ internal sealed class SimMaintenance(SimCluster cluster) : SimUser(cluster)
     {
         if (await Console.IssueAsync(new ListDisksRequest()) is { IsDone: true, Result.Disks: var disks } && disks.Any())
         {
-            var (disk, action) = (disks.ElementAt(Next(disks.Count())).Disk, Next(2) == 0 ? DiskAction.Scrub : DiskAction.Drain);
+            var (disk, action) = (disks.ElementAt(Next(disks.Length)).Disk, Next(2) == 0 ? DiskAction.Scrub : DiskAction.Drain);
             await Console.IssueAsync(new ChangeDiskRequest(disk.Id, action));
             await World.Delay(World.Milliseconds(2_000));
             await (action == DiskAction.Drain ? Console.IssueAsync(new ChangeDiskRequest(disk.Id, DiskAction.Resume)) : Task.CompletedTask);
