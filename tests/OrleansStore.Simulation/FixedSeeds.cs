@@ -9,15 +9,33 @@ internal static class FixedSeeds
     private const int Consecutive = 64;
     private const int Candidates = 4_000;
 
+    // The features that a run needs to reach a state with this word in its name.
+    private static readonly (string Word, SimFeatures Features)[] Hints =
+    [
+        ("backup", SimFeatures.Backup),
+        ("restore", SimFeatures.Backup),
+        ("with a witness", SimFeatures.Policies | SimFeatures.LocalReads),
+        ("datacenter ", SimFeatures.Datacenters),
+        ("silo ", SimFeatures.Silos),
+        ("command ", SimFeatures.Access | SimFeatures.Maintenance),
+    ];
+
     /// <summary>Consecutive seeds, and then each time the candidate with the most pairs of features that are still missing.</summary>
     public static IReadOnlyList<ulong> WithAllPairs { get; } = Choose();
 
-    /// <summary>Batches for the states that those have missed. Each has long runs, which reach the most.</summary>
-    public static IEnumerable<ulong[]> Further => Enumerable.Range(0, 16).Select(static batch => (ulong[])
+    /// <summary>Chooses a further batch of seeds that are likely to reach some states. Without a hint these are long runs, which reach the most.</summary>
+    public static ulong[] Toward(IEnumerable<string> states, int batch) =>
     [
-        .. Enumerable.Range(4 * batch, 4).Select(static each => (ulong)((2 * First) + (each * SimFaults.LongOneIn))),
-        .. Enumerable.Range((3 * First) + (batch * SimFaults.LongOneIn) + 1, 16).Select(static each => (ulong)each),
-    ]);
+        .. states.Select(static state => Array.Find(Hints, hint => state.Contains(hint.Word, StringComparison.OrdinalIgnoreCase)).Features)
+            .Distinct()
+            .SelectMany(features => features == SimFeatures.None
+                ? Draw(static each => each.IsLong).Skip(4 * batch).Take(4)
+                : Draw(each => each.Features.HasFlag(features)).Skip(8 * batch).Take(8))
+            .Distinct(),
+    ];
+
+    private static IEnumerable<ulong> Draw(Func<SimFaults, bool> suits) =>
+        Enumerable.Range(2 * First, First).Select(static seed => SimFaults.Draw((ulong)seed)).Where(suits).Select(static each => each.Seed);
 
     private static List<ulong> Choose()
     {

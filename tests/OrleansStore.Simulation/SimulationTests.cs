@@ -22,9 +22,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
         var missing = RareStates.Required.Except(await RunSeedsAsync(SeedRange.Of(FixedSeeds.WithAllPairs))).ToList();
 
         // Any change of the product changes the runs, so the number of seeds that it takes varies.
-        foreach (var more in FixedSeeds.Further.TakeWhile(_ => missing.Count > 0))
+        for (var batch = 0; batch < 16 && missing.Count > 0; batch++)
         {
-            missing = [.. missing.Except(await RunSeedsAsync(SeedRange.Of(more)))];
+            output.WriteLine($"Still missing: {string.Join(", ", missing)}");
+            missing = [.. missing.Except(await RunSeedsAsync(SeedRange.Of(FixedSeeds.Toward(missing, batch))))];
         }
 
         Assert.Empty(missing);

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Datacenters.Topologies;
@@ -360,7 +362,16 @@ internal sealed class SimDatacenter
 
     private string Describe(BucketId bucket) =>
         $"  bucket {bucket}: active {Silo!.IsActive(bucket)}, snapshot at {Silo.Storage.Snapshots.Newest(bucket)?.Metadata.Index}, "
-        + (Silo.StatusOf(bucket) is { } status ? $"splits {status.Splits}, {status.SplitStage}, waits for {status.ApplyWaitsFor}, {status}" : "no status");
+        + (Silo.StatusOf(bucket) is { } status ? $"splits {status.Splits}, {status.SplitStage}, waits for {status.ApplyWaitsFor}, {status}" : "no status")
+        + (Silo.ViewOf(bucket) is { } view ? DescribeOwnRecords(view) : "");
+
+    // These are what keeps a bucket awake.
+    private static string DescribeOwnRecords(BucketView view)
+    {
+        List<PackedRecord> records = [];
+        view.Records.Scan(new ScanRequest(NamespaceId.System, limit: 8), records);
+        return string.Concat(records.Select(static each => $"\n    {Convert.ToHexString(each.Key.Span)} = {Convert.ToHexString(each.Value.Span)}"));
+    }
 
     // For two seconds of ten, each datacenter at times of its own.
     private bool IsMemoryShort() => _cluster.Faults.Uses(SimFeatures.MemoryShort) && ((long)_cluster.World.Time.TotalSeconds + (Number * 3)) % 10 < 2;

@@ -76,7 +76,8 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
         // A put of unknown outcome may arrive after the deletion.
         var deletion = new PrefixDeletion(NamespaceId.Default, Encoding.ASCII.GetBytes(prefix));
         if (kind < 2
-            || ((await CallAsync((store, context) => store.DeletePrefixAsync(deletion, context, default)))?.Status == WriteStatus.Applied && isSettled))
+            || ((await CallAsync((store, context) => store.DeletePrefixAsync(deletion, context, default)))
+                is { Status: WriteStatus.Applied, Next: null } && isSettled))
         {
             _ending.Add(prefix);
             Cluster.Reached("large values ended together", isLarge);

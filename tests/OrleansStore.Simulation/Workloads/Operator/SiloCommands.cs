@@ -29,7 +29,8 @@ internal sealed class SiloCommands(SimCluster cluster)
         {
             _ when !cluster.Datacenters.Contains(machine) => Task.CompletedTask,
             (0, _) => ChangeAsync(machine, Kinds[random.Next(Kinds.Length)]),
-            (1, _) => random.Next(2) == 0 ? RestartAsync(machine) : StartEmptyAsync(machine),
+            (1, _) => StartEmptyAsync(machine),
+            (2, { IsReachable: true }) => RestartAsync(machine),
             (_, { State: "lost" }) => ChangeAsync(machine, SiloChangeKind.Remove),
             ( < 8, { IsReachable: false }) when hasSibling => ChangeAsync(machine, SiloChangeKind.Lost),
             ( < 7, { State: "draining" }) => ChangeAsync(machine, silo.MovesLeft == 0 ? SiloChangeKind.Remove : SiloChangeKind.Resume),
@@ -133,7 +134,7 @@ internal sealed class SiloCommands(SimCluster cluster)
         machine.Crash(CrashLoss.Nothing);
         machine.Start();
         await cluster.World.Delay(TimeSpan.FromSeconds(1));
-        if (cluster.Placement.Topology.HasSilos && machine.IsReady)
+        if (cluster.Placement.Topology.HasSilos && machine.IsUp)
         {
             var address = $"127.0.0.1:{++_lastPort}";
             var reply = await Console.CallAsync(machine, $"move to {address}", async () =>
