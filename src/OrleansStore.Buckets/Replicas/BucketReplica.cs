@@ -110,6 +110,7 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
     public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
+        || _parts.DueTime.HasLingered
         || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || Split.IsActive
         || _parts.Snapshots.WantsTables;
 

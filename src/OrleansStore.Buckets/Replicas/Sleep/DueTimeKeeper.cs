@@ -22,6 +22,9 @@ internal sealed class DueTimeKeeper(RaftCore core, AppliedState applied, Replica
     /// <summary>Whether the bucket is stored as always due although it no longer needs a leader, so that a later flush must store another time.</summary>
     public bool IsLingering => _stored == Always && !applied.State.NeedsLeader;
 
+    /// <summary>Whether that flush is due. A sole voter sends no heartbeats, so nothing else may cause one.</summary>
+    public bool HasLingered => IsLingering && WakeAt != _stored;
+
     // The lingering ends when the replica sleeps. Otherwise it would be woken at once, replay the old locks in its log, and never stay asleep.
     private bool IsAlwaysDue =>
         applied.State.NeedsLeader || (core.Hibernation != HibernationPhase.Asleep && _neededLeaderAt is { } at && clock.Now - at < Linger);
