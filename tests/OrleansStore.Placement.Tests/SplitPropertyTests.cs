@@ -8,6 +8,9 @@ public sealed class SplitPropertyTests
     private readonly SplitMix64 _random = new(45);
 
     [Fact]
+    public void Range_CanBePrinted() => Assert.Equal("bucket 5 of 4 founding ones, after 1 splits", new HashRange(1, 2, 0).Child.ToString());
+
+    [Fact]
     public void Hash_GoesToOneHalfAtEachSplit_AndItsPositionIsItsTopBits()
     {
         for (var i = 0; i < 2000; i++)

@@ -50,4 +50,7 @@ internal readonly record struct HashRange(uint Number, byte FoundingBits, byte S
     }
 
     public bool Contains(NamespaceId space, ReadOnlySpan<byte> key) => Bits == 0 || Of(KeyHash.Of(space, key), FoundingBits, Splits) == this;
+
+    // The generated method would print the halves, and their halves, until the stack overflows.
+    public override string ToString() => $"bucket {Number} of {1 << FoundingBits} founding ones, after {Splits} splits";
 }
