@@ -57,6 +57,7 @@ public sealed class ProtectedCluster : IAsyncLifetime, IRootTokenSource, IAuditL
         await _cluster.DeployAsync();
         await Until.TrueAsync("the store is ready", () => Engine.Store.NotReadyReason is null);
         await Engine.Store.PutKeyspaceAsync(new KeyspaceWish(Keyspace) { Buckets = 1 }, CancellationToken.None);
+        await Until.TrueAsync("the table of users can be read", () => Engine.Access!.RefreshAsync(isUrgent: true));
 
         await AddUserAsync("reader", StoreRights.None, AccessRule.Of("a/", KeyRights.Read));
         await AddUserAsync("owner", StoreRights.None, AccessRule.Of("a/", KeyRights.Write | KeyRights.Lock));
