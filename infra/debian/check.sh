@@ -7,14 +7,14 @@
 set -euo pipefail
 
 boot() { # release, root
-  work=$(mktemp -d)
-  trap 'rm -rf "$work"' EXIT
-  cp -a "$2" "$work/root"
-  cp "$1"/orleansstore_*_"$(dpkg --print-architecture)".deb "$work/root/orleansstore.deb"
-  cp "$0" "$work/root/check.sh"
-  timeout 900 systemd-nspawn --quiet --directory "$work/root" --private-network --register no --keep-unit --console read-only --boot \
+  copy=$(mktemp -d)
+  trap 'rm -rf "$copy"' EXIT
+  cp -a "$2" "$copy/root"
+  cp "$1"/orleansstore_*_"$(dpkg --print-architecture)".deb "$copy/root/orleansstore.deb"
+  cp "$0" "$copy/root/check.sh"
+  timeout 900 systemd-nspawn --quiet --directory "$copy/root" --private-network --register no --keep-unit --console read-only --boot \
     systemd.run='"/check.sh --inside"' systemd.run_success_action=exit systemd.run_failure_action=exit systemd.show_status=no
-  [ -e "$work/root/passed" ]
+  [ -e "$copy/root/passed" ]
   echo 'The package works.'
 }
 

@@ -53,6 +53,6 @@ public sealed record ReadinessFacts
     /// <summary>The reason why the local clock is presumed wrong; null if it is not.</summary>
     public string? ClockComplaint { get; init; }
 
-    /// <summary>What the reasons call the process: "silo" once its datacenter has had several, and otherwise "datacenter".</summary>
+    /// <summary>The noun for this process in the reasons: "silo" once its datacenter has had several, and otherwise "datacenter".</summary>
     internal string Subject { get; init; } = "datacenter";
 }

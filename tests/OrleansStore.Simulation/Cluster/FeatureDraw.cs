@@ -29,7 +29,7 @@ internal static class FeatureDraw
         (WrongClocks, SimFeatures.Files | SimFeatures.Backup | Access | SimFeatures.Http | Bulk),
         (DriftBeyondBound, LocalReads),
 
-        // One clock can be told to be wrong only by a majority of the others.
+        // Only a majority of other clocks can show that one clock is wrong.
         (ClockDaysOff, OneDatacenter | TwoDatacenters),
 
         // The client library repeats a write for longer than such a bucket remembers it.

@@ -1,6 +1,6 @@
 namespace OrleansStore.Simulation.Cluster;
 
-/// <summary>What a run uses of the product, and how its world differs from the plain one. <see cref="FeatureDraw"/> draws each on its own.</summary>
+/// <summary>The product features and the conditions of a run. <see cref="FeatureDraw"/> draws each on its own.</summary>
 [Flags]
 internal enum SimFeatures : long
 {
@@ -95,7 +95,7 @@ internal enum SimFeatures : long
     /// <summary>Wall clocks jump, and differ by more than the datacenters allow for.</summary>
     ClocksDiffer = 1L << 34,
 
-    /// <summary>A wall clock that jumps is days off until it is set right; one at a time, or nobody could tell which are right.</summary>
+    /// <summary>A wall clock that jumps is days off until it is set right; only one at a time, so that the others form a majority.</summary>
     ClockDaysOff = 1L << 35,
 
     /// <summary>All wall clocks are an hour fast until faults have come for a while, so that buckets are ahead of the time from then on.</summary>

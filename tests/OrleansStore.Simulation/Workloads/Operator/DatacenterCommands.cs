@@ -4,7 +4,7 @@ using OrleansStore.Simulation.Cluster;
 
 namespace OrleansStore.Simulation.Workloads.Operator;
 
-/// <summary>What an operator does with datacenters. The machines of a removed one are destroyed.</summary>
+/// <summary>The operator's commands for datacenters. The machines of a removed one are destroyed.</summary>
 internal sealed class DatacenterCommands(SimCluster cluster)
 {
     public async Task IssueAnyAsync()

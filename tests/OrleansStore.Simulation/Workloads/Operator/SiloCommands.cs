@@ -8,7 +8,7 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Simulation.Workloads.Operator;
 
-/// <summary>What an operator does with silos. Whenever the store approves a loss, the data is really destroyed.</summary>
+/// <summary>The operator's commands for silos. Whenever the store approves a loss, the data is really destroyed.</summary>
 internal sealed class SiloCommands(SimCluster cluster)
 {
     private static readonly TimeSpan AdmissionTimeout = TimeSpan.FromSeconds(4);
@@ -81,7 +81,7 @@ internal sealed class SiloCommands(SimCluster cluster)
         return reply.IsDone;
     }
 
-    /// <summary>Starts a silo on an empty disk without asking. If the store admits it, the former disk is gone; otherwise it is put back.</summary>
+    /// <summary>Starts a silo on an empty disk without approval. If the store admits it, the former disk is destroyed, and otherwise restored.</summary>
     public async Task StartEmptyAsync(SimDatacenter machine)
     {
         // A store of one silo has no member that could refuse it.
