@@ -40,6 +40,24 @@ public sealed class RealCopiesTests
     }
 
     [Fact]
+    public void DeadAsynchronousReplica_GetsNoVote_UntilItIsBack()
+    {
+        using var store = new SplittingStore(policy: new() { Synchronous = ["dc1"], Asynchronous = ["dc3"] });
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { Config.Learners.Length: 1, Stateless.Unfilled.Length: 0 });
+        store.Cluster.Kill(3);
+        store.Cluster.RunUntil(() => !store.Cluster[1].Buckets.IsReachable(VirtualCluster.IdOf(3)));
+
+        store.Cluster.PutKeyspace(new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc3"], Asynchronous = [] } });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        store.WriteAll("new");
+        Assert.Single(store.StatusOf(1, store.Parent)!.Value.Config.Voters);
+
+        store.Cluster.Start(3);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)!.Value.Config is { IsJoint: false, Voters.Length: 2 });
+        store.AssertAll("new");
+    }
+
+    [Fact]
     public void LostSilo_CanBeResumed_IfItHasTheOnlyCopy()
     {
         using var store = InterruptDrain();

@@ -54,7 +54,7 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(id) || HasUnknownMember(config, view)
             || !topology.Children.AllowsMove(placement, bucket, replica)
             ? null
-            : MembershipStep.Next(config, wanted, view, replica.IsCaughtUp, id, learners);
+            : MembershipStep.Next(config, wanted, view, member => CanTakeOver(replica, view, member), id, learners);
         if (change is not null && (!MembershipStep.Moves(config, change) || TryBeginCopy(replica, time, view, change.Changes[0].Id)))
         {
             replica.ProposeConfigChange(time, change);
@@ -90,6 +90,10 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
             slots.Release();
         }
     }
+
+    // A learner still looks caught up after it has died. With a vote, it would stop a group that had one voter, for good if it never returns.
+    private static bool CanTakeOver(BucketReplica replica, ClusterView view, ReplicaId learner) =>
+        replica.IsCaughtUp(learner) && view.IsReachable(new DatacenterId(learner.Datacenter));
 
     private static bool IsCopying(BucketReplica replica, ClusterView view) =>
         replica.Config.Learners.Any(learner => view.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner));
