@@ -321,7 +321,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         // The next tick refreshes the cluster view, so that every awake group checks its membership.
         _parts.CatchUp.RequestComparison();
         _parts.Learners.RequestCheck();
-        if (next.Topology.Keyspaces.Any(keyspace => keyspace.Id.Value > before.Topology.LastKeyspace.Value && Topology.HasLostFounder(keyspace)))
+        if (next.Topology.Keyspaces.Any(keyspace => keyspace.Id.Value > before.Topology.LastKeyspace.Value && Topology.HasUnsettledFounder(keyspace)))
         {
             // The buckets were woken for that datacenter's new incarnation before these existed.
             WakeForMembers();

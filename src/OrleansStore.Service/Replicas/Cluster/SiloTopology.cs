@@ -160,8 +160,9 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     /// <summary>Whether the incarnation of any datacenter differs from one that may have founded a bucket.</summary>
     public bool WasAnyReplaced() => Placement.Topology.Silos.Any(datacenter => WasReplaced(datacenter.Id));
 
-    /// <summary>Whether one of the incarnations that founded a keyspace has been replaced.</summary>
-    public bool HasLostFounder(Keyspace keyspace) => keyspace.Founders.Any(founder => members.Current(new DatacenterId(founder.Datacenter)) != founder);
+    /// <summary>Whether one of the incarnations that founded a keyspace has been replaced, or is joining and so waits for its buckets.</summary>
+    public bool HasUnsettledFounder(Keyspace keyspace) => keyspace.Founders.Any(
+        founder => new DatacenterId(founder.Datacenter) is var silo && (members.Current(silo) != founder || members.IsJoining(silo)));
 
     private bool WasReplaced(DatacenterId datacenter) =>
         members.Current(datacenter) is var current
