@@ -58,6 +58,23 @@ public sealed class RealCopiesTests
     }
 
     [Fact]
+    public void Voter_Stays_WhileTheOthersHaveNoMajorityWithoutIt()
+    {
+        using var store = new SplittingStore();
+        store.Cluster.Kill(2);
+        store.Cluster.RunUntil(() => !store.Cluster[1].Buckets.IsReachable(VirtualCluster.IdOf(2)));
+
+        store.Cluster.PutKeyspace(new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        store.WriteAll("new");
+
+        store.Cluster.MachineOf(2).Wipe();
+        store.Cluster.Start(2);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)!.Value.Config is { IsJoint: false, Voters.Length: 2 });
+        store.AssertAll("new");
+    }
+
+    [Fact]
     public void LostSilo_CanBeResumed_IfItHasTheOnlyCopy()
     {
         using var store = InterruptDrain();

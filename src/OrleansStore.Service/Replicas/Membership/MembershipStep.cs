@@ -69,7 +69,7 @@ internal static class MembershipStep
         // Remove members only after all wanted replicas vote, because the group needs them until then. A copy also stays until its replacement has caught up.
         var awaitsCopy = staying.Exists(learner => !config.IsVoter(learner) && !(config.IsMember(learner) && isCaughtUp(learner)));
         goers.RemoveAll(member => awaitsCopy && config.IsLearner(member) && !IsLost(member, cluster) && cluster.IsReachable(new SiloId(member.Datacenter)));
-        if (isComplete && goers.Count > 0)
+        if (isComplete && goers.Count > 0 && KeepsMajority(config, goers, cluster))
         {
             return new ConfigChange(ConfigTransition.JointImplicit, [.. goers.Select(Dismiss)]);
         }
@@ -218,6 +218,13 @@ internal static class MembershipStep
         var homes = config.Voters.Except(replaced).Append(newcomer).Select(cluster.HomeOf).ToList();
         var isHandOver = homes.Count == 2 && config.Voters.All(voter => cluster.HomeOf(voter) == homes[0]);
         return isHandOver || homes.Distinct().Count() == homes.Count;
+    }
+
+    /// <summary>Whether a majority of the voters that stay can be reached. The group would otherwise stop, and for good if a silent one is lost.</summary>
+    private static bool KeepsMajority(GroupConfig config, List<ReplicaId> goers, ClusterView cluster)
+    {
+        var staying = config.Voters.Except(goers).ToList();
+        return staying.Except(cluster.FindUnreachable(config)).Count() > staying.Count / 2;
     }
 
     private static bool IsLost(ReplicaId member, ClusterView cluster) =>
