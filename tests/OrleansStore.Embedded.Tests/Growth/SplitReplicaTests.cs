@@ -176,6 +176,25 @@ public sealed class SplitReplicaTests
         Assert.DoesNotContain(store.Cluster.DiskOf(1).Files(), file => file.Path.Contains(folder, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void DeletedKeyspace_KeepsItsSnapshots_UntilItsLogIsErased()
+    {
+        using var store = new SplittingStore(usesTables: false);
+        var (disk, log) = (store.Cluster.DiskOf(3), new TaskCompletionSource());
+        store.WriteAll(new string('x', 500));
+        var save = store.HoldSnapshots(store.Parent, 3);
+        store.WriteAll(new string('y', 5_000));
+        disk.Latency = operation => operation.Path.EndsWith(".wal", StringComparison.Ordinal) ? new ValueTask(log.Task) : default;
+
+        Delete(store.Cluster, 1, SplittingStore.Name);
+        save.SetResult();
+        store.Cluster.World.RunFor(While);
+        Assert.NotNull(store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent));
+
+        log.SetResult();
+        store.Cluster.RunUntil(() => store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent) is null);
+    }
+
     private static void Crash(SplittingStore store, int number)
     {
         store.Cluster.Kill(number);

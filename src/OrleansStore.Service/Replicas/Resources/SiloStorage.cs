@@ -41,6 +41,9 @@ internal sealed class SiloStorage
     /// <summary>The buckets of which the storage holds anything.</summary>
     public IEnumerable<BucketId> ListBuckets() => (Current?.ListBuckets() ?? []).Select(static summary => summary.Bucket);
 
+    /// <summary>Removes the snapshots of a deleted bucket whose log is gone. Until then, a start would take the log without them for damage.</summary>
+    public ValueTask RemoveOrphanedSnapshotsAsync(BucketId bucket) => ListBuckets().Contains(bucket) ? default : Opened.Snapshots.RemoveAsync(bucket);
+
     /// <summary>The durable commit index of each stored bucket.</summary>
     public Dictionary<BucketId, LogIndex> ListCommits() =>
         (Current?.ListBuckets() ?? []).ToDictionary(static summary => summary.Bucket, static summary => summary.HardState.Commit);

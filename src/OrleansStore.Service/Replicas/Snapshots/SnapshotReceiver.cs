@@ -145,7 +145,7 @@ internal sealed class SnapshotReceiver(
             _receptions.TryRemove(new KeyValuePair<BucketId, SnapshotReception>(bucket, reception));
             reception.EndNow();
             messenger.TrySendProgress(reception.From, bucket, reception.Transfer, reception.Snapshot.SizeBytes, status);
-            await (topology.IsDeleted(bucket) ? storage.Opened.Snapshots.RemoveAsync(bucket) : default);
+            await (topology.IsDeleted(bucket) ? storage.RemoveOrphanedSnapshotsAsync(bucket) : default);
         }
     }
 

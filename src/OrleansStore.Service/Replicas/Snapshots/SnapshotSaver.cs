@@ -102,7 +102,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, 
         finally
         {
             // The bucket may have been erased before this save ended.
-            await (topology.IsDeleted(bucket) ? storage.Opened.Snapshots.RemoveAsync(bucket) : default);
+            await (topology.IsDeleted(bucket) ? storage.RemoveOrphanedSnapshotsAsync(bucket) : default);
         }
     }
 
