@@ -94,19 +94,22 @@ internal sealed class VirtualNodes
     /// <summary>Returns the clockwise distance from each bucket's position to the next token; 0 if a token is at that position.</summary>
     public ulong[] Distances()
     {
-        var sorted = _tokens.Order().ToArray();
+        // Only the first token in each bucket matters. Finding those is much cheaper than sorting all.
+        var firsts = new ulong?[_bucketCount.Value];
+        foreach (var token in _tokens)
+        {
+            ref var first = ref firsts[new KeyHash(token).BucketOf(_bucketCount).Number];
+            first = Math.Min(token, first ?? token);
+        }
+
         var distances = new ulong[_bucketCount.Value];
-        var next = 0;
-        for (var bucket = 0; bucket < distances.Length; bucket++)
+        var next = _tokens.Min();
+        for (var bucket = distances.Length - 1; bucket >= 0; bucket--)
         {
             // Shift in two steps. With a single bucket, the total shift is 64, which the processor would treat as 0.
             var position = (ulong)bucket << (63 - _bucketCount.Log2) << 1;
-            while (next < sorted.Length && sorted[next] < position)
-            {
-                next++;
-            }
-
-            distances[bucket] = unchecked(sorted[next % sorted.Length] - position);
+            next = firsts[bucket] ?? next;
+            distances[bucket] = unchecked(next - position);
         }
 
         return distances;
