@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Datacenters.Time;
 using OrleansStore.Placement;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas;
@@ -269,6 +270,12 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             if (datacenter.Silo is not { } silo)
             {
                 return $"dc{datacenter.Number} is not up";
+            }
+
+            // Leaders change while the silos slew their clocks to a corrected time.
+            if (silo.Time is SteadyTimeProvider { SystemLead.Ticks: not 0 } && cluster.Faults.ClocksAreFastAtFirst)
+            {
+                return $"the clock of dc{datacenter.Number} has not followed its correction";
             }
 
             // A process that has just come back may have a new incarnation, which the others are about to wake their buckets for.

@@ -67,7 +67,6 @@ internal sealed class SimRun : IDisposable
             .. Several(SimFeatures.Transactions, number => new SimTransactor(cluster, number)),
             .. Several(SimFeatures.Sessions, number => new SimReader(cluster, number)),
             .. Many(faults is { IsDistant: true, IsLong: true, DriftIsBeyondBound: false } ? 1 : 0, _ => new SimExpiry(cluster)),
-            new SimOperator(cluster),
             .. For(SimFeatures.Maintenance, () => new SimMaintenance(cluster)),
             .. For(SimFeatures.Bulk, () => new SimBulk(cluster)),
             .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
@@ -80,6 +79,9 @@ internal sealed class SimRun : IDisposable
             .. For(SimFeatures.Files, () => new SimFiles(cluster)),
             .. For(SimFeatures.Access, () => new SimAccess(cluster)),
             new SimEncryption(cluster),
+
+            // Its final check needs the blocks at rest, which the file workload waits for.
+            new SimOperator(cluster),
         ];
 
         static IEnumerable<SimUser> Many(int count, Func<int, SimUser> create) => Enumerable.Range(0, count).Select(create);
