@@ -14,8 +14,9 @@ public sealed record SnapshotDescriptor(BucketId Bucket, Revision Revision, Snap
 
     /// <summary>
     /// Whether this snapshot takes the place of another one. At the same index, one with tables replaces the full snapshot from which it was converted, and a
-    /// full one replaces tables, which may be damaged.
+    /// full one replaces tables, which may be damaged. A log-only snapshot, which has no revision, replaces the records of a bucket that has left.
     /// </summary>
-    internal bool Replaces(SnapshotDescriptor other) =>
-        Metadata.Index > other.Metadata.Index || (Metadata.Index == other.Metadata.Index && (TableMark == 0) != (other.TableMark == 0));
+    internal bool Replaces(SnapshotDescriptor other) => Metadata.Index == other.Metadata.Index
+        ? (TableMark == 0) != (other.TableMark == 0) || (Revision == Revision.None && other.Revision != Revision.None)
+        : Metadata.Index > other.Metadata.Index;
 }

@@ -95,8 +95,11 @@ internal sealed partial class PostgresDatabase
         async connection =>
         {
             // This takes two statements, because the unique index allows only one newest snapshot per bucket at any moment. The format version in
-            // the header shows whether a snapshot has tables.
-            const string isOlder = "(s.last_index < $4 OR (s.last_index = $4 AND substring(s.header from 9 for 2) <> substring($5 from 9 for 2)))";
+            // the header shows whether a snapshot has tables. The rule is that of SnapshotDescriptor.Replaces.
+            const string isOlder = """
+                (s.last_index < $4 OR (s.last_index = $4 AND (substring(s.header from 9 for 2) <> substring($5 from 9 for 2)
+                    OR (s.revision <> 0 AND EXISTS (SELECT FROM orleansstore.snapshot n WHERE n.snapshot_id = $3 AND n.revision = 0)))))
+                """;
             const string replace = $"""
                 WITH held AS (SELECT bucket FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2 FOR NO KEY UPDATE),
                 replaced AS (

@@ -58,7 +58,9 @@ internal sealed partial class FileSnapshotStore
         // A directory entry created by a crashed process may exist only in the cache. Sync it, because the log may be compacted based on this snapshot.
         await _files.SyncDirectoryAsync(directory);
         _directories.Add(bucket);
-        found.Sort(static (left, right) => left.Metadata.Index.CompareTo(right.Metadata.Index));
+
+        // At the same index, the log-only snapshot is the newer one. It has the lower revision.
+        found.Sort(static (left, right) => (left.Metadata.Index, right.Revision).CompareTo((right.Metadata.Index, left.Revision)));
         if (found.Count > 0)
         {
             _snapshots[bucket] = [found[^1]];

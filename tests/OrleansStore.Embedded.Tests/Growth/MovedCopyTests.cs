@@ -1,3 +1,5 @@
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Silos;
 
 namespace OrleansStore.Embedded.Tests.Growth;
@@ -58,6 +60,25 @@ public sealed class MovedCopyTests
 
         held.SetResult();
         AwaitCopy(store);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Replica_FreesItsRecords_IfItHasMissedItsRemovalAfterASnapshot(bool usesTables)
+    {
+        using var store = new SplittingStore(usesTables: usesTables);
+        store.Cluster.World.RunFor(While);
+        store.Cluster.Execute(3, new BucketSnapshotRequest(store.Parent.Number), SplittingStore.Name);
+        store.Cluster.Kill(3);
+        store.Cluster.Execute(1, new PutKeyspaceRequest(new(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } }));
+        store.Cluster.World.RunFor(While);
+
+        store.Cluster.Start(3);
+        store.Cluster.World.RunFor(While);
+
+        var storage = store.Cluster[3].Buckets.Storage;
+        Assert.Equal((Revision.None, 0), (storage.Snapshots.Newest(store.Parent)!.Revision, storage.Tables!.BytesOf(store.Parent)));
     }
 
     private static void AwaitCopy(SplittingStore store) =>

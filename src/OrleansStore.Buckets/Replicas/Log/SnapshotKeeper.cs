@@ -207,7 +207,10 @@ internal sealed class SnapshotKeeper(
     private void OrderIfDue()
     {
         _wantsTables &= !applied.State.IsHollow;
-        if (IsTaking || IsPaused || !MayTake || (applied.Index <= LatestIndex && !_wantsTables) || applied.Index != core.AppliedIndex)
+
+        // A replica that has missed its own removal may have applied nothing since the snapshot with its records.
+        var changesForm = _wantsTables || (_isWanted && applied.VacatedAt == applied.Index);
+        if (IsTaking || IsPaused || !MayTake || (applied.Index <= LatestIndex && !changesForm) || applied.Index != core.AppliedIndex)
         {
             return;
         }
@@ -222,10 +225,7 @@ internal sealed class SnapshotKeeper(
         // retains them until the next snapshot.
         var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
         var allowed = isDueEarly ? state.ResidentRecordBytes / SleepingLogDivisor : state.ResidentRecordBytes;
-
-        // A replica that has just been removed will free its records with a log-only snapshot, which cannot replace a full one at the same index.
-        var isRemoved = applied.ConfigIndex == applied.Index && !core.Config.IsMember(core.Id);
-        var isWorthwhile = !isRemoved && (state.Tables.IsFlushDue || gain >= Math.Max(minGain, allowed));
+        var isWorthwhile = state.Tables.IsFlushDue || gain >= Math.Max(minGain, allowed);
         if (!(_isWanted || _wantsTables || isWorthwhile) || AwaitsRetry)
         {
             return;
