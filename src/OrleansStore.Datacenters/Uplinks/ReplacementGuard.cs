@@ -20,8 +20,7 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
     /// <summary>Returns the reason why a peer must not connect yet, or null if it may.</summary>
     public Goodbye? FindObjection(PeerIdentity peer)
     {
-        var replaces = formation.Members.Any(member => member.Datacenter == peer.Datacenter && member.Current != peer.Incarnation);
-        if (peer.HoldsStore || !formation.Own.HoldsStore || !replaces)
+        if (peer.HoldsStore || !formation.Own.HoldsStore || !MayReplace(peer))
         {
             return null;
         }
@@ -57,6 +56,11 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
             $"{name} has an empty folder, and its former one may hold the last copy of writes. {(lasting ?? advice.Obstacles[0]).Text} " +
             $"Start {name} with its data, {remedy}");
     }
+
+    // A folder that is newer than the peer's silo may never have met that silo's former folder.
+    private bool MayReplace(PeerIdentity peer) => formation.Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter) is { } known
+        ? known.Current != peer.Incarnation
+        : peer.Datacenter.Value < formation.Own.Datacenter.Value || formation.Own.Phase == FormationPhase.Joining;
 
     // A new topology may have deleted the keyspaces that were in the way.
     private bool IsCurrent(Check check, PeerIdentity peer) =>

@@ -68,6 +68,27 @@ public sealed class EmptiedFolderTests
         Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "key"));
     }
 
+    [Fact]
+    public void EmptyFolder_IsNotAdmitted_ByASiloThatNeverMetTheFormerOne()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2, Spares = 2 });
+        store.Join(4, Change(store, DatacenterChangeKind.Add, "dc4").Join!);
+        store.AwaitReady();
+        store.PutKeyspace(new KeyspaceWish(Orders) { Buckets = 1, Policy = new() { Synchronous = ["dc4"] } });
+        Write(store, 1, Orders, "key", "kept");
+        var join = Change(store, DatacenterChangeKind.Add, "dc5").Join!;
+        store.World.RunFor(TimeSpan.FromSeconds(1));
+
+        store.Configure(4, own => own with { Join = join });
+        var former = StartEmpty(store, 4);
+        store.Join(5, join);
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Equal(StoreId.None, store[4].Uplink.StoreId);
+        store.Restart(4, former);
+        Assert.Equal("kept", Read(store, 1, Orders, "key"));
+    }
+
     private static MemoryDisk StartEmpty(VirtualCluster store, int number)
     {
         var former = store.DiskOf(number);
