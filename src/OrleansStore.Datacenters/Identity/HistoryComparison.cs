@@ -62,10 +62,13 @@ internal static class HistoryComparison
     /// <param name="topology">The topology.</param>
     /// <param name="heard">The connected peers.</param>
     /// <param name="reported">The latest report of each peer.</param>
+    /// <param name="unharmed">The silos that do not count as missing, even if they are not connected members.</param>
     public static bool CanJoinAnew(
-        DatacenterId own, Topology topology, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> reported)
+        DatacenterId own, Topology topology, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> reported,
+        HashSet<SiloId>? unharmed = null)
     {
-        var intact = reported.Where(each => !each.Value.IsSilent && heard[each.Key].Phase == FormationPhase.Member).ToList();
+        unharmed ??= [];
+        var intact = reported.Where(each => !each.Value.IsSilent && (heard[each.Key].Phase == FormationPhase.Member || unharmed.Contains(each.Key))).ToList();
         var all = intact.Aggregate(0UL, (bits, each) => bits | BitOf(each.Key));
         if (intact.Exists(each => ((each.Value.Compared | BitOf(each.Key)) & all) != all))
         {
@@ -73,7 +76,8 @@ internal static class HistoryComparison
             return false;
         }
 
-        return HasMajorityWithout(topology, topology.DatacentersBeyond(intact.Select(static each => each.Key)).Count(each => each != topology.HomeOf(own)));
+        var missing = topology.DatacentersBeyond(intact.Select(static each => each.Key).Concat(unharmed));
+        return HasMajorityWithout(topology, missing.Count(each => each != topology.HomeOf(own)));
     }
 
     /// <summary>Whether every bucket keeps a majority without this datacenter and the given number of its peers.</summary>

@@ -36,10 +36,10 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         _peers = new PeerReports(history);
         _admission = new PeerAdmission(_state, history, _peers, program);
         _setup = new DataDirectorySetup(storage, _state, history, random, logger);
-        var outdated = new OutdatedDataHandler(storage, _state, history, _peers, random, logger);
+        _register = new TopologyRegister(_state, history, new AcceptorSelector(_state, _peers), random);
+        var outdated = new OutdatedDataHandler(storage, _state, history, _peers, _register, random, logger);
         _restores = new RestoreDetector(storage, _state, history, _peers, outdated, random, logger);
         _upgrader = new FeatureLevelUpgrader(_state, history, _peers, program, time, logger);
-        _register = new TopologyRegister(_state, history, new AcceptorSelector(_state, _peers), random);
         var bootstrapper = new Bootstrapper(_state, _peers, _register, _setup, program, random, time, logger);
         _steps = new StepRunner(_state, _peers, bootstrapper, _restores, outdated, _upgrader, _register, logger);
 

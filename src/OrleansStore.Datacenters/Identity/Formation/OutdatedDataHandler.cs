@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity.Formation;
 
 /// <summary>Handles a data directory that has lost durable writes: silences it, and empties it once the other datacenters can readmit it.</summary>
 internal sealed class OutdatedDataHandler(
-    IFormationStorage storage, FormationState state, LocalHistory history, PeerReports peers, IRandomSource random, ILogger logger)
+    IFormationStorage storage, FormationState state, LocalHistory history, PeerReports peers, TopologyRegister register, IRandomSource random, ILogger logger)
 {
     // Whether the outdated flag still has to be written, because the disk was full.
     private bool _isFlagUnwritten;
@@ -56,7 +57,7 @@ internal sealed class OutdatedDataHandler(
             _isFlagUnwritten = false;
         }
 
-        if (!HistoryComparison.CanJoinAnew(state.Own.Datacenter, state.Topology, peers.Identities, peers.Histories))
+        if (!HistoryComparison.CanJoinAnew(state.Own.Datacenter, state.Topology, peers.Identities, peers.Histories, ListUnharmed()))
         {
             if (peers.ConfirmMarkers())
             {
@@ -89,5 +90,20 @@ internal sealed class OutdatedDataHandler(
         logger.LogJoinsAnew(state.Own.Name, state.Own.Incarnation, outcome);
         throw new StoreException(
             ErrorCode.DataOutdated, $"{state.Own.Name} must restart: its outdated data has been cleared, and it will join the store as a new incarnation.");
+    }
+
+    /// <summary>Lists the silos that may never become members while this one is silent, and that no bucket misses.</summary>
+    private HashSet<SiloId> ListUnharmed()
+    {
+        // A silent folder adopts no topology, so its own may have silos that were lost or removed since.
+        var latest = register.ReceivedStates.MaxBy(static each => each.Epoch) is { } received && received.Epoch > state.Topology.Epoch
+            ? Topology.Decode(received.Value.Content.Span)
+            : state.Topology;
+        var gone = state.Topology.Silos.Select(static silo => silo.Id).Except(latest.LivingSilos().Select(static silo => silo.Id));
+
+        // A silo that joins for the first time has lost nothing, and its buckets may wait for this one.
+        var added = state.Incarnations.Members.Where(static member => member.Previous.IsEmpty).Select(static member => member.Datacenter)
+            .Where(silo => peers.Histories.TryGetValue(silo, out var report) && !report.IsSilent);
+        return [.. gone, .. added];
     }
 }
