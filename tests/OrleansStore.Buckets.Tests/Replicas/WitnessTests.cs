@@ -25,6 +25,23 @@ public sealed class WitnessTests
         Assert.True(group[1].Replica.State.IsHollow);
     }
 
+    [Fact]
+    public void FormerWitness_SendsNoSnapshotToItself_WhenItLeadsOnAFullDisk()
+    {
+        var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
+        group.Elect(1);
+        var leader = group[1].Replica;
+        (leader.Conditions.IsSpaceShort, leader.Conditions.SendsUnsavedState) = (true, true);
+        group.Delays = static message => message.Type is RaftMessageType.TimeoutNow or RaftMessageType.InstallSnapshot;
+        leader.TryExpect(group.Time, new ReplicaId(1));
+        group.Settle();
+        Assert.Single(leader.State.Stateless.Unfilled);
+
+        leader.Tick(group.Time);
+
+        Assert.DoesNotContain(leader.Effects.Messages, static message => message.To == message.From);
+    }
+
     // As a voter it could be left alone with the witness, and neither would have the entries that it lacks.
     [Fact]
     public void Learner_IsNotCaughtUp_WhileItLacksWhatTheWitnessMayHaveDropped()

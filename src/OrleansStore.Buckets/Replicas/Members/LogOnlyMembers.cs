@@ -190,6 +190,12 @@ internal sealed class LogOnlyMembers(
             return;
         }
 
+        if (refill.Member == core.Id)
+        {
+            snapshots.RequestCovering(refill.From);
+            return;
+        }
+
         // A member that lags further may receive a snapshot from the core, which serves the same purpose.
         var isDue = refill.SentIn != core.Term && clock.Now >= refill.RetryAt && core.MatchIndexOf(refill.Member) >= refill.From
             && !conditions.Unreachable.Contains(refill.Member);
