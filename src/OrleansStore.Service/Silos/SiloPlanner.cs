@@ -113,12 +113,16 @@ internal sealed class SiloPlanner
 
     private void Empty(SiloShare source)
     {
+        // A silo that has lost its folder joins until its former replicas are replaced, which may need these very moves.
+        var targets = Shares.FindAll(static share => share.CanReceive) is [_, ..] joined
+            ? joined
+            : Shares.FindAll(static share => share is { Silo.IsServing: true, Load: not null });
         foreach (var replica in source.Replicas.Where(static each => !each.IsStuck).OrderByDescending(static each => each.Bytes).ToList())
         {
-            var target = Shares.Where(share => share.CanReceive && share.HasRoomFor(replica)).MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
+            var target = targets.Where(share => share.HasRoomFor(replica)).MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
             if (target is null)
             {
-                source.WaitsFor = Shares.Exists(static share => share.CanReceive)
+                source.WaitsFor = targets.Count > 0
                     ? "No other silo of its datacenter has enough free space. Add a silo."
                     : "No other silo of its datacenter is active and reachable.";
             }

@@ -37,6 +37,15 @@ public sealed class SiloPlannerTests
     }
 
     [Fact]
+    public void JoiningSilos_GetTheBucketsOfALostOne_IfNoOtherCan()
+    {
+        _topology = _topology.PutSilos(_topology.Silos[0] with { State = SiloState.Lost });
+        _adjust = static (_, load) => load with { IsJoining = true };
+
+        Assert.Equal(_bytes.Sum(), Balance());
+    }
+
+    [Fact]
     public void LightLoad_MovesNothing_HoweverUneven()
     {
         Balance();
