@@ -97,7 +97,8 @@ internal sealed class SiloParts
         Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
         MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
-        Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, Topology, Clock);
+        var departed = new DepartedReplicas(Hosts, Loaded, Topology, Storage, Clock);
+        Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, departed, Topology, Clock);
         Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
         Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate);
         Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, options.CapacityBytes);

@@ -81,6 +81,21 @@ public sealed class MovedCopyTests
         Assert.Equal((Revision.None, 0), (storage.Snapshots.Newest(store.Parent)!.Revision, storage.Tables!.BytesOf(store.Parent)));
     }
 
+    [Fact]
+    public void Replica_FreesItsRecords_IfItsBucketLeavesWhileItSavesASnapshot()
+    {
+        using var store = new SplittingStore();
+        var held = store.HoldSnapshots(store.Parent, 3);
+        store.WriteAll(new string('a', 1_000));
+        store.Cluster.Execute(1, new PutKeyspaceRequest(new(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } }));
+        store.Cluster.World.RunFor(While);
+
+        held.SetResult();
+        store.Cluster.World.RunFor(2 * While);
+
+        Assert.Equal(Revision.None, store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent)!.Revision);
+    }
+
     private static void AwaitCopy(SplittingStore store) =>
         store.Cluster.RunUntil(() => store.StatusOf(2, store.Parent)?.Applied == store.StatusOf(1, store.Parent)!.Value.Applied);
 

@@ -245,6 +245,16 @@ public abstract class StorageContract
         Assert.Equal([2], await process.ReadSnapshotAsync(newer));
     }
 
+    [ContractFact, Trait("Category", "Integration")]
+    public async Task LogOnlySnapshot_ReplacesAFullOne_AtTheSameIndex()
+    {
+        await using var process = await StartAsync();
+        await process.OpenAsync(Bucket);
+        await process.TakeSnapshotAsync(Bucket, new Revision(7), At(20), new byte[] { 2 });
+
+        Assert.Equal([1], await process.ReadSnapshotAsync(await process.TakeSnapshotAsync(Bucket, Revision.None, At(20), new byte[] { 1 })));
+    }
+
     [ContractTheory, Trait("Category", "Integration")]
     [InlineData(true)]
     [InlineData(false)]

@@ -5,7 +5,6 @@ using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
-using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Replicas.Moves;
@@ -14,7 +13,7 @@ namespace OrleansStore.Service.Replicas.Moves;
 /// <remarks>The leader of each group makes the membership changes itself (<see cref="MembershipDriver"/>).</remarks>
 internal sealed class Rebalancer(
     WorkGroup work, PeerPositions peerPositions, LocalPositions localPositions, MoveWaker waker, HostTable hosts, LoadedHosts loaded,
-    SiloTopology topology, SiloClock clock)
+    DepartedReplicas departed, SiloTopology topology, SiloClock clock)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -49,7 +48,7 @@ internal sealed class Rebalancer(
         // A check exchanges the positions of all buckets, so a long move is checked less often than a short one.
         var isDue = topology.Placement.HasChanged && _worker.IsRested
             && (Progress is not { } last || clock.Now - _checkedAt >= CheckInterval + MoveEstimate.ExtraDelayAfter(last));
-        if (isDue && (_worker.HasFailed || NeedsCheck || topology.Departed.Any(loaded.IsAwake)))
+        if (isDue && (_worker.HasFailed || NeedsCheck || departed.IsAnyAwake || departed.IsRetryDue))
         {
             _worker.Wake();
         }
@@ -75,21 +74,13 @@ internal sealed class Rebalancer(
 
     private async Task<TimeSpan> StepAsync(CancellationToken stopping)
     {
-        await (NeedsCheck ? CheckAsync() : CloseDepartedAsync());
+        var vacatesAgain = departed.TryBeginRetry();
+        await (NeedsCheck || vacatesAgain ? CheckAsync(vacatesAgain) : departed.CloseAwakeAsync());
         _checkedAt = clock.Now;
         return CheckInterval;
     }
 
-    /// <summary>Closes removed replicas that a late message from a former leader has woken. No leader would let them hibernate again.</summary>
-    private async Task CloseDepartedAsync()
-    {
-        foreach (var bucket in topology.Departed.Where(loaded.IsAwake))
-        {
-            await hosts.CloseAsync(bucket);
-        }
-    }
-
-    private async Task CheckAsync()
+    private async Task CheckAsync(bool vacatesAgain)
     {
         var placement = topology.Placement;
         var others = await peerPositions.QueryAsync();
@@ -116,10 +107,10 @@ internal sealed class Rebalancer(
             }
 
             arrived++;
-            if (topology.RecordArrival(placement, bucket) && hasLog)
+            var hasJustLeft = topology.RecordArrival(placement, bucket) && hasLog;
+            if (hasJustLeft || (vacatesAgain && departed.HasRecords(bucket) && !placement.IsHeldBy(bucket, topology.Local)))
             {
-                // Keep its term, vote and last entry, so that it cannot come back as a replica that never voted.
-                hosts.GetOrAddAsMember(bucket)?.Post(new HostInput.Vacate(FindLeastCommit(placement, bucket, others)));
+                departed.Vacate(bucket, FindLeastCommit(placement, bucket, others), hasJustLeft);
             }
             else if (topology.HasDeparted(bucket) && loaded.IsAwake(bucket))
             {
