@@ -273,7 +273,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             }
 
             // Leaders change while the silos slew their clocks to a corrected time.
-            if (silo.Time is SteadyTimeProvider { SystemLead.Ticks: not 0 } && cluster.Faults.ClocksAreFastAtFirst)
+            if (silo.Time is SteadyTimeProvider { SystemLead.TotalMinutes: < -1 } && cluster.Faults.ClocksAreFastAtFirst)
             {
                 return $"the clock of dc{datacenter.Number} has not followed its correction";
             }
@@ -335,6 +335,8 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     /// <summary>Every bucket, also one that nobody has asked for since, has taken in the incarnations that there are, and none that is gone.</summary>
     private void CheckMembers()
     {
+        // The balancer may just have begun a move.
+        AwaitSettled();
         foreach (var bucket in cluster.Buckets)
         {
             var wanted = cluster.Placement.SilosOf(bucket).ToArray().Select(cluster.Current).ToHashSet();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus.Membership;
+using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service.Silos;
 using OrleansStore.Verification;
@@ -69,19 +70,23 @@ internal sealed class CopyAudit(SimCluster cluster)
             : $"the store lists {string.Join("; ", listed)}, but dc{wrong?.Number} runs with {(wrong is null ? 0 : CountReplicas(wrong))} replicas";
     }
 
-    /// <summary>Whether a bucket of a store at rest has no majority without a silo.</summary>
+    /// <summary>Whether a store at rest needs a silo for the majority of a bucket, or for the only copy of a block.</summary>
     public bool IsNeeded(SimDatacenter subject) =>
-        cluster.Placement.AllBuckets.Any(bucket => cluster.Placement.SilosOf(bucket) is { Length: < 3 } voters && voters.Contains(subject.Id));
+        cluster.Placement.AllBuckets.Any(bucket => cluster.Placement.SilosOf(bucket) is { Length: < 3 } voters && voters.Contains(subject.Id))
+        || (cluster.Faults.Datacenters == 1 && HasBlocks(subject));
 
     /// <summary>Whether a silo is a member of a group, or has begun to store one.</summary>
     public bool HasAnyPart(SimDatacenter subject) =>
         _members.Values.Any(each => each.Config.Voters.Concat(each.Config.VotersOutgoing).Any(voter => voter.Datacenter == subject.Number))
         || cluster.Placement.Topology.Keyspaces.Any(keyspace => keyspace.FounderOf(subject.Id) != ReplicaId.None)
-        || cluster.Checks.HasWritten(subject.Id);
+        || cluster.Checks.HasWritten(subject.Id) || HasBlocks(subject);
 
     private static bool Needs(ImmutableArray<ReplicaId> voters, SimDatacenter subject, HashSet<ReplicaId> gone) =>
         voters.Any(voter => voter.Datacenter == subject.Number)
         && voters.Count(voter => voter.Datacenter != subject.Number && !gone.Contains(voter)) <= voters.Length / 2;
+
+    private bool HasBlocks(SimDatacenter subject) =>
+        cluster.Machines.CopyFilesOf(subject.Number).Exists(static path => !path.Contains(".aside-", StringComparison.Ordinal));
 
     private HashSet<ReplicaId> ListGone(BucketId bucket, GroupConfig config) =>
         [.. config.Members.Where(member => !cluster[member.Datacenter].Has(member, bucket))];

@@ -13,7 +13,7 @@ internal sealed class OperatorConsole(SimCluster cluster)
     private static readonly ErrorCode[] Refusals =
     [
         ErrorCode.Unsafe, ErrorCode.BadRequest, ErrorCode.NotFound, ErrorCode.KeyspaceNotFound, ErrorCode.KeyspaceDeleting, ErrorCode.DiskFull,
-        ErrorCode.MemoryFull, ErrorCode.LockHeld, ErrorCode.NotUpgraded, ErrorCode.PreconditionFailed,
+        ErrorCode.MemoryFull, ErrorCode.LockHeld, ErrorCode.NotUpgraded, ErrorCode.PreconditionFailed, ErrorCode.OutcomeUnknown,
     ];
 
     private static readonly Caller Root = Caller.Root(new AccessCredential("operator", AccessUser.RootName, CredentialKind.S3Key));

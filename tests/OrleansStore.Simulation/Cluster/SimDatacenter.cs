@@ -178,9 +178,14 @@ internal sealed class SimDatacenter
     /// <summary>Gives the machine, which is down, an empty disk. The result puts the former one back, also while it is down.</summary>
     public Action SetDiskAside()
     {
-        var before = (Disk, IsJoining, TableDamage, _hasFolder, _isDiskFull);
+        var before = (Disk, IsJoining, TableDamage, _hasFolder);
         Wipe();
-        return () => (Machine.Disk, IsJoining, TableDamage, _hasFolder, _isDiskFull) = before;
+        return () =>
+        {
+            // The end of a brief shortage of space has reached only the other disk.
+            (Machine.Disk, IsJoining, TableDamage, _hasFolder) = before;
+            (Disk.CapacityBytes, _isDiskFull) = (_capacityBytes, false);
+        };
     }
 
     /// <summary>Ends the machine for good.</summary>

@@ -140,7 +140,9 @@ internal sealed class SimOperator(SimCluster cluster) : SimUser(cluster)
     {
         if (Cluster.NextSpare is null)
         {
+            // A silo measures its free space once a second.
             full.Enlarge();
+            await World.Delay(TimeSpan.FromSeconds(2));
         }
         else
         {
