@@ -26,6 +26,7 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
     public void Serve()
     {
         LoadSurvey.Serve(local);
+        FolderSurvey.Serve(local);
         local.SiloCalls.Handle(
             SiloTopic.StopAdvice, async _ => JsonSerializer.SerializeToUtf8Bytes(await status.AdviseStopAsync(), SiloJson.Default.StopAdvice));
         local.SiloCalls.Handle(SiloTopic.ProposeTopology, async body =>

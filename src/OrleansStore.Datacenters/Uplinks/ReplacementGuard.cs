@@ -1,5 +1,7 @@
+using OrleansStore.Datacenters.Growth;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas;
 
@@ -20,7 +22,7 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
     /// <summary>Returns the reason why a peer must not connect yet, or null if it may.</summary>
     public Goodbye? FindObjection(PeerIdentity peer)
     {
-        if (peer.HoldsStore || !formation.Own.HoldsStore || !MayReplace(peer))
+        if (peer.HoldsStore || !formation.Own.HoldsStore || FindKnown(peer)?.Current == peer.Incarnation)
         {
             return null;
         }
@@ -57,10 +59,17 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
             $"Start {name} with its data, {remedy}");
     }
 
-    // A folder that is newer than the peer's silo may never have met that silo's former folder.
-    private bool MayReplace(PeerIdentity peer) => formation.Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter) is { } known
-        ? known.Current != peer.Incarnation
-        : peer.Datacenter.Value < formation.Own.Datacenter.Value || formation.Own.Phase == FormationPhase.Joining;
+    private MemberIncarnation? FindKnown(PeerIdentity peer) => formation.Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter);
+
+    /// <summary>A silo's first folder replaces nothing. The other members must confirm that, because this one may have missed a predecessor.</summary>
+    private async Task<StopAdvice> AdviseAsync(PeerIdentity peer)
+    {
+        // A folder that still joins may not have met the members that could tell.
+        var members = formation.Members.Select(static member => member.Datacenter).Intersect(formation.Topology.LivingSilos().Select(static silo => silo.Id));
+        var isFirst = FindKnown(peer) is null && formation.Own.Phase == FormationPhase.Member
+            && await FolderSurvey.IsFirstAsync(buckets, ReplicaId.Create(peer.Datacenter.Value, peer.Incarnation), members);
+        return isFirst ? new StopAdvice(0, [], []) : await buckets.AdviseLossAsync(peer.Datacenter);
+    }
 
     // A new topology may have deleted the keyspaces that were in the way.
     private bool IsCurrent(Check check, PeerIdentity peer) =>
@@ -68,7 +77,7 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
         && (check.Epoch == buckets.Epoch || check.Advice is not { IsCompletedSuccessfully: true, Result.IsSafe: false });
 
     private Check Begin(PeerIdentity peer) =>
-        _checks[peer.Datacenter] = new Check(peer.Incarnation, buckets.Epoch, buckets.Now, buckets.AdviseLossAsync(peer.Datacenter));
+        _checks[peer.Datacenter] = new Check(peer.Incarnation, buckets.Epoch, buckets.Now, AdviseAsync(peer));
 
     private sealed record Check(ulong Incarnation, Epoch Epoch, MonotonicTime BeganAt, Task<StopAdvice> Advice);
 }

@@ -17,4 +17,7 @@ internal enum SiloTopic : byte
 
     /// <summary>A <see cref="Scan"/> whose answer has the log index of each bucket. Release 0.4 does not know it.</summary>
     IndexedScan = 24,
+
+    /// <summary>Whether a silo knows an earlier folder of another one. Release 0.4 does not know it.</summary>
+    Predecessor = 25,
 }

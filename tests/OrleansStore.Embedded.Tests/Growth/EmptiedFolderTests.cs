@@ -89,6 +89,28 @@ public sealed class EmptiedFolderTests
         Assert.Equal("kept", Read(store, 1, Orders, "key"));
     }
 
+    [Fact]
+    public void EmptyFolder_IsNotAdmitted_ByAFounderThatWasDownWhileTheFormerOneRan()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2, Spares = 1 });
+        store.PutKeyspace(new KeyspaceWish(Orders) { Buckets = 1, Policy = new() { Synchronous = ["dc1"] } });
+        Write(store, 1, Orders, "key", "kept");
+        var join = Change(store, DatacenterChangeKind.Add, "dc4").Join!;
+        store.World.RunFor(TimeSpan.FromSeconds(1));
+        store.Stop(3);
+        store.Join(4, join);
+        Put(store, 1, new KeyspaceWish(Orders) { Policy = new() { Synchronous = ["dc4"] } });
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        var former = StartEmpty(store, 4);
+        store.Start(3);
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Equal(StoreId.None, store[4].Uplink.StoreId);
+        store.Restart(4, former);
+        Assert.Equal("kept", Read(store, 1, Orders, "key"));
+    }
+
     private static MemoryDisk StartEmpty(VirtualCluster store, int number)
     {
         var former = store.DiskOf(number);

@@ -1,0 +1,34 @@
+using System.Buffers.Binary;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Wire;
+
+namespace OrleansStore.Datacenters.Growth;
+
+/// <summary>Asks silos whether a folder has a predecessor. The call is its replica id (8 bytes), and the reply is 1 or 0.</summary>
+internal static class FolderSurvey
+{
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
+
+    public static void Serve(BucketSilo local) => local.SiloCalls.Handle(SiloTopic.Predecessor, body =>
+    {
+        var folder = body.Length == sizeof(ulong)
+            ? new ReplicaId(BinaryPrimitives.ReadUInt64LittleEndian(body.Span))
+            : throw new StoreException(ErrorCode.BadRequest, "The request is not a replica id.");
+        var known = local.Topology.Members.Current(new SiloId(folder.Datacenter));
+        return Task.FromResult<byte[]>([Convert.ToByte(known != ReplicaId.None && known != folder)]);
+    });
+
+    /// <summary>Whether all the given silos answer that they know no other folder of the same silo.</summary>
+    public static async Task<bool> IsFirstAsync(BucketSilo local, ReplicaId folder, IEnumerable<SiloId> silos)
+    {
+        var body = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(body, folder.Value);
+        var isFirst = true;
+        foreach (var call in silos.Select(silo => local.SiloCalls.CallAsync(silo, SiloTopic.Predecessor, body, CallTimeout)).ToList())
+        {
+            isFirst &= await call is ({ Span: [0] }, null);
+        }
+
+        return isFirst;
+    }
+}
