@@ -128,7 +128,8 @@ internal sealed class DatacenterStatus(
     public ValueTask<StopAdvice> AdviseStopAsync() =>
         uplink.IsRemoved ? new(new StopAdvice(0, [], []))
         : uplink.WaitsFor.Length > 0 ? new(StopAdvice.Unknown($"The store is not formed: {uplink.WaitsFor}."))
-        : Files!.AdviseStopAsync(silo.AdviseStopAsync, isOnlySilo: uplink is not SharedUplink, CancellationToken.None);
+        : Files!.AdviseStopAsync(
+            async () => AcceptorCheck.AddTo(await silo.AdviseStopAsync(), silo, uplink), isOnlySilo: uplink is not SharedUplink, CancellationToken.None);
 
     public void PrepareToStop() => silo.PrepareToStop();
 

@@ -110,6 +110,9 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
             ? value.Acceptors.Select(static acceptor => new SiloId(acceptor.Datacenter))
             : [];
 
+    /// <summary>As <see cref="Uplinks.IDatacenterUplink.Acceptors"/>.</summary>
+    internal ImmutableArray<ReplicaId> Acceptors => _state.Record.Register?.Value.Acceptors ?? [];
+
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.PendingUpgrade"/>.</summary>
     internal string? PendingUpgrade => _upgrader.DescribePending();
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Placement;
@@ -97,6 +98,9 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// Describes since when the data has been waiting for an upgrade to the release of this process. Null if the upgrade is done or imminent.
     /// </summary>
     string? PendingUpgrade { get; }
+
+    /// <summary>The folders that choose the next topology; empty until a change has been attempted.</summary>
+    ImmutableArray<ReplicaId> Acceptors { get; }
 
     /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>
     ValueTask<StoreVersion> GetVersionAsync();

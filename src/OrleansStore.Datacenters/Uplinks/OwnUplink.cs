@@ -135,6 +135,8 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public void CheckUpgrade() => Run(_formation.CheckUpgrade);
 
+    public ImmutableArray<ReplicaId> Acceptors => _formation.Acceptors;
+
     public string? PendingUpgrade => _formation.PendingUpgrade;
 
     // Await on this scheduler, as in CompleteJoinAsync.

@@ -1,3 +1,4 @@
+using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service.Silos;
@@ -48,6 +49,45 @@ public sealed class ChangingMembersTests
         store.Register(5, seed: 4);
 
         Assert.Equal(2, store.ListSilos().Count(static silo => silo.Datacenter == "dc4"));
+    }
+
+    [Fact]
+    public void DeadSilo_CanBeDeclaredLost_AfterTwoApprovedReplacements()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2, Spares = 1 });
+        store.Register(4, seed: 1);
+        store.World.RunFor(While);
+
+        foreach (var number in (int[])[2, 3])
+        {
+            for (var end = store.Now + (6 * While); !store.AdviseStop(number).IsSafe; store.World.RunFor(TimeSpan.FromMilliseconds(5)))
+            {
+                Assert.True(store.Now < end);
+            }
+
+            store.Configure(number, own => own with { Join = TopologyText.Write(store[1].Uplink.Topology) });
+            store.Kill(number);
+            store.MachineOf(number).Wipe();
+            store.Start(number);
+        }
+
+        store.World.RunFor(While);
+        store.ChangeSilo(4, SiloChangeKind.Lost);
+
+        Assert.Equal("lost", store.ListSilos().Single(static silo => silo.Name == "dc4").State);
+    }
+
+    [Fact]
+    public void FormerLeader_FreesItsCopySlot()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 1, Buckets = new() { MaxMovingBuckets = 1 } });
+        store.PutKeyspace(new KeyspaceWish("orders") { Buckets = 16, Primary = "dc1", Policy = new() { Synchronous = ["dc1", "dc2"] } });
+        store.World.RunFor(While);
+
+        Put(store, 1, new KeyspaceWish("orders") { Primary = "dc3", Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } });
+        store.World.RunFor(2 * While);
+
+        Assert.True(store[1].Buckets.Moves!.IsComplete);
     }
 
     private static void StopWithOlderFolder(VirtualCluster store, int number)

@@ -105,6 +105,12 @@ internal sealed class ReplicaLifecycle(
     /// <summary>Tells the background work what a turn has changed.</summary>
     public void AfterFlush(BucketReplica replica)
     {
+        // A former leader may be parked and fall asleep without another tick.
+        if (!replica.IsAwakeLeader)
+        {
+            membership.ReleaseSlot();
+        }
+
         Repair.EndIfDone(replica);
         Share.Publish(replica);
         ReportSplitStage(replica.Split.Stage);
