@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Embedded.Testing;
@@ -103,6 +104,10 @@ internal sealed class SimDatacenter
     /// <summary>Whether it has damage that a start does not find.</summary>
     public bool HasHiddenDamage => MayBeDamaged || TableDamage is { IsMissing: false };
 
+    /// <summary>Whether its folder has been admitted to the store.</summary>
+    public bool HoldsStore => $"data/{Home}/{FormationRecord.FileName}" is var path && Disk.Files().Any(file => file.Path == path)
+        && FormationRecord.Decode(path, Disk.Content(path)).Phase != FormationPhase.Empty;
+
     /// <summary>Whether it has ever lost its folder.</summary>
     public bool WasEmptied { get; private set; }
 
@@ -134,7 +139,7 @@ internal sealed class SimDatacenter
             return;
         }
 
-        if (WasEmptied && _cluster.Placement.Topology is var topology && topology.LastDatacenter.Value > _cluster.Faults.Datacenters
+        if (WasEmptied && !HoldsStore && _cluster.Placement.Topology is var topology && topology.LastDatacenter.Value > _cluster.Faults.Datacenters
             && topology.FindSilo(Id) is not null)
         {
             // An empty folder gets the present members from its seed, or from the operator.
@@ -178,12 +183,13 @@ internal sealed class SimDatacenter
     /// <summary>Gives the machine, which is down, an empty disk. The result puts the former one back, also while it is down.</summary>
     public Action SetDiskAside()
     {
-        var before = (Disk, IsJoining, TableDamage, _hasFolder);
+        var before = (Disk, Machine.Settings.Join, IsJoining, TableDamage, _hasFolder);
         Wipe();
         return () =>
         {
             // The end of a brief shortage of space has reached only the other disk.
-            (Machine.Disk, IsJoining, TableDamage, _hasFolder) = before;
+            (Machine.Disk, var join, IsJoining, TableDamage, _hasFolder) = before;
+            Machine.Settings = Machine.Settings with { Join = join };
             (Disk.CapacityBytes, _isDiskFull) = (_capacityBytes, false);
         };
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Placement;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Silos;
@@ -95,12 +94,12 @@ internal sealed class SiloCommands(SimCluster cluster)
         machine.Crash(CrashLoss.Nothing);
         var putBack = machine.SetDiskAside();
         machine.Start();
-        for (var end = cluster.World.Time + AdmissionTimeout; cluster.World.Time < end && !HoldsStore(machine);)
+        for (var end = cluster.World.Time + AdmissionTimeout; cluster.World.Time < end && !machine.HoldsStore;)
         {
             await cluster.World.Delay(TimeSpan.FromMilliseconds(20));
         }
 
-        if (HoldsStore(machine))
+        if (machine.HoldsStore)
         {
             approve("the empty start");
             cluster.Losses.Note(machine);
@@ -116,10 +115,6 @@ internal sealed class SiloCommands(SimCluster cluster)
 
         cluster.Losses.EndApproval();
     }
-
-    private static bool HoldsStore(SimDatacenter machine) =>
-        $"data/{machine.Home}/{FormationRecord.FileName}" is var path && machine.Disk.Files().Any(file => file.Path == path)
-        && FormationRecord.Decode(path, machine.Disk.Content(path)).Phase != FormationPhase.Empty;
 
     /// <summary>Restarts a silo if the store allows it, at a new address if the store has several silos in a datacenter.</summary>
     private async Task RestartAsync(SimDatacenter machine)
