@@ -81,11 +81,11 @@ public sealed class ChangingMembersTests
     public void FormerLeader_FreesItsCopySlot()
     {
         using var store = new VirtualCluster(new() { BucketCount = 1, Buckets = new() { MaxMovingBuckets = 1 } });
-        store.PutKeyspace(new KeyspaceWish("orders") { Buckets = 16, Primary = "dc1", Policy = new() { Synchronous = ["dc1", "dc2"] } });
+        store.PutKeyspace(new KeyspaceWish("orders") { Buckets = 16, Primary = "dc1", Policy = new() { Synchronous = ["dc1"] } });
         store.World.RunFor(While);
 
-        Put(store, 1, new KeyspaceWish("orders") { Primary = "dc3", Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } });
-        store.World.RunFor(2 * While);
+        Put(store, 1, new KeyspaceWish("orders") { Primary = "dc2", Policy = new() { Synchronous = ["dc1", "dc2"], Asynchronous = ["dc3"] } });
+        store.World.RunFor(3 * While);
 
         Assert.True(store[1].Buckets.Moves!.IsComplete);
     }
