@@ -57,6 +57,24 @@ public sealed class RoundTripTests : IDisposable
     }
 
     [Fact]
+    public void Bucket_SleepsAfterOneParking_IfAnotherOneWasUsedWhileParked()
+    {
+        _store.Configure(own => own with { Buckets = new() { MaxAwakeBuckets = 2 } });
+        Start();
+        _store.PutKeyspace(new KeyspaceWish("many") { Buckets = 16, Primary = "dc1" });
+        for (var i = 0; i < 200; i++)
+        {
+            Read(_store, 1, "many", $"key{i}");
+            _store.World.RunFor(TimeSpan.FromMilliseconds(100));
+        }
+
+        _store.World.RunFor(TimeSpan.FromSeconds(35));
+
+        var silo = _store[1].Buckets;
+        Assert.Equal(2, silo.Placement.In(silo.Placement.Topology.FindKeyspace("many")!.Id)!.Buckets.Count(silo.IsAwake));
+    }
+
+    [Fact]
     public void Bucket_SleepsIfOthersAreMoreRecent_AndAFollowerThenConfirmsItsLeader()
     {
         _store.Configure(own => own with { Buckets = new() { MaxAwakeBuckets = 1 } });

@@ -29,7 +29,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     public bool TryApplyView(BucketReplica replica)
     {
         replica.AdaptTimers(cluster.RoundTrip);
-        replica.Conditions.StaysAwake = cluster.KeepsBucketsAwake && cluster.Recent.Admit(bucket, replica.LastUsed);
+        ApplyRecency(replica);
         if (IsCurrent(replica))
         {
             return false;
@@ -54,6 +54,10 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.Unreachable = view.FindUnreachable(config);
         return true;
     }
+
+    /// <summary>Decides whether the bucket is among the recently used ones, which stay awake.</summary>
+    public void ApplyRecency(BucketReplica replica) =>
+        replica.Conditions.StaysAwake = cluster.KeepsBucketsAwake && cluster.Recent.Admit(bucket, replica.LastUsed);
 
     /// <summary>Called before each request rather than on the next tick, because a caller may write immediately after changing the policy.</summary>
     public void ApplyPolicy(BucketReplica replica)

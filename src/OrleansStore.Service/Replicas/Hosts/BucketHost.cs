@@ -535,8 +535,12 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     }
 
     // A leader is parked only after a tick has applied the latest view to it and has checked its members.
-    private bool TryPark(BucketReplica replica) =>
-        (!replica.IsAwakeLeader || (_settings.IsCurrent(replica) && _membership.IsSettled(replica))) && _parking.TryPark(replica);
+    private bool TryPark(BucketReplica replica)
+    {
+        // A parked replica gets no tick that would record its last use.
+        _settings.ApplyRecency(replica);
+        return (!replica.IsAwakeLeader || (_settings.IsCurrent(replica) && _membership.IsSettled(replica))) && _parking.TryPark(replica);
+    }
 
     private void ScheduleNextTick(BucketReplica replica) => Ticks.SetDueIn(_log.HasBlockedWrites ? 1 : replica.TicksUntilDue);
 
