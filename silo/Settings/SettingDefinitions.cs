@@ -137,6 +137,8 @@ internal static class SettingDefinitions
         "SIZE",
         "The memory that the process may use for its heap, such as 512M or 8G. Above 70% of it, writes that grow the store are refused. Default: " +
         "three quarters of the container's limit, or the machine's memory.");
+    public static readonly SettingDefinition WriteBuffer = new(
+        "WriteBuffer", "SIZE", "The changes that a silo holds before it writes them to tables, from 64KiB to an eighth of its memory. Default: 1GiB.");
     public static readonly SettingDefinition CopyRate = new(
         "CopyRate",
         "SIZE",
@@ -188,7 +190,7 @@ internal static class SettingDefinitions
         Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,
-        Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OidcIssuers, OidcAuthorities, OidcKeyFiles,
+        Blocks, DiskReserve, MemoryLimit, WriteBuffer, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OidcIssuers, OidcAuthorities, OidcKeyFiles,
         OtlpEndpoint, LogLevel, LogFormat, Config,
     ];
 }

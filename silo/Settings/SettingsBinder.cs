@@ -62,7 +62,11 @@ internal sealed class SettingsBinder
             new SiloOptions
             {
                 MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit),
-                Tables = new() { SilosInProcess = raw.Find(SettingDefinitions.Datacenter) is null ? DefaultNames.Length * _silos : 1 },
+                Tables = new()
+                {
+                    SilosInProcess = raw.Find(SettingDefinitions.Datacenter) is null ? DefaultNames.Length * _silos : 1,
+                    WriteBufferBytes = _values.Size(SettingDefinitions.WriteBuffer, minKiB: 64),
+                },
                 CapacityBytes = _values.Size(SettingDefinitions.Capacity),
                 SiloAbsence = _values.Duration(SettingDefinitions.SiloAbsence, TimeSpan.FromSeconds(5), TimeSpan.FromDays(30)) ?? new SiloOptions().SiloAbsence,
                 CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate),

@@ -34,6 +34,9 @@ internal sealed class ValueReader(RawSettings raw)
     public long? Size(SettingDefinition definition) => Read(definition, "must be a size such as 512M or 8GB", text =>
         ByteSize.TryParse(text, out var bytes) ? bytes : (long?)null);
 
+    public long? Size(SettingDefinition definition, long minKiB) => Read(definition, $"must be a size such as 512M, of at least {minKiB}KiB", text =>
+        ByteSize.TryParse(text, out var bytes) && bytes >= minKiB << 10 ? bytes : (long?)null);
+
     /// <summary>A whole number with a unit of time, or 0.</summary>
     public TimeSpan? Duration(SettingDefinition definition, TimeSpan max) => Read(
         definition,

@@ -35,6 +35,14 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void WriteBuffer_ReachesBothEngines()
+    {
+        Assert.Equal(1 << 20, Reading.Settings("--write-buffer 1MiB").Datacenters[0].Orleans().Store.Buckets.Tables.WriteBufferBytes);
+        Assert.Equal(1 << 20, Reading.Settings("--engine embedded --write-buffer 1MiB").Datacenters[0].Engine().Buckets.Tables.WriteBufferBytes);
+        Assert.Contains("at least 64KiB", Reading.Complaint("--write-buffer 64"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void CorsOrigins_AreAList_AndAreValidated()
     {
         Assert.Empty(Reading.Settings("").CorsOrigins);

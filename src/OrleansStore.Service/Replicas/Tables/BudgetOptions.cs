@@ -6,6 +6,9 @@ internal sealed record BudgetOptions
     /// <summary>The number of silos that share the memory limit of the process.</summary>
     public int SilosInProcess { get; init; } = 1;
 
+    /// <summary>The operator's upper limit of <see cref="TableBudget.ChangeBytes"/>, or null for the default.</summary>
+    public long? WriteBufferBytes { get; init; }
+
     /// <summary>Replaces <see cref="TableBudget.ChangeBytes"/>, for tests.</summary>
     public long? ChangeBytes { get; init; }
 

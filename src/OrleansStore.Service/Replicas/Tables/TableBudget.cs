@@ -19,7 +19,7 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
     /// <summary>The largest buckets are flushed while <see cref="UsedBytes"/> exceeds this.</summary>
-    public long ChangeBytes => options.ChangeBytes ?? Math.Min(Share / 8, MaxChangeBytes) / Scarcity;
+    public long ChangeBytes => options.ChangeBytes ?? Math.Min(Share / 8, options.WriteBufferBytes ?? MaxChangeBytes) / Scarcity;
 
     public long CacheBytes => options.CacheBytes ?? Math.Min(Share / 5, MaxCacheBytes) / Scarcity;
 
