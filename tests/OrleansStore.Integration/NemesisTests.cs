@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Faults;
 using OrleansStore.Verification.Nemesis.Links;
@@ -8,12 +9,40 @@ using Xunit.Abstractions;
 namespace OrleansStore.Integration;
 
 /// <summary>
-/// Three real processes behind proxies, clients that record what they are told, and everything that can be done to both: the history must be linearizable, and
+/// Real processes behind proxies, clients that record what they are told, and everything that can be done to both: the history must be linearizable, and
 /// nothing lost.
 /// </summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const ulong Seed = 20_261_120;
+    private const string FollowerCommits = "orleansstore_router_follower_commits_total";
+
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public async Task History_IsLinearizable_WithSilosDelayTablesAndASplit()
+    {
+        FaultKind[] faults = [FaultKind.Kill, FaultKind.Partition, FaultKind.AllKilled, FaultKind.Flip, FaultKind.KillSilo, FaultKind.Split];
+        using var folder = new TestFolder();
+        var options = new OwnClusterOptions
+        {
+            Program = SiloBinary.Path, Folder = folder.Child("data"), Engine = ServerEngine.Orleans, Silos = 2, Buckets = 8, UsesTables = true,
+            Links = new LinkConditions { Delay = TimeSpan.FromMilliseconds(25) },
+        };
+        await using var cluster = await OwnCluster.StartAsync(options, new SplitMix64(Seed), TimeProvider.System);
+        await cluster.GrowAsync(CancellationToken.None);
+
+        var running = RunAsync(cluster, FaultSchedule.TimeFor(faults), faults, clients: 12, rate: 60);
+        var followerCommits = Task.WhenAll(cluster.Endpoints.Select(endpoint => RisesAsync(endpoint, FollowerCommits, running)));
+        var report = await running;
+
+        Assert.Equal(faults.Order(), report.Faults.Select(fault => fault.Event.Kind).Distinct().Order());
+        Assert.All(report.Operations, row => Assert.True(row.Answered > 0, $"No {row.Name} was answered."));
+        Assert.InRange(report.Operations.Single(row => row.Name == "put").P50, 2 * options.Links.Delay, TimeSpan.MaxValue);
+        Assert.Contains(true, await followerCommits);
+
+        // The check of a restore has copied the folders of the stopped silos. The split has created the buckets from 8 on.
+        var tables = Directory.GetFiles(Path.Combine(options.Folder, "copy"), "*.table", SearchOption.AllDirectories);
+        Assert.Contains(tables, path => int.TryParse(Directory.GetParent(path)!.Name, out var bucket) && bucket is >= 8 and < 16);
+    }
 
     [LinuxTheory, Trait("Category", "Slow")]
     [InlineData(ServerEngine.Orleans)]
@@ -54,11 +83,10 @@ public sealed class NemesisTests(ITestOutputHelper output)
     public async Task History_IsLinearizable_WhenAllDatacentersAreReplacedByOthers()
     {
         using var folder = new TestFolder();
-        var report = await RunAsync(
-            await MovingCluster.StartAsync(
-                new OwnClusterOptions { Program = SiloBinary.Path, Folder = folder.Child("data") }, new SplitMix64(Seed), TimeProvider.System),
-            TimeSpan.FromSeconds(50),
-            [FaultKind.Relocate]);
+        await using var cluster = await MovingCluster.StartAsync(
+            new OwnClusterOptions { Program = SiloBinary.Path, Folder = folder.Child("data") }, new SplitMix64(Seed), TimeProvider.System);
+
+        var report = await RunAsync(cluster, TimeSpan.FromSeconds(50), [FaultKind.Relocate]);
 
         Assert.Equal([FaultKind.Relocate], report.Faults.Select(fault => fault.Event.Kind));
     }
@@ -66,49 +94,59 @@ public sealed class NemesisTests(ITestOutputHelper output)
     private async Task<NemesisReport> RunAsync(TimeSpan duration, FaultKind[] faults, LinkConditions links, ServerEngine? engine = null)
     {
         using var folder = new TestFolder();
-        return await RunAsync(
-            await OwnCluster.StartAsync(
-                new OwnClusterOptions
-                {
-                    Program = SiloBinary.Path, Folder = folder.Child("data"), Links = links, WantsSmallDisk = faults.Contains(FaultKind.DiskFull),
-                    Engine = engine,
-                },
-                new SplitMix64(Seed),
-                TimeProvider.System),
-            duration,
-            faults);
+        var options = new OwnClusterOptions
+        {
+            Program = SiloBinary.Path, Folder = folder.Child("data"), Links = links, WantsSmallDisk = faults.Contains(FaultKind.DiskFull), Engine = engine,
+        };
+        await using var cluster = await OwnCluster.StartAsync(options, new SplitMix64(Seed), TimeProvider.System);
+        return await RunAsync(cluster, duration, faults);
     }
 
-    private async Task<NemesisReport> RunAsync(IStartedCluster cluster, TimeSpan duration, FaultKind[] faults)
+    private async Task<NemesisReport> RunAsync(IStartedCluster cluster, TimeSpan duration, FaultKind[] faults, int clients = 64, int rate = 400)
     {
         // Of everything comes what is possible here, and has time.
         var isEverything = faults.Length == Enum.GetValues<FaultKind>().Length;
-        await using (cluster)
+        var run = new NemesisRun(
+            new NemesisOptions
+            {
+                Duration = duration, Faults = faults, Rate = rate, KeyPrefix = "nemesis/", Seed = Seed, RecoveryBound = TimeSpan.FromMinutes(3),
+                Clients = clients, Keys = 4 * clients, RequiresAllFaults = !isEverything,
+            },
+            cluster,
+            TimeProvider.System);
+        var report = await run.RunAsync(CancellationToken.None);
+        foreach (var impact in report.Impacts)
         {
-            var run = new NemesisRun(
-                new NemesisOptions
-                {
-                    Duration = duration, Faults = faults, Rate = 400, KeyPrefix = "nemesis/", Seed = Seed, RecoveryBound = TimeSpan.FromMinutes(3),
-                    RequiresAllFaults = !isEverything,
-                },
-                cluster,
-                TimeProvider.System);
-            var report = await run.RunAsync(CancellationToken.None);
-            foreach (var impact in report.Impacts)
-            {
-                output.WriteLine(
-                    $"{impact.Kind?.ToString() ?? "before any"}: {impact.Count} times, worst gap {impact.WorstGap.TotalSeconds:0.00} s, "
-                    + $"worst latency {impact.WorstLatency.TotalSeconds:0.00} s, {impact.Answered} answered");
-            }
-
-            foreach (var (kind, reason) in report.Omitted)
-            {
-                output.WriteLine($"left out {kind}: {reason}");
-            }
-
-            Assert.True(report.IsPassed, await SaveAsync(report));
-            return report;
+            output.WriteLine(
+                $"{impact.Kind?.ToString() ?? "before any"}: {impact.Count} times, worst gap {impact.WorstGap.TotalSeconds:0.00} s, "
+                + $"worst latency {impact.WorstLatency.TotalSeconds:0.00} s, {impact.Answered} answered");
         }
+
+        foreach (var (kind, reason) in report.Omitted)
+        {
+            output.WriteLine($"left out {kind}: {reason}");
+        }
+
+        Assert.True(report.IsPassed, await SaveAsync(report));
+        return report;
+    }
+
+    /// <summary>Returns whether a counter rises above zero during a run. It must be sampled meanwhile, because every kill resets it.</summary>
+    private async Task<bool> RisesAsync(Uri endpoint, string counter, Task run)
+    {
+        using var client = new StoreClient(endpoint);
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        for (var samples = 1; !run.IsCompleted && await timer.WaitForNextTickAsync(); samples++)
+        {
+            var lines = (await client.TrySendAsync("GET", "/metrics"))?.Body.Split('\n') ?? [];
+            if (lines.Any(line => line.StartsWith(counter, StringComparison.Ordinal) && double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture) > 0))
+            {
+                output.WriteLine($"{counter} of {endpoint} rose at sample {samples}");
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>What went wrong, and a page about it beside the tests.</summary>

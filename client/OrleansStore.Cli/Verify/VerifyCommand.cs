@@ -32,7 +32,7 @@ internal sealed class VerifyCommand : CliCommand
             "ostore verify --faults kill,stop,blackhole,pair --clients 128 --load half",
             "ostore verify --secure",
             "ostore verify --faults relocate --duration 2m",
-            "ostore verify --silos 2 --duration 2m",
+            "ostore verify --silos 2 --tables --delay 20ms --duration 3m",
             "ostore verify --faults split --buckets 16 --duration 90s",
             "ostore verify --delay 80ms --jitter 10ms --faults none --rate 500",
             "ostore verify --delay 40ms --reads local --buckets 8",
@@ -94,13 +94,16 @@ internal sealed class VerifyCommand : CliCommand
             Security = secure ?? ClusterSecurity.None,
             Buckets = plan.Buckets,
             Links = plan.Links,
+            Silos = plan.Silos,
+            UsesTables = plan.UsesTables,
+            Relocates = plan.Run.Faults.SequenceEqual([FaultKind.Relocate]),
             WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
             WantsSplits = plan.Run.Faults.Contains(FaultKind.Split),
 
             // The trash keeps a file for at least a minute, and a shorter run should not wait for that.
             WantsQuickCollection = plan.Run.Duration >= KeyspacePolicy.MinHistory,
         };
-        IStartedCluster? started = null;
+        OwnCluster? started = null;
         try
         {
             // The first signal ends the run, heals the faults and prints the report. The second ends this process at once, unless it comes from a closing
@@ -110,13 +113,12 @@ internal sealed class VerifyCommand : CliCommand
             using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, AbandonAtSecond);
             using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, AbandonAtSecond);
             var random = new SplitMix64(plan.Run.Seed ^ ulong.MaxValue);
-            await using var cluster = started = plan.Silos > 1 ? new GrowingCluster(options, plan.Silos, random, session.Host.Time)
-                : plan.Run.Faults.SequenceEqual([FaultKind.Relocate]) ? await MovingCluster.StartAsync(options, random, session.Host.Time)
-                : await OwnCluster.StartAsync(options, random, session.Host.Time);
-            if (cluster is GrowingCluster growing)
+            await using var cluster = started = await OwnCluster.StartAsync(options, random, session.Host.Time);
+            if (plan.Silos > 1)
             {
+                RequireFaults(plan, cluster);
                 session.Notify($"ostore: Starting {OwnCluster.Size * plan.Silos} silos.");
-                await growing.StartAsync(cancellationToken);
+                await cluster.GrowAsync(cancellationToken);
             }
 
             secure?.Endpoints = cluster.Endpoints;
@@ -141,14 +143,18 @@ internal sealed class VerifyCommand : CliCommand
         }
     }
 
-    private static async Task<NemesisReport> VerifyAsync(
-        CliSession session, VerifyPlan plan, IFaultTarget target, ClusterSecurity security, CancellationToken cancellationToken)
+    private static void RequireFaults(VerifyPlan plan, IFaultTarget target)
     {
         if (plan.Run.RequiresAllFaults && plan.Run.Faults.Where(target.Omitted.ContainsKey).ToList() is { Count: > 0 } impossible)
         {
             throw new UsageException($"--faults names {FaultList.Show(impossible)}: {target.Omitted[impossible[0]]}.");
         }
+    }
 
+    private static async Task<NemesisReport> VerifyAsync(
+        CliSession session, VerifyPlan plan, IFaultTarget target, ClusterSecurity security, CancellationToken cancellationToken)
+    {
+        RequireFaults(plan, target);
         var run = new NemesisRun(plan.Run with { Security = security }, target, session.Host.Time);
         foreach (var (kind, reason) in run.LeftOut.OrderBy(left => left.Key))
         {

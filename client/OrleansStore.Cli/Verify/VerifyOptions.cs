@@ -42,7 +42,7 @@ internal sealed class VerifyOptions
         "--engine", "The engine of the temporary store. Servers before release 0.4 need embedded.", ServerEngine.Orleans);
 
     private readonly Option<int?> _silos = CountOption.CreateOptional(
-        "--silos", "The number of silos in each temporary datacenter. Default: 1, or 2 if --faults names a fault of a silo.", 1, GrowingCluster.MaxSilos);
+        "--silos", "The number of silos in each temporary datacenter. Default: 1, or 2 if --faults names a fault of a silo.", 1, OwnCluster.MaxSilos);
 
     private readonly DefaultedOption<int> _buckets = CountOption.Create(
         "--buckets", "The number of buckets of the temporary store, a power of two.", 64, 1, 65_536);
@@ -63,6 +63,9 @@ internal sealed class VerifyOptions
         "--recovery", "How soon after a fault all datacenters must be ready and all clients served. Also how long to wait for the store at the start.",
         TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
 
+    private readonly Option<bool> _tables = NewOption.Flag(
+        "--tables", "Give the temporary store a tiny --write-buffer, so that its records are in tables on disk.");
+
     private readonly Option<bool> _secure = NewOption.Flag(
         "--secure", "Run the temporary store with TLS for clients and peers, access control and encryption at rest.");
 
@@ -71,8 +74,8 @@ internal sealed class VerifyOptions
         "--seed", "NUMBER", "The seed for the choice of operations and faults. Default: random. The result shows the seed.");
 
     public VerifyOptions(Command command) => command.AddAll(
-        _duration, _faults, _clients, _keys, _rate, _load, _silo, _silos, _engine, _buckets, _reads, _delay, _jitter, _bandwidth, _secure, _recovery,
-        _report, _seed);
+        _duration, _faults, _clients, _keys, _rate, _load, _silo, _silos, _engine, _buckets, _reads, _delay, _jitter, _bandwidth, _tables, _secure,
+        _recovery, _report, _seed);
 
     /// <summary>Reads and validates the settings of the verification.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
@@ -125,6 +128,7 @@ internal sealed class VerifyOptions
         {
             Engine = arguments.Has(_engine) ? _engine.Read(arguments) : null,
             Silos = isAttached ? 1 : ReadSilos(arguments, run.RequiresAllFaults ? faults : []),
+            UsesTables = arguments.GetValue(_tables),
             IsSecure = arguments.GetValue(_secure),
         };
     }
@@ -154,12 +158,7 @@ internal sealed class VerifyOptions
             return silos;
         }
 
-        arguments.Refuse("with several silos, whose links pass through no proxy", _delay, _jitter, _bandwidth);
-        if (Array.FindAll(required, static kind => !GrowingCluster.Supports(kind)) is [_, ..] impossible)
-        {
-            throw new UsageException($"--faults names {FaultList.Show(impossible)}, which cannot run with several silos in a datacenter.");
-        }
-
+        arguments.Refuse("with several silos, except on Linux", CallerLookup.IsSupported ? [] : [_delay, _jitter, _bandwidth]);
         return _engine.Read(arguments) == ServerEngine.Orleans ? silos : throw new UsageException("Several silos in a datacenter need --engine orleans.");
     }
 
@@ -184,7 +183,7 @@ internal sealed class VerifyOptions
 
         arguments.Refuse(
             "with --endpoints, because it only applies to a store that verify starts",
-            isAttached ? [_silo, _silos, _engine, _buckets, _reads, _delay, _jitter, _bandwidth, _secure] : []);
+            isAttached ? [_silo, _silos, _engine, _buckets, _reads, _delay, _jitter, _bandwidth, _tables, _secure] : []);
     }
 
     // Returns a command line that repeats the run, including its seed.
@@ -209,6 +208,7 @@ internal sealed class VerifyOptions
         Add("--timeout", run.CallTimeout != new NemesisOptions { KeyPrefix = "-" }.CallTimeout, DurationOption.Show(run.CallTimeout));
         Add("--recovery", arguments.Has(_recovery), DurationOption.Show(run.RecoveryBound));
         Add("--keyspace", isAttached && run.Keyspace != StoreKeyspace.DefaultName, run.Keyspace);
+        command.Append(arguments.GetValue(_tables) ? " --tables" : "");
         command.Append(arguments.GetValue(_secure) ? " --secure" : "");
         Add("--seed", true, run.Seed);
         return command.ToString();

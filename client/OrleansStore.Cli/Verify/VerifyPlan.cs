@@ -21,6 +21,9 @@ internal sealed record VerifyPlan(
     /// <summary>Whether its own cluster runs with TLS, access control and encryption at rest.</summary>
     public bool IsSecure { get; init; }
 
+    /// <summary>Whether its own cluster keeps the records in tables.</summary>
+    public bool UsesTables { get; init; }
+
     /// <summary>The number of silos in each datacenter of its own cluster.</summary>
     public int Silos { get; init; } = 1;
 }

@@ -96,14 +96,6 @@ internal sealed class FileGroup : IAsyncDisposable
         {
             await CheckDisksAsync(cluster, cancellationToken).ConfigureAwait(false);
         }
-        else if (checksDisks && _target is GrowingCluster growing)
-        {
-            var check = new DiskCheck(_files[0], growing.ListCopies, [], _clock);
-            if (await AwaitDisksAsync(check, isExact: false, cancellationToken).ConfigureAwait(false))
-            {
-                _findings.Add($"Each datacenter held all {check.Blocks:N0} live blocks");
-            }
-        }
 
         if (_target.KeepsItsData)
         {

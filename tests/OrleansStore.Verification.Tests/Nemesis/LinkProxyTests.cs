@@ -88,13 +88,13 @@ public sealed class LinkProxyTests
     {
         await using var link = await TestLink.ConnectAsync(new LinkConditions { Delay = TimeSpan.FromMilliseconds(delay) });
 
-        link.Proxy.Forward.Close();
+        link.State.Forward.Close();
         await link.Dialler.SendAsync([1, 2, 3]);
         await link.Accepted.SendAsync([7]);
 
         Assert.Equal([7], await link.Dialler.ReceiveAsync(1));
         await link.Accepted.AssertSilentAsync(Silence);
-        link.Proxy.Restore();
+        link.State.Restore();
         Assert.Equal([1, 2, 3], await link.Accepted.ReceiveAsync(3));
     }
 
@@ -102,8 +102,8 @@ public sealed class LinkProxyTests
     public async Task HeldLink_TakesNewConnectionsOnlyOnceItIsReleased_AndResetsNone()
     {
         await using var link = await TestLink.ConnectAsync(Plain);
-        link.Proxy.Forward.Close();
-        link.Proxy.Backward.Close();
+        link.State.Forward.Close();
+        link.State.Backward.Close();
 
         var accepting = link.AcceptAsync();
         using var late = await TestEnd.DialAsync(link.Proxy.Address);
@@ -112,7 +112,7 @@ public sealed class LinkProxyTests
         Assert.False(accepting.IsCompleted, "A connection came through a link that carries nothing.");
         await link.Dialler.AssertSilentAsync(Silence);
 
-        link.Proxy.Restore();
+        link.State.Restore();
         using var accepted = await accepting;
         Assert.Equal([5], await accepted.ReceiveAsync(1));
     }
@@ -122,7 +122,7 @@ public sealed class LinkProxyTests
     {
         await using var link = await TestLink.ConnectAsync(Plain);
 
-        link.Proxy.Cut();
+        link.State.Cut();
 
         await link.Dialler.AssertResetAsync();
         await link.Accepted.AssertResetAsync();
@@ -133,7 +133,7 @@ public sealed class LinkProxyTests
             await refused.ReceiveAsync(1);
         });
 
-        link.Proxy.Restore();
+        link.State.Restore();
         var accepting = link.AcceptAsync();
         using var again = await TestEnd.DialAsync(link.Proxy.Address);
         using var accepted = await accepting;
@@ -152,6 +152,28 @@ public sealed class LinkProxyTests
         await link.Dialler.AssertResetAsync();
     }
 
+    [LinuxFact]
+    public async Task SharedProxy_CutsOnlyTheCallersOfOneDatacenter()
+    {
+        using var target = new TcpListener(IPAddress.Loopback, 0);
+        target.Start();
+        var datacenter = 0;
+        var callers = new CallerLookup(() => [(int.MaxValue, 2), (Environment.ProcessId, datacenter)], TimeProvider.System);
+        await using var mesh = new LinkMesh(3, Plain, new SplitMix64(3), TimeProvider.System);
+        var address = mesh.Open(callers.FindAsync, 1, (IPEndPoint)target.LocalEndpoint);
+        using var remote = await TestEnd.DialAsync(address);
+        using var fromRemote = new TestEnd(await target.AcceptSocketAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+        datacenter = 1;
+        using var sibling = await TestEnd.DialAsync(address);
+        using var fromSibling = new TestEnd(await target.AcceptSocketAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+
+        mesh.Cut(0, 1);
+
+        await remote.AssertResetAsync();
+        await sibling.SendAsync([1]);
+        Assert.Equal([1], await fromSibling.ReceiveAsync(1));
+    }
+
     [Fact]
     public async Task Mesh_HoldsOneDirectionOfOnePair_WhoeverDialled()
     {
@@ -159,10 +181,10 @@ public sealed class LinkProxyTests
         using var second = new TcpListener(IPAddress.Loopback, 0);
         first.Start();
         second.Start();
-        await using var mesh = new LinkMesh([(IPEndPoint)first.LocalEndpoint, (IPEndPoint)second.LocalEndpoint], Plain, new SplitMix64(3), TimeProvider.System);
-        using var dialledByFirst = await TestEnd.DialAsync(mesh.Address(0, 1));
+        await using var mesh = new LinkMesh(2, Plain, new SplitMix64(3), TimeProvider.System);
+        using var dialledByFirst = await TestEnd.DialAsync(mesh.Open(0, 1, (IPEndPoint)second.LocalEndpoint));
         using var atSecond = new TestEnd(await second.AcceptSocketAsync());
-        using var dialledBySecond = await TestEnd.DialAsync(mesh.Address(1, 0));
+        using var dialledBySecond = await TestEnd.DialAsync(mesh.Open(1, 0, (IPEndPoint)first.LocalEndpoint));
         using var atFirst = new TestEnd(await first.AcceptSocketAsync());
 
         mesh.Hold(0, 1);
@@ -171,7 +193,7 @@ public sealed class LinkProxyTests
         Assert.Equal([3], await dialledByFirst.ReceiveAsync(1));
         Assert.Equal([4], await atFirst.ReceiveAsync(1));
         await Task.WhenAll(atSecond.AssertSilentAsync(Silence), dialledBySecond.AssertSilentAsync(Silence));
-        mesh.Release(0, 1);
+        mesh.Restore();
         Assert.Equal([1], await atSecond.ReceiveAsync(1));
         Assert.Equal([2], await dialledBySecond.ReceiveAsync(1));
     }

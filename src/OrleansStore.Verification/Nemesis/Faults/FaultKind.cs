@@ -3,10 +3,10 @@ namespace OrleansStore.Verification.Nemesis.Faults;
 /// <summary>The faults that can be injected into a cluster under load.</summary>
 public enum FaultKind
 {
-    /// <summary>One process is killed with <c>kill -9</c> and restarted.</summary>
+    /// <summary>The processes of one datacenter are killed with <c>kill -9</c> and restarted.</summary>
     Kill = 1,
 
-    /// <summary>One process is paused with SIGSTOP and later resumed.</summary>
+    /// <summary>The processes of one datacenter are paused with SIGSTOP and later resumed.</summary>
     Stop = 2,
 
     /// <summary>One datacenter is cut off: its connections are reset and new ones refused.</summary>

@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 namespace OrleansStore.Verification.Nemesis.Processes;
 
 /// <summary>Looks at the copies of blocks in the data folders of running datacenters, and damages them.</summary>
-/// <param name="folders">The data folder of each datacenter.</param>
+/// <param name="listFolders">Returns the data folders of the silos of a datacenter.</param>
 /// <param name="random">Chooses the copies and bytes to damage.</param>
 /// <param name="time">The clock.</param>
-internal sealed partial class BlockFolders(IReadOnlyList<string> folders, SplitMix64 random, TimeProvider time)
+internal sealed partial class BlockFolders(Func<int, IEnumerable<string>> listFolders, SplitMix64 random, TimeProvider time)
 {
     private const int FlipsPerFault = 20;
     private const int ContentLength = 32;
@@ -24,10 +24,9 @@ internal sealed partial class BlockFolders(IReadOnlyList<string> folders, SplitM
     public ConcurrentQueue<(int Datacenter, TimeSpan Time, int Copies)> Refills { get; } = new();
 
     /// <summary>Returns the paths of a datacenter's copies, without those that are being written or lie aside.</summary>
-    public List<string> ListCopies(int datacenter) => ListCopiesIn(folders[datacenter]);
+    public List<string> ListCopies(int datacenter) => [.. listFolders(datacenter).SelectMany(ListCopiesIn)];
 
-    /// <summary>As <see cref="ListCopies"/>, for any data folder.</summary>
-    public static List<string> ListCopiesIn(string folder)
+    private static List<string> ListCopiesIn(string folder)
     {
         try
         {
@@ -87,7 +86,8 @@ internal sealed partial class BlockFolders(IReadOnlyList<string> folders, SplitM
 
     private static string ContentOf(string path) => Path.GetFileName(path)[..ContentLength];
 
-    private List<Dictionary<string, int>> CountCopies() => [.. folders.Select((_, datacenter) => ListCopies(datacenter).CountBy(ContentOf).ToDictionary())];
+    private List<Dictionary<string, int>> CountCopies() =>
+        [.. Enumerable.Range(0, OwnCluster.Size).Select(datacenter => ListCopies(datacenter).CountBy(ContentOf).ToDictionary())];
 
     private bool TryFlip(string path)
     {

@@ -1,15 +1,15 @@
-using System.Globalization;
-using System.Net;
 using OrleansStore.Verification.Nemesis.Faults;
-using OrleansStore.Verification.Nemesis.Links;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Three datacenters that this tool starts, one process each, connected through its own proxies so that it can inject faults.</summary>
+/// <summary>Three datacenters that this tool starts, one process per silo, connected through its own proxies so that it can inject faults.</summary>
 public sealed class OwnCluster : IStartedCluster
 {
     /// <summary>How many datacenters there are.</summary>
     public const int Size = 3;
+
+    /// <summary>The most silos that a datacenter may start with. It can get one more during the run.</summary>
+    internal const int MaxSilos = 8;
 
     /// <summary>The time after which a server that <see cref="CollectsQuickly"/> removes a copy that no record names.</summary>
     internal static readonly TimeSpan CopyDeadline = TimeSpan.FromSeconds(30);
@@ -23,6 +23,8 @@ public sealed class OwnCluster : IStartedCluster
     private static readonly string[] QuickFlags =
         [CopyDeadlineFlag, $"{CopyDeadline.TotalSeconds:0}s", "--sweep-interval", "15s", "--block-scrub-interval", "45s"];
 
+    private static readonly string[] TableFlags = ["--write-buffer", "128KiB"];
+
     private static readonly TimeSpan ShortestStall = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestStall = TimeSpan.FromMilliseconds(700);
 
@@ -33,47 +35,49 @@ public sealed class OwnCluster : IStartedCluster
     private readonly OwnClusterOptions _options;
     private readonly TimeProvider _time;
     private readonly SplitMix64 _random;
-    private readonly int[] _ports;
-    private readonly SiloProcess?[] _processes = new SiloProcess?[Size];
-    private readonly bool[] _complainedOf = new bool[Size];
-    private readonly List<string> _complaints = [];
-    private readonly LinkMesh _links;
+    private readonly SmallDisk? _smallDisk;
+    private readonly SiloFleet _fleet;
+    private readonly SiloAdmin _admin;
+    private readonly TopologyChanges _topology;
     private readonly List<Task> _refilling = [];
     private readonly CancellationTokenSource _disposing = new();
-    private SmallDisk? _smallDisk;
     private (Task Work, CancellationTokenSource Stop)? _stalling;
     private SlowClients? _slowClients;
     private Ballast? _ballast;
-    private long? _maxHeapBytes;
 
-    private OwnCluster(OwnClusterOptions options, SplitMix64 random, TimeProvider time)
+    // Whether a step was cancelled or took too long. It may have left a silo draining, so that the store never settles.
+    private bool _isUnfinished;
+
+    private OwnCluster(OwnClusterOptions options, SmallDisk? smallDisk, bool collectsQuickly, bool canSplit, SplitMix64 random, TimeProvider time)
     {
-        (_options, _random, _time) = (options, random, time);
-        _ports = FreePorts.Take(3 * Size, random);
-        _links = new LinkMesh(
-            [.. Enumerable.Range(0, Size).Select(i => new IPEndPoint(IPAddress.Loopback, _ports[Size + i]))], options.Links, random.Fork(), time);
-        Endpoints = [.. Enumerable.Range(0, Size).Select(i => new Uri($"{options.Security.Scheme}://127.0.0.1:{_ports[i]}"))];
+        (_options, _smallDisk, CollectsQuickly, _random, _time) = (options, smallDisk, collectsQuickly, random, time);
+        _fleet = new SiloFleet(options, smallDisk, random, time) { Flags = [.. collectsQuickly ? QuickFlags : [], .. options.UsesTables ? TableFlags : []] };
+        _admin = new SiloAdmin(Endpoints, options.Security, 2 * StepTimeout, time);
+        _topology = new TopologyChanges(_fleet, _admin, options.Silos, random);
+        Blocks = new BlockFolders(site => _fleet.At(site).Select(static silo => silo.Folder), random.Fork(), time);
+        Omitted = (from kind in Enum.GetValues<FaultKind>() let reason = FindObstacle(kind, canSplit) where reason is not null select (kind, reason))
+            .ToDictionary();
     }
 
     /// <inheritdoc/>
-    public string Description => $"{Size} local processes, {_options.Description}";
+    public string Description => _options.Description;
 
     /// <inheritdoc/>
-    public IReadOnlyList<Uri> Endpoints { get; }
+    public IReadOnlyList<Uri> Endpoints => _fleet.Endpoints;
 
     /// <inheritdoc/>
     public bool KeepsItsData => false;
 
     /// <inheritdoc/>
-    public IReadOnlyDictionary<FaultKind, string> Omitted { get; private set; } = new Dictionary<FaultKind, string>();
+    public IReadOnlyDictionary<FaultKind, string> Omitted { get; }
 
     /// <summary>The copies of blocks in the data folders.</summary>
-    internal BlockFolders Blocks { get; private set; } = null!;
+    internal BlockFolders Blocks { get; }
 
     /// <summary>Whether the servers remove abandoned copies within minutes instead of a day.</summary>
-    internal bool CollectsQuickly { get; private set; }
+    internal bool CollectsQuickly { get; }
 
-    // The timeout of each step of the memory-full fault. A start takes seconds on a busy machine, and catching up takes many round trips.
+    // The timeout of one step of a fault. A start takes seconds on a busy machine, and catching up takes many round trips.
     private TimeSpan StepTimeout => TimeSpan.FromSeconds(60) + (1500 * _options.Links.Delay);
 
     /// <summary>Starts the processes on empty folders. It does not wait for them to be ready.</summary>
@@ -87,23 +91,22 @@ public sealed class OwnCluster : IStartedCluster
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(random);
         ArgumentNullException.ThrowIfNull(time);
-        var cluster = new OwnCluster(options, random, time);
+        var collectsQuickly = options.WantsQuickCollection && await SiloProcess.HasFlagAsync(options.Program, CopyDeadlineFlag, time).ConfigureAwait(false);
+
+        // That flag came with the same release as splits.
+        var canSplit = !options.WantsSplits || await SiloProcess.HasFlagAsync(options.Program, "--silo-absence", time).ConfigureAwait(false);
+        var folder = Directory.CreateDirectory(options.Folder);
+        var smallDisk = options.WantsSmallDisk ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName).ConfigureAwait(false) : null;
+        OwnCluster? cluster = null;
         try
         {
-            await cluster.PrepareDiskAsync().ConfigureAwait(false);
-            cluster.Blocks = new BlockFolders([.. Enumerable.Range(0, Size).Select(cluster.FolderOf)], random.Fork(), time);
-            cluster.CollectsQuickly = options.WantsQuickCollection
-                && await SiloProcess.HasFlagAsync(options.Program, CopyDeadlineFlag, time).ConfigureAwait(false);
-            for (var i = 0; i < Size; i++)
-            {
-                cluster.Start(i);
-            }
-
+            cluster = new OwnCluster(options, smallDisk, collectsQuickly, canSplit, random, time);
+            await cluster._fleet.StartAllAsync().ConfigureAwait(false);
             return cluster;
         }
         catch
         {
-            await cluster.DisposeAsync().ConfigureAwait(false);
+            await (cluster?.DisposeAsync() ?? smallDisk?.DisposeAsync() ?? default).ConfigureAwait(false);
             throw;
         }
     }
@@ -115,26 +118,26 @@ public sealed class OwnCluster : IStartedCluster
         switch (fault.Kind)
         {
             case FaultKind.Kill:
-                await KillAsync(fault.Victim).ConfigureAwait(false);
+                await KillAsync(_fleet.At(fault.Victim)).ConfigureAwait(false);
                 break;
             case FaultKind.Split:
-                await AdministerAsync(admin => admin.BeginSplitsAsync(cancellationToken)).ConfigureAwait(false);
-                await KillAsync(fault.Victim).ConfigureAwait(false);
+                await AdministerAsync(_admin.BeginSplitsAsync(cancellationToken)).ConfigureAwait(false);
+                await KillAsync(_fleet.At(fault.Victim)).ConfigureAwait(false);
                 break;
             case FaultKind.AllKilled:
-                await Task.WhenAll(Enumerable.Range(0, Size).Select(KillAsync)).ConfigureAwait(false);
+                await KillAsync(_fleet.All).ConfigureAwait(false);
                 break;
             case FaultKind.Stop:
-                _processes[fault.Victim]!.Stop();
+                _fleet.At(fault.Victim).ForEach(static silo => silo.Process!.Stop());
                 break;
             case FaultKind.Partition:
-                ForEachLinkOf(fault.Victim, _links.Cut);
+                ForEachLinkOf(fault.Victim, _fleet.Links.Cut);
                 break;
             case FaultKind.OneWay when fault.IsInbound:
-                ForEachLinkOf(fault.Victim, (victim, other) => _links.Hold(other, victim));
+                ForEachLinkOf(fault.Victim, (victim, other) => _fleet.Links.Hold(other, victim));
                 break;
             case FaultKind.OneWay:
-                ForEachLinkOf(fault.Victim, _links.Hold);
+                ForEachLinkOf(fault.Victim, _fleet.Links.Hold);
                 break;
             case FaultKind.Pair:
                 HoldBoth(fault.Victim, fault.Peer);
@@ -161,6 +164,12 @@ public sealed class OwnCluster : IStartedCluster
             case FaultKind.Flip:
                 Blocks.Flip(fault.Victim);
                 break;
+            case FaultKind.Relocate when _options.Relocates:
+                await AdministerAsync(_topology.RelocateAsync(cancellationToken)).ConfigureAwait(false);
+                break;
+            case var kind when FaultEvent.IsOfOneSilo(kind) && _options.Silos > 1:
+                await AdministerAsync(_topology.StrikeSiloAsync(kind, fault.Victim, cancellationToken)).ConfigureAwait(false);
+                break;
             default:
                 throw new ArgumentException($"A fault of kind {fault.Kind} cannot be injected.", nameof(fault));
         }
@@ -171,10 +180,10 @@ public sealed class OwnCluster : IStartedCluster
     {
         ArgumentNullException.ThrowIfNull(fault);
         await EndStallAsync().ConfigureAwait(false);
-        _links.Restore();
+        _fleet.Links.Restore();
         if (fault.Kind == FaultKind.Stop)
         {
-            _processes[fault.Victim]!.Continue();
+            _fleet.At(fault.Victim).ForEach(static silo => silo.Process!.Continue());
         }
 
         if (fault.Kind == FaultKind.DiskFull)
@@ -183,23 +192,24 @@ public sealed class OwnCluster : IStartedCluster
         }
 
         await EndSlowClientsAsync().ConfigureAwait(false);
-        await RestartEndedAsync().ConfigureAwait(false);
+        await _fleet.StartAllAsync().ConfigureAwait(false);
         await EmptyMemoryAsync().ConfigureAwait(false);
         if (fault.Kind == FaultKind.Split)
         {
-            await AdministerAsync(static admin => admin.AwaitSplitsAsync(CancellationToken.None)).ConfigureAwait(false);
+            await AdministerAsync(_admin.AwaitSplitsAsync(CancellationToken.None)).ConfigureAwait(false);
+        }
+
+        if (!_isUnfinished)
+        {
+            await AdministerAsync(_topology.SettleAsync(CancellationToken.None)).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<string> FindComplaints()
     {
-        for (var i = 0; i < Size; i++)
-        {
-            FindComplaint(i);
-        }
-
-        return _complaints;
+        _fleet.All.ForEach(_fleet.ReportExit);
+        return _fleet.Complaints;
     }
 
     /// <summary>
@@ -207,11 +217,7 @@ public sealed class OwnCluster : IStartedCluster
     /// </summary>
     public void Abandon()
     {
-        foreach (var process in _processes)
-        {
-            process?.Abandon();
-        }
-
+        _fleet.All.ForEach(static silo => silo.Process?.Abandon());
         _smallDisk?.Abandon();
     }
 
@@ -224,15 +230,8 @@ public sealed class OwnCluster : IStartedCluster
         await Task.WhenAll(_refilling).ConfigureAwait(false);
         _disposing.Dispose();
         _ballast?.Dispose();
-        foreach (var process in _processes)
-        {
-            if (process is not null)
-            {
-                await process.DisposeAsync().ConfigureAwait(false);
-            }
-        }
-
-        await _links.DisposeAsync().ConfigureAwait(false);
+        _admin.Dispose();
+        await _fleet.DisposeAsync().ConfigureAwait(false);
         if (_smallDisk is not null)
         {
             await _smallDisk.DisposeAsync().ConfigureAwait(false);
@@ -241,6 +240,17 @@ public sealed class OwnCluster : IStartedCluster
         if (Directory.Exists(_options.Folder))
         {
             Directory.Delete(_options.Folder, recursive: true);
+        }
+    }
+
+    /// <summary>Adds the further silos, if any, and waits until they have their replicas. Call it once, before the run.</summary>
+    /// <exception cref="StoreException">That took too long.</exception>
+    internal async Task GrowAsync(CancellationToken cancellationToken)
+    {
+        await AdministerAsync(_topology.GrowAsync(Enumerable.Range(0, Size), cancellationToken)).ConfigureAwait(false);
+        if (_isUnfinished)
+        {
+            throw new StoreException(ErrorCode.Unavailable, string.Join(' ', FindComplaints()), isTransient: true);
         }
     }
 
@@ -266,112 +276,53 @@ public sealed class OwnCluster : IStartedCluster
 
     private async Task WhileAllAreDownAsync(Action<string, string> useDataAndCopy)
     {
-        await Task.WhenAll(Enumerable.Range(0, Size).Select(KillAsync)).ConfigureAwait(false);
-        for (var i = 0; i < Size; i++)
-        {
-            useDataAndCopy(FolderOf(i), Path.Combine(_options.Folder, "copy", $"dc{i + 1}"));
-        }
-
-        await RestartEndedAsync().ConfigureAwait(false);
+        await KillAsync(_fleet.All).ConfigureAwait(false);
+        _fleet.All.ForEach(silo => useDataAndCopy(silo.Folder, Path.Combine(_options.Folder, "copy", silo.Name)));
+        await _fleet.StartAllAsync().ConfigureAwait(false);
     }
 
-    private async Task PrepareDiskAsync()
+    private string? FindObstacle(FaultKind kind, bool canSplit) => kind switch
     {
-        Directory.CreateDirectory(_options.Folder);
-        var omitted = Enum.GetValues<FaultKind>().Where(FaultEvent.IsOfOneSilo).ToDictionary(static kind => kind, static _ => "it needs --silos 2 or more");
-        omitted[FaultKind.Relocate] = "it cannot be combined with other faults";
-        if (_options.WantsSmallDisk)
-        {
-            var folder = Directory.CreateDirectory(Path.Combine(_options.Folder, "small-disk")).FullName;
-            _smallDisk = await SmallDisk.TryMountAsync(folder).ConfigureAwait(false);
-        }
+        FaultKind.Relocate => _options.Relocates ? null : "it cannot be combined with other faults",
+        _ when _options.Relocates => "this run only replaces the datacenters, and injects no other faults",
+        _ when FaultEvent.IsOfOneSilo(kind) && _options.Silos == 1 => "it needs --silos 2 or more",
+        FaultKind.Partition or FaultKind.OneWay or FaultKind.Pair or FaultKind.Blackhole or FaultKind.Stall when !_options.HasProxies =>
+            "with several silos, it needs Linux",
+        FaultKind.DiskFull when !_options.WantsSmallDisk => "no small disk was requested",
+        FaultKind.DiskFull when _smallDisk is null => "mounting a small disk in memory is not permitted here",
+        FaultKind.Stop when !ProcessSignal.IsSupported => "this system has no signal that suspends a process",
+        FaultKind.Replace when !ProcessSignal.IsSupported => "this system has no signal that stops a process gracefully",
+        FaultKind.Replace when _options.Silos > 1 => "it needs one silo per datacenter; wipe-silo empties one of several",
+        FaultKind.Split when _options.Buckets is 1 or > MaxBucketsBeforeSplits => $"it needs --buckets from 2 to {MaxBucketsBeforeSplits}",
+        FaultKind.Split when !canSplit => "it needs a server of release 0.4 or later",
+        _ => null,
+    };
 
-        if (_smallDisk is null)
-        {
-            omitted[FaultKind.DiskFull] = _options.WantsSmallDisk ? "mounting a small disk in memory is not permitted here" : "no small disk was requested";
-        }
-
-        if (!ProcessSignal.IsSupported)
-        {
-            omitted[FaultKind.Stop] = "this system has no signal that suspends a process";
-            omitted[FaultKind.Replace] = "this system has no signal that stops a process gracefully";
-        }
-
-        if (_options.Buckets is 1 or > MaxBucketsBeforeSplits)
-        {
-            omitted[FaultKind.Split] = $"it needs --buckets from 2 to {MaxBucketsBeforeSplits}";
-        }
-        else if (_options.WantsSplits && !await SiloProcess.HasFlagAsync(_options.Program, "--silo-absence", _time).ConfigureAwait(false))
-        {
-            // That flag came with the same release as splits.
-            omitted[FaultKind.Split] = "it needs a server of release 0.4 or later";
-        }
-
-        Omitted = omitted;
-    }
-
-    private async Task AdministerAsync(Func<SiloAdmin, Task> step)
+    private async Task AdministerAsync(Task step)
     {
-        using var admin = new SiloAdmin(Endpoints, _options.Security, _time);
         try
         {
-            await step(admin).ConfigureAwait(false);
+            await step.ConfigureAwait(false);
         }
         catch (TimeoutException failure)
         {
-            _complaints.Add(failure.Message);
+            _fleet.Complaints.Add(failure.Message);
         }
-    }
-
-    private void FindComplaint(int datacenter)
-    {
-        if (!_complainedOf[datacenter] && _processes[datacenter] is { HasEndedByItself: true } process)
+        finally
         {
-            _complainedOf[datacenter] = true;
-            _complaints.Add($"dc{datacenter + 1} exited unexpectedly with exit code {process.ExitCode}:\n{process.LastOutput}");
-        }
-    }
-
-    private void Start(int datacenter)
-    {
-        _complainedOf[datacenter] = false;
-        var peers = Enumerable.Range(0, Size)
-            .Select(i => ($"dc{i + 1}", i == datacenter ? new IPEndPoint(IPAddress.Loopback, _ports[Size + i]) : _links.Address(datacenter, i)));
-        _processes[datacenter] = new SiloProcess(_options.Program,
-        [
-            "--datacenter", $"dc{datacenter + 1}",
-            "--http", $"127.0.0.1:{_ports[datacenter]}",
-            .. _options.LinkArguments($"dc{datacenter + 1}", _ports[(2 * Size) + datacenter], [.. peers]),
-            "--data", DataOf(datacenter),
-            "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture),
-            .. CollectsQuickly ? QuickFlags : [],
-            .. _options.Security.ArgumentsOf($"dc{datacenter + 1}"),
-        ], _maxHeapBytes);
-    }
-
-    private string DataOf(int datacenter) => datacenter == Size - 1 && _smallDisk is not null ? _smallDisk.Folder : _options.Folder;
-
-    private string FolderOf(int datacenter) => Path.Combine(DataOf(datacenter), $"dc{datacenter + 1}");
-
-    /// <summary>Shuts a process down gracefully.</summary>
-    private async Task EndAsync(int datacenter)
-    {
-        if (!await _processes[datacenter]!.EndAsync(_time).ConfigureAwait(false))
-        {
-            _complaints.Add($"dc{datacenter + 1} did not exit when it was asked to stop.");
-            await KillAsync(datacenter).ConfigureAwait(false);
+            _isUnfinished |= !step.IsCompletedSuccessfully;
         }
     }
 
     /// <summary>Gives all processes a small heap, and writes more records than fit into it.</summary>
     private async Task FillMemoryAsync(CancellationToken cancellationToken)
     {
-        _ballast = new Ballast(Endpoints, _time, _options.Security);
+        _ballast = new Ballast(_fleet.Urls, _time, _options.Security);
         var maxHeapBytes = (long)(await _ballast.MeasureHeapAsync(cancellationToken).ConfigureAwait(false) * HeapShare) + SpareHeapBytes;
         await RestartEachAsync(maxHeapBytes, cancellationToken).ConfigureAwait(false);
         if (await _ballast.FillAsync(maxHeapBytes, StepTimeout, cancellationToken).ConfigureAwait(false) is { } reason)
         {
-            _complaints.Add($"With a heap of {maxHeapBytes >> 20} MB, {reason}.");
+            _fleet.Complaints.Add($"With a heap of {maxHeapBytes >> 20} MB, {reason}.");
         }
     }
 
@@ -382,11 +333,12 @@ public sealed class OwnCluster : IStartedCluster
             _ballast = null;
             if (await ballast.RemoveAsync(StepTimeout).ConfigureAwait(false) is { } reason)
             {
-                _complaints.Add($"A store whose memory is full did not accept deletes for {StepTimeout.TotalSeconds:0} s: {reason}.");
+                _fleet.Complaints.Add($"A store whose memory is full did not accept deletes for {StepTimeout.TotalSeconds:0} s: {reason}.");
             }
             else if (await ballast.AwaitWritesAsync(StepTimeout).ConfigureAwait(false) is { } refusal)
             {
-                _complaints.Add($"{StepTimeout.TotalSeconds:0} s after the records that filled its memory were deleted, the store refused writes: {refusal}.");
+                _fleet.Complaints.Add(
+                    $"{StepTimeout.TotalSeconds:0} s after the records that filled its memory were deleted, the store refused writes: {refusal}.");
             }
 
             ballast.Dispose();
@@ -397,15 +349,15 @@ public sealed class OwnCluster : IStartedCluster
     /// <summary>Restarts the processes one by one, waiting for each to become ready.</summary>
     private async Task RestartEachAsync(long? maxHeapBytes, CancellationToken cancellationToken)
     {
-        _maxHeapBytes = maxHeapBytes;
-        using var probe = new ReadinessProbe(Endpoints, new NemesisClock(_time), _options.Security);
-        for (var i = 0; i < Size; i++)
+        _fleet.MaxHeapBytes = maxHeapBytes;
+        using var probe = new ReadinessProbe(_fleet.Urls, new NemesisClock(_time), _options.Security);
+        foreach (var (i, silo) in _fleet.All.Index())
         {
-            await EndAsync(i).ConfigureAwait(false);
-            await RestartEndedAsync().ConfigureAwait(false);
-            if (await probe.AwaitNextStopAsync(i, (i + 1) % Size, StepTimeout, cancellationToken).ConfigureAwait(false) is { } reason)
+            await _fleet.EndAsync(silo).ConfigureAwait(false);
+            await _fleet.StartAllAsync().ConfigureAwait(false);
+            if (await probe.AwaitNextStopAsync(i, (i + 1) % _fleet.All.Count, StepTimeout, cancellationToken).ConfigureAwait(false) is { } reason)
             {
-                _complaints.Add($"{StepTimeout.TotalSeconds:0} s after dc{i + 1} was started again, {reason}.");
+                _fleet.Complaints.Add($"{StepTimeout.TotalSeconds:0} s after {silo.Name} was started again, {reason}.");
             }
         }
     }
@@ -413,33 +365,19 @@ public sealed class OwnCluster : IStartedCluster
     /// <summary>Shuts a process down gracefully and deletes its data.</summary>
     private async Task ReplaceAsync(int datacenter)
     {
-        await EndAsync(datacenter).ConfigureAwait(false);
+        var silo = _fleet.At(datacenter).Single();
+        await _fleet.EndAsync(silo).ConfigureAwait(false);
         var contents = Blocks.CountWholeContents();
-        Directory.Delete(FolderOf(datacenter), recursive: true);
+        Directory.Delete(silo.Folder, recursive: true);
         _refilling.Add(Blocks.MeasureRefillAsync(datacenter, contents, _disposing.Token));
     }
 
-    private async Task RestartEndedAsync()
-    {
-        for (var i = 0; i < Size; i++)
-        {
-            if (_processes[i] is { HasExited: true } ended)
-            {
-                // Collect the output and exit code now, because the new process replaces this object.
-                await ended.AwaitLastOutputAsync().ConfigureAwait(false);
-                FindComplaint(i);
-                await ended.DisposeAsync().ConfigureAwait(false);
-                Start(i);
-            }
-        }
-    }
-
-    private Task KillAsync(int datacenter) => _processes[datacenter]!.KillAsync();
+    private static Task KillAsync(IEnumerable<LocalSilo> silos) => Task.WhenAll(silos.Select(static silo => silo.Process!.KillAsync()));
 
     private void HoldBoth(int one, int other)
     {
-        _links.Hold(one, other);
-        _links.Hold(other, one);
+        _fleet.Links.Hold(one, other);
+        _fleet.Links.Hold(other, one);
     }
 
     private static void ForEachLinkOf(int victim, Action<int, int> action)
@@ -478,7 +416,7 @@ public sealed class OwnCluster : IStartedCluster
             {
                 ForEachLinkOf(victim, HoldBoth);
                 await Task.Delay(StallTime(), _time, stop).ConfigureAwait(false);
-                _links.Restore();
+                _fleet.Links.Restore();
                 await Task.Delay(StallTime(), _time, stop).ConfigureAwait(false);
             }
         }

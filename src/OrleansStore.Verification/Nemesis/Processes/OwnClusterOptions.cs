@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using OrleansStore.Verification.Nemesis.Links;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
@@ -37,24 +36,27 @@ public sealed record OwnClusterOptions
     /// </summary>
     public bool WantsSmallDisk { get; init; }
 
+    /// <summary>The number of silos of each datacenter. More than one need Orleans.</summary>
+    internal int Silos { get; init; } = 1;
+
+    /// <summary>Whether the servers have so small a write buffer that the records of the workload are in tables.</summary>
+    internal bool UsesTables { get; init; }
+
+    /// <summary>Whether the run replaces the datacenters by others, instead of injecting other faults.</summary>
+    internal bool Relocates { get; init; }
+
+    /// <summary>Whether silos join the store, so that the others learn their addresses from it.</summary>
+    internal bool AddsSilos => Silos > 1 || Relocates;
+
+    /// <summary>Whether the links can be slowed and broken on this system.</summary>
+    internal bool HasProxies => !AddsSilos || CallerLookup.IsSupported;
+
     /// <summary>The settings as they appear in a report.</summary>
-    internal string Description => $"{(IsOrleans ? "Orleans" : "embedded")} engine, {Buckets} buckets{Security.Description}";
+    internal string Description =>
+        $"{OwnCluster.Size} {(Silos > 1 ? $"datacenters of {Silos} " : "")}local processes, {(Relocates ? "replaced by others during the run, " : "")}"
+        + $"{(IsOrleans ? "Orleans" : "embedded")} engine, {Buckets} buckets{(UsesTables ? " with tables" : "")}{Security.Description}";
 
-    private bool IsOrleans => Engine is { } engine ? engine == ServerEngine.Orleans : !IsOlderRelease(Program) && !IsOlderRelease($"{Program}.dll");
-
-    /// <summary>Returns the flags that select the engine and connect one server to the others.</summary>
-    /// <param name="name">The server's datacenter.</param>
-    /// <param name="siloPort">Its silo port, which only Orleans uses.</param>
-    /// <param name="peers">All datacenters: this one with the address at which it listens, and the others with those at which it reaches them.</param>
-    internal string[] LinkArguments(string name, int siloPort, IReadOnlyList<(string Name, IPEndPoint Address)> peers)
-    {
-        var own = peers.Single(peer => peer.Name == name).Address;
-        return IsOrleans
-            ? ["--gateway-port", $"{own.Port}", "--silo-port", $"{siloPort}", "--remotes", Join(peers.Where(peer => peer.Name != name))]
-            : ["--peer", $"{own}", "--peers", Join(peers)];
-
-        static string Join(IEnumerable<(string Name, IPEndPoint Address)> peers) => string.Join(',', peers.Select(peer => $"{peer.Name}={peer.Address}"));
-    }
+    internal bool IsOrleans => Engine is { } engine ? engine == ServerEngine.Orleans : !IsOlderRelease(Program) && !IsOlderRelease($"{Program}.dll");
 
     private static bool IsOlderRelease(string assembly) =>
         File.Exists(assembly) && FileVersionInfo.GetVersionInfo(Path.GetFullPath(assembly)) is { FileMajorPart: 0, FileMinorPart: > 0 and < 4 };

@@ -3,10 +3,9 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Changes the silos and buckets of a store, as an operator does. Each step throws <see cref="TimeoutException"/> if it takes too long.</summary>
-internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity security, TimeProvider time) : IDisposable
+/// <summary>Changes the topology of a store, as an operator does. Each step throws <see cref="TimeoutException"/> if it takes too long.</summary>
+internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity security, TimeSpan stepTimeout, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
@@ -62,6 +61,28 @@ internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity se
         }
     }
 
+    /// <summary>Repeats a change of a datacenter until the store accepts it.</summary>
+    public async Task<StoreTopology> ChangeTopologyAsync(
+        string complaint, Func<HttpStore, ValueTask<StoreTopology>> change, CancellationToken cancellationToken)
+    {
+        StoreTopology? changed = null;
+        await RepeatAsync(complaint, ChangeAsync, cancellationToken).ConfigureAwait(false);
+        return changed!;
+
+        async Task<string?> ChangeAsync()
+        {
+            changed = await change(Store).ConfigureAwait(false);
+            return null;
+        }
+    }
+
+    public Task AwaitMovesAsync(string after, StoreTopology changed, CancellationToken cancellationToken) => RepeatAsync(
+        $"not all buckets had moved after {after}",
+        async () => await Store.GetTopologyAsync(null, cancellationToken).ConfigureAwait(false) is var now && now.Epoch >= changed.Epoch && now.Done
+            ? null
+            : $"{now.SettledBuckets} of {now.Buckets} buckets are at their assigned datacenters",
+        cancellationToken);
+
     /// <summary>Orders a doubling of every keyspace that can split, and waits until the default one has begun.</summary>
     public async Task BeginSplitsAsync(CancellationToken cancellationToken)
     {
@@ -114,9 +135,9 @@ internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity se
                 return;
             }
 
-            if (time.GetElapsedTime(since) >= StepTimeout)
+            if (time.GetElapsedTime(since) >= stepTimeout)
             {
-                throw new TimeoutException($"For {StepTimeout.TotalSeconds:0} s {complaint}: {obstacle}");
+                throw new TimeoutException($"For {stepTimeout.TotalSeconds:0} s {complaint}: {obstacle}");
             }
         }
     }

@@ -64,9 +64,12 @@ internal sealed class SiloProcess : IAsyncDisposable
         _process.OutputDataReceived += (_, line) => Keep(line.Data);
         _process.ErrorDataReceived += (_, line) => Keep(line.Data);
         _process.Start();
+        Id = _process.Id;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
+
+    public int Id { get; }
 
     public bool HasExited => _process.HasExited;
 
@@ -83,7 +86,7 @@ internal sealed class SiloProcess : IAsyncDisposable
     public static async Task<bool> HasFlagAsync(string program, string flag, TimeProvider time)
     {
         await using var help = new SiloProcess(program, ["--help"], maxHeapBytes: null, maxLines: MaxHelpLines);
-        await help.AwaitLastOutputAsync().WaitAsync(StopTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await help._process.WaitForExitAsync().WaitAsync(StopTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return help.LastOutput.Contains(flag, StringComparison.Ordinal);
     }
 
@@ -119,9 +122,6 @@ internal sealed class SiloProcess : IAsyncDisposable
             return false;
         }
     }
-
-    /// <summary>Waits until the remaining output of an exited process has been added to <see cref="LastOutput"/>.</summary>
-    public Task AwaitLastOutputAsync() => _process.WaitForExitAsync();
 
     /// <summary>Kills the process like <c>kill -9</c>, without waiting.</summary>
     public void Abandon()

@@ -12,8 +12,11 @@ internal sealed class TestLink : IAsyncDisposable
     private TestLink(LinkConditions conditions)
     {
         _listener.Start();
-        Proxy = new LinkProxy((IPEndPoint)_listener.LocalEndpoint, conditions, new SplitMix64(7), TimeProvider.System);
+        State = new Link(conditions);
+        Proxy = new LinkProxy((IPEndPoint)_listener.LocalEndpoint, _ => Task.FromResult<Link?>(State), new SplitMix64(7), TimeProvider.System);
     }
+
+    public Link State { get; }
 
     public LinkProxy Proxy { get; }
 
@@ -37,6 +40,7 @@ internal sealed class TestLink : IAsyncDisposable
         Dialler.Dispose();
         Accepted.Dispose();
         await Proxy.DisposeAsync();
+        State.Dispose();
         _listener.Dispose();
     }
 }
