@@ -62,6 +62,36 @@ public sealed class PairDatabaseTests
             pairs.Engine(1, silo).Store.Readiness.Reasons, static reason => reason.Text.Contains("is damaged", StringComparison.Ordinal)));
     }
 
+    [PostgresFact]
+    public async Task Split_DividesTheTables_InBothSilosOfEveryDatacenter()
+    {
+        const string children = "SELECT count(DISTINCT bucket) FROM orleansstore.sorted_table WHERE bucket BETWEEN 16 AND 31 AND size_bytes > 0";
+        const string parents = "SELECT count(DISTINCT bucket) FROM orleansstore.sorted_table WHERE bucket < 16 AND size_bytes > 0";
+        await using var pairs = await SiloPairs.StartAsync(new() { HibernateAfter = TimeSpan.FromMinutes(1), Tables = new() { ChangeBytes = 4_096 } });
+        var keys = Enumerable.Range(0, 96).Select(static i => $"split-{i}").ToList();
+        await Parallel.ForEachAsync(keys, async (key, token) =>
+            (await pairs.Store(0, 0).PutTextAsync(key, key.PadRight(5_000), cancellationToken: token)).ThrowIfNotApplied());
+        await UntilAllAsync("most buckets have tables", async datacenter => (long)(await pairs.ExecuteAsync(datacenter, parents))! > SiloPairs.Buckets / 2);
+
+        // The silo without the links gets the order.
+        await pairs.Engine(1, pairs.HolderOf(1) == 0 ? 1 : 0).Datacenter.Splits
+            .SplitAsync("default", 2 * SiloPairs.Buckets, isDryRun: false, CancellationToken.None);
+
+        await Until.TrueAsync(
+            "all silos know that the split has ended",
+            () => SiloPairs.All().All(each => pairs.Engine(each.Datacenter, each.Silo).Datacenter.Splits.Describe("default").Buckets == 2 * SiloPairs.Buckets));
+        await UntilAllAsync("most children have tables", async datacenter => (long)(await pairs.ExecuteAsync(datacenter, children))! > SiloPairs.Buckets / 2);
+        await Task.WhenAll(SiloPairs.All().Select(async (each, index) =>
+        {
+            var store = pairs.Store(each.Datacenter, each.Silo);
+            foreach (var key in keys.Where((_, i) => i % (SiloPairs.Datacenters * SiloPairs.Silos) == index))
+            {
+                Assert.Equal(key.PadRight(5_000), await store.GetTextAsync(key));
+                (await store.PutTextAsync(key, "after")).ThrowIfNotApplied();
+            }
+        }));
+    }
+
     private static Task<TimeSpan> UntilAllAsync(string condition, Func<int, Task<bool>> check) => Until.TrueAsync(
         condition, async () => !(await Task.WhenAll(Enumerable.Range(0, SiloPairs.Datacenters).Select(check))).Contains(false), seconds: 60);
 }
