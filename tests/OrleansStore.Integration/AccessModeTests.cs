@@ -43,7 +43,7 @@ public sealed class AccessModeTests : IDisposable
         Assert.DoesNotContain(lines, line => line.Contains(_token, StringComparison.Ordinal));
     }
 
-    [OlderReleaseFact]
+    [OlderReleaseFact(before: "0.3")]
     public async Task EarlierRelease_ServesNothing_OnceTheModeIsOn()
     {
         var (older, root) = (OlderReleaseFactAttribute.Program, $"--root-token-file {_folder.Child("root-token")}");

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;
@@ -8,10 +9,22 @@ namespace OrleansStore.Integration;
 public sealed class UpgradeTests(ITestOutputHelper output)
 {
     [OlderReleaseFact]
-    public async Task EarlierRelease_IsUpgradedForthAndBack_AndNoAcknowledgedWriteIsLost()
+    public async Task EarlierRelease_IsUpgradedForthAndBackWithoutLoss_OnOrleans()
     {
-        var older = OlderReleaseFactAttribute.Program;
-        await using var cluster = await Cluster.StartAsync(program: older);
+        await using var cluster = await OrleansProcesses.StartAsync(program: OlderReleaseFactAttribute.Program);
+        await UpgradeAsync(cluster);
+    }
+
+    [OlderReleaseFact, Trait("Category", "Long")]
+    public async Task EarlierRelease_IsUpgradedForthAndBackWithoutLoss_OnTheEmbeddedEngine()
+    {
+        await using var cluster = await Cluster.StartAsync(program: OlderReleaseFactAttribute.Program);
+        await UpgradeAsync(cluster);
+    }
+
+    private async Task UpgradeAsync(ProcessGroup cluster)
+    {
+        var older = cluster.Program;
         var before = await cluster.Clients[0].SendAsync("GET", "/v1/version");
         var load = Load.Start(cluster.Clients, "upgraded-");
         await load.MoreAsync(300);
@@ -38,10 +51,14 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         await load.VerifyAsync(cluster.Clients);
     }
 
-    private async Task FinalizeAsync(Cluster cluster, Load load, Answer pending, string older)
+    private async Task FinalizeAsync(ProcessGroup cluster, Load load, Answer pending, string older)
     {
         Assert.Equal("True", pending["canGoBack"]);
         Assert.NotEqual(pending["newestLevel"], pending["formatLevel"]);
+        await Until.TrueAsync(
+            "dc2 knows that all run the new release",
+            async () => await cluster.Clients[1].SendAsync("GET", "/v1/version") is { Status: HttpStatusCode.OK } version
+                && JsonNode.Parse(version.Body)!["waitsFor"] is null);
         var finished = await cluster.Clients[1].SendAsync("POST", "/v1/version/finalize");
         Assert.Equal((HttpStatusCode.OK, "False"), (finished.Status, finished["canGoBack"]));
         await load.MoreAsync(300);
@@ -58,7 +75,7 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         await Until.TrueAsync("dc3 is ready", cluster.Clients[2].IsReadyAsync, seconds: 120);
     }
 
-    private static async Task RestartAsync(Cluster cluster, int datacenter, string program)
+    private static async Task RestartAsync(ProcessGroup cluster, int datacenter, string program)
     {
         await Until.TrueAsync(
             "the others are ready",

@@ -13,9 +13,10 @@ internal sealed class OrleansProcesses : ProcessGroup
 
     /// <summary>Starts three processes with an empty store and waits until they are ready.</summary>
     /// <param name="flags">Returns flags for the datacenter of a name, in addition to those that every one has.</param>
-    public static async Task<OrleansProcesses> StartAsync(Func<string, string>? flags = null)
+    /// <param name="program">The server to run; null for the one built beside these tests.</param>
+    public static async Task<OrleansProcesses> StartAsync(Func<string, string>? flags = null, string? program = null)
     {
-        var cluster = new OrleansProcesses(flags);
+        var cluster = new OrleansProcesses(flags) { Program = program ?? SiloBinary.Path };
         try
         {
             cluster.StartAll();
