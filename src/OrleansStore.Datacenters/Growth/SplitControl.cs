@@ -83,7 +83,7 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
             var needed = load.Replicas.Where(replica => BucketId.TryUnpack(replica.Bucket, out var bucket) && bucket.Keyspace == id)
                 .Select(static replica => Math.Max(replica.Bytes, replica.StoredBytes)).DefaultIfEmpty().Max();
             var free = Math.Max(load.FreeBytes, load.AvailableBytes - load.ReserveBytes + load.RewriteBytes);
-            if (needed > free)
+            if (needed > free && !load.IsSpaceUnknown)
             {
                 throw new StoreException(
                     ErrorCode.DiskFull,

@@ -19,6 +19,9 @@ internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes,
     /// <summary>The part of that reserve that is kept for rewriting its largest bucket.</summary>
     public long RewriteBytes { get; init; }
 
+    /// <summary>Whether its storage cannot measure free space, as is the case with a database.</summary>
+    public bool IsSpaceUnknown { get; init; }
+
     public bool IsJoining { get; init; }
 
     /// <summary>The silos to which it has no link.</summary>

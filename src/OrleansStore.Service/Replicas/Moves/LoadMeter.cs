@@ -59,6 +59,7 @@ internal sealed class LoadMeter(
             AvailableBytes = space.AvailableBytes,
             ReserveBytes = space.ReserveBytes,
             RewriteBytes = space.RewriteBytes,
+            IsSpaceUnknown = space.VolumeBytes == 0,
             IsJoining = topology.Members.IsJoining(topology.Local),
             Unreachable = [.. placement.Topology.Silos.Select(static silo => silo.Id).Where(silo => !peers.IsReachable(silo))],
         };
