@@ -41,6 +41,12 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         // The operator may have removed one of them just before.
         while (FindUnanswered([.. quorum.Where(each => cluster.Placement.Topology.FindSilo(each.Id) is not null)]) is { } unanswered)
         {
+            if (quorum.Any(each => each.IsDestroyed && cluster.Placement.Topology.FindSilo(each.Id) is { State: SiloState.Lost }))
+            {
+                // A command that was under way has given up one of them, so they are no quorum.
+                return;
+            }
+
             if (cluster.World.Time >= end)
             {
                 throw NotAlive($"{QuorumPatience.TotalSeconds} s after the faults a quorum without the others {unanswered}");
@@ -115,6 +121,9 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         CheckRemains();
         CheckTransfers();
 
+        // A replica that has left is woken to drop its records.
+        CheckOrphans();
+
         // What they have woken falls asleep again, and stays so.
         RunUntilQuiet();
         cluster.World.RunFor(Quiet);
@@ -132,6 +141,11 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
 
         cluster.Reached("unused bucket kept awake", MustSleep && cluster.Buckets.Any(IsAwake));
         CheckMembers();
+        CheckOrphans();
+    }
+
+    private void CheckOrphans()
+    {
         if (!cluster.World.Poll(() => FindOrphan() is null, Patience))
         {
             throw NotAlive(FindOrphan()!);
