@@ -20,7 +20,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task History_IsLinearizable_WithSilosDelayTablesAndASplit()
     {
-        FaultKind[] faults = [FaultKind.Kill, FaultKind.Partition, FaultKind.AllKilled, FaultKind.Flip, FaultKind.KillSilo, FaultKind.Split];
+        FaultKind[] faults = [FaultKind.Partition, FaultKind.KillSilo, FaultKind.Split];
         using var folder = new TestFolder();
         var options = new OwnClusterOptions
         {

@@ -106,7 +106,7 @@ public sealed class OwnCluster : IStartedCluster
         }
         catch
         {
-            await (cluster?.DisposeAsync() ?? smallDisk?.DisposeAsync() ?? default).ConfigureAwait(false);
+            await (cluster?.DisposeAsync().AsTask() ?? smallDisk?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
             throw;
         }
     }
