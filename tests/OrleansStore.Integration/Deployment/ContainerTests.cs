@@ -20,6 +20,15 @@ public sealed class ContainerTests
         Assert.Equal("[\"ostore-server\"]", Containerfile.Arguments("ENTRYPOINT").Single());
     }
 
+    [Theory]
+    [InlineData("ENV")]
+    [InlineData("VOLUME")]
+    [InlineData("USER")]
+    [InlineData("EXPOSE")]
+    [InlineData("ENTRYPOINT")]
+    public void ImageFromTheArchive_RunsLikeTheImageFromTheSources(string instruction) =>
+        Assert.Equal(Containerfile.Arguments(instruction).Single(), Containerfile.Arguments(instruction, "Containerfile.archive").Last());
+
     [Fact]
     public void Compose_PublishesOnlyOnLoopback_AndMountsFilesThatExist()
     {
