@@ -13,7 +13,7 @@ public sealed class ReferencePageTests
         var page = new ReferencePage("commands.md");
         page.Heading("Options of all commands");
         page.Table("option", "meaning");
-        HashSet<(string, string?)> explained = [];
+        Dictionary<(string Name, string? Meaning), Command> explainedAt = [];
         AddOptions(root);
 
         foreach (var group in root.Subcommands.Where(static command => !command.Hidden))
@@ -35,11 +35,14 @@ public sealed class ReferencePageTests
 
         void AddOptions(Command command)
         {
-            var byNovelty = command.Options.Where(static option => !option.Hidden).ToLookup(option => explained.Add((option.Name, option.Description)));
+            var byNovelty = command.Options.Where(static option => !option.Hidden)
+                .ToLookup(option => explainedAt.TryAdd((option.Name, option.Description), command));
             byNovelty[true].ToList().ForEach(option => page.Row(SyntaxOf(option), option.Description!));
-            if (byNovelty.Contains(false))
+
+            // One name can have several meanings, so a repeated option names the command that explains it.
+            foreach (var repeated in byNovelty[false].GroupBy(option => explainedAt[(option.Name, option.Description)]))
             {
-                page.Row(string.Join(", ", byNovelty[false].Select(static option => $"`{option.Name}`")), "As above.");
+                page.Row(string.Join(", ", repeated.Select(static option => $"`{option.Name}`")), $"As for `{DocumentedCommand.PathOf(repeated.Key)}`.");
             }
         }
     }

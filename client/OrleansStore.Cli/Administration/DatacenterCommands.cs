@@ -18,7 +18,9 @@ internal sealed class DatacenterCommands : CommandGroup
     };
 
     private readonly Option<string?> _address = NewOption.Text(
-        "--address", "HOST:PORT", "The address of its peer port. If you omit this, the other datacenters must list the address in their --peers.");
+        "--address",
+        "HOST:PORT",
+        "Its gateway, or its peer port on the embedded engine. If you omit this, the other datacenters must list it in --remotes or --peers.");
 
     private readonly Option<int?> _weight = NewOption.Number<int>(
         "--weight", "N", "Its share of the buckets, relative to the weights of the other datacenters. A new datacenter has 1 by default.");
