@@ -20,20 +20,22 @@ public sealed class PackagePageTests
     [InlineData("client/OrleansStore.Orleans/PACKAGE.md", OrleansUsings)]
     [InlineData("src/OrleansStore.Grains/PACKAGE.md", OrleansUsings)]
     [InlineData("src/OrleansStore.Embedded/PACKAGE.md", WebUsings)]
-    public async Task Program_Compiles(string page, string implicitUsings)
+    public async Task Program_Compiles(string page, string implicitUsings) => AssertCompiles((await GuideExample.ReadAsync(page))[0].Code, implicitUsings);
+
+    [Fact]
+    public async Task HttpFragments_Compile_InAWebApplication()
     {
-        var usings = $"System System.Collections.Generic System.Threading.Tasks {implicitUsings}".Split(' ').Select(static name => $"global using {name};");
-        var libraries = Samples
-            .SelectMany(static name => Directory.GetFiles(Path.GetDirectoryName(BuiltFiles.Output($"client/samples/OrleansStore.Samples.{name}"))!, "*.dll"))
-            .Concat(((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator))
-            .DistinctBy(static path => Path.GetFileName(path));
+        const string Variables = """
+            partial class Program
+            {
+                static WebApplicationBuilder builder;
+                static OrleansStore.Embedded.EmbeddedDatacenter datacenter;
+            }
+            """;
+        var fragments = await GuideExample.ReadAsync("src/OrleansStore.Http/PACKAGE.md");
 
-        var program = CSharpCompilation.Create(
-            "Example",
-            [CSharpSyntaxTree.ParseText((await GuideExample.ReadAsync(page))[0].Code), CSharpSyntaxTree.ParseText(string.Concat(usings))],
-            libraries.Select(static path => MetadataReference.CreateFromFile(path)));
-
-        Assert.DoesNotContain(program.GetDiagnostics(), static each => each.Severity == DiagnosticSeverity.Error);
+        Assert.NotEmpty(fragments);
+        Assert.All(fragments, static fragment => AssertCompiles($"{fragment.Code}\n{Variables}", WebUsings));
     }
 
     // The first block of each page installs the tools and starts a server, which the shell does here.
@@ -58,5 +60,21 @@ public sealed class PackagePageTests
         using var shell = new GuideShell(TimeSpan.FromMinutes(8));
 
         await shell.CheckAsync([new GuideExample(0, "sh", setup, Output: null)]);
+    }
+
+    private static void AssertCompiles(string code, string implicitUsings)
+    {
+        var usings = $"System System.Collections.Generic System.Threading.Tasks {implicitUsings}".Split(' ').Select(static name => $"global using {name};");
+        var libraries = Samples
+            .SelectMany(static name => Directory.GetFiles(Path.GetDirectoryName(BuiltFiles.Output($"client/samples/OrleansStore.Samples.{name}"))!, "*.dll"))
+            .Concat(((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator))
+            .DistinctBy(static path => Path.GetFileName(path));
+
+        var program = CSharpCompilation.Create(
+            "Example",
+            [CSharpSyntaxTree.ParseText(code), CSharpSyntaxTree.ParseText(string.Concat(usings))],
+            libraries.Select(static path => MetadataReference.CreateFromFile(path)));
+
+        Assert.DoesNotContain(program.GetDiagnostics(), static each => each.Severity == DiagnosticSeverity.Error);
     }
 }
