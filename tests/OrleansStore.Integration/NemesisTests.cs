@@ -39,8 +39,8 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.InRange(report.Operations.Single(row => row.Name == "put").P50, 2 * options.Links.Delay, TimeSpan.MaxValue);
         Assert.Contains(true, await followerCommits);
 
-        // The check of a restore has copied the folders of the stopped silos. The split has created the buckets from 8 on.
-        var tables = Directory.GetFiles(Path.Combine(options.Folder, "copy"), "*.table", SearchOption.AllDirectories);
+        // The split has created the buckets from 8 on.
+        var tables = Directory.GetFiles(options.Folder, "*.table", SearchOption.AllDirectories);
         Assert.Contains(tables, path => int.TryParse(Directory.GetParent(path)!.Name, out var bucket) && bucket is >= 8 and < 16);
     }
 
