@@ -368,6 +368,7 @@ internal sealed class SimDatacenter
         $"dc{Number}: {Replica}, {Disk.UsedBytes} + {Disk.ForeignBytes} of {Disk.CapacityBytes} bytes, {TableDamage} "
         + $"{string.Join(' ', Machine.Datacenter?.Store.Readiness.Reasons.Select(static each => each.Text) ?? ["down"])}",
         .. Machine.Log.Lines.Where(static line => line.Level >= LogLevel.Warning).TakeLast(3).Select(static line => $"  log: {line.Text}"),
+        .. IsCrowded ? Disk.Files().Select(static file => $"  file: {file.Path} {file.Bytes}") : [],
         .. Silo?.Placement.AllBuckets.Select(Describe) ?? [],
     ];
 
