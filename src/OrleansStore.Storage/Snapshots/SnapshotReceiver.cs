@@ -39,8 +39,12 @@ internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, Snaps
             await store.DiscardAsync(file);
             throw;
         }
+        catch (ObjectDisposedException closed) when (_isFinished)
+        {
+            throw Ended(closed);
+        }
 
-        NextOffset = offset + chunk.Length;
+        NextOffset = _isFinished ? throw Ended(reason: null) : offset + chunk.Length;
         return true;
     }
 
@@ -80,4 +84,7 @@ internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, Snaps
         _isFinished = true;
         return store.SuspendAsync(file);
     }
+
+    private static StoreException Ended(Exception? reason) =>
+        new(ErrorCode.Unavailable, "The transfer was ended during a write, for example because its bucket was deleted.", isTransient: true, reason);
 }

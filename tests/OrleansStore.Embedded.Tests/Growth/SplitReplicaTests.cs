@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Status;
+using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Growth;
@@ -193,6 +194,37 @@ public sealed class SplitReplicaTests
 
         log.SetResult();
         store.Cluster.RunUntil(() => store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent) is null);
+    }
+
+    [Fact]
+    public void DeletedKeyspace_EndsATransferInOrder_DuringAWrite()
+    {
+        using var store = new SplittingStore(policy: new() { Synchronous = ["dc1", "dc2"] });
+        var write = new TaskCompletionSource();
+        store.Cluster.DiskOf(3).Latency = operation =>
+            operation.Kind == DiskOperationKind.Write && operation.Path.Contains(".snap", StringComparison.Ordinal) ? new ValueTask(write.Task) : default;
+        Put(store.Cluster, 1, new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(3));
+
+        Delete(store.Cluster, 1, SplittingStore.Name);
+        store.Cluster.World.RunFor(While);
+        write.SetResult();
+        store.Cluster.World.RunFor(While);
+
+        Assert.Null(store.Cluster.LogOf(3).WorkerDefect);
+    }
+
+    [Fact]
+    public void SoleVoter_ReportsTheEndOfItsMove_WithoutAnotherInput()
+    {
+        using var store = new SplittingStore(policy: new() { Synchronous = ["dc1", "dc2"] });
+        store.Cluster.World.RunFor(While);
+
+        Put(store.Cluster, 1, new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1"] } });
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { Config: { IsJoint: false, Voters.Length: 1 } });
+        store.Cluster.World.RunFor(TimeSpan.FromMilliseconds(200));
+
+        Assert.False(store.StatusOf(1, store.Parent)!.Value.IsChangingMembers);
     }
 
     private static void Crash(SplittingStore store, int number)

@@ -461,7 +461,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
 
         _history.BeforeFlush(replica);
-        if (heartbeats is not null && !replica.HasWork && !replica.CanDeactivate)
+        if (heartbeats is not null && !replica.HasWork && !replica.CanDeactivate && replica.IsChangingMembers == _status.IsChangingMembers)
         {
             // A tick or heartbeat that changed nothing needs no flush. Only a flush can show that the replica may be parked.
             ScheduleNextTick(replica);

@@ -29,6 +29,9 @@ internal sealed class StatusPublisher(SiloMetrics metrics, SiloClock clock)
 
     public OldestPrepared? OldestPrepared => _oldestPrepared;
 
+    /// <summary>The published value. A tick changes it without any other work, and a split waits for it. Read it only in turns.</summary>
+    public bool IsChangingMembers { get; private set; }
+
     public void Publish(BucketReplica replica)
     {
         var oldest = replica.FindOldestPart();
@@ -38,6 +41,7 @@ internal sealed class StatusPublisher(SiloMetrics metrics, SiloClock clock)
         }
 
         var status = replica.Status;
+        IsChangingMembers = replica.IsChangingMembers;
         Count(_last, status);
         lock (_gate)
         {
