@@ -375,6 +375,10 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         var map = cluster.Placement;
         var holders = cluster.Datacenters.Where(each => map.IsHeldBy(bucket, each.Id)).ToList();
         var commit = holders.Max(each => each.Silo?.StatusOf(bucket)?.Commit);
+
+        // The voters look for lagging learners every two seconds.
+        var learners = holders.FindAll(each => map.LearnersOf(bucket).Contains(each.Id));
+        cluster.World.Poll(() => !learners.Exists(each => each.Silo?.StatusOf(bucket)?.Commit < commit), 2 * Quiet);
         foreach (var holder in holders)
         {
             if (holder.Silo?.StatusOf(bucket) is { } status

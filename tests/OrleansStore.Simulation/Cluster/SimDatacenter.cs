@@ -153,7 +153,16 @@ internal sealed class SimDatacenter
         process.WallSyncInterval = TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30);
         IsBroken = _isDiskFull;
         Disk.Fails ??= FailsTableRead;
-        Disk.Latency = _ => new ValueTask(world.Delay(DrawDiskTime(), process));
+        Disk.Latency = operation =>
+        {
+            // Memory peaks during a flush, which may begin and end between two periodic checks.
+            if (IsUp && operation.Kind == DiskOperationKind.Sync)
+            {
+                _cluster.Checks.Memory.Watch(this, hasAppliedAll: false);
+            }
+
+            return new ValueTask(world.Delay(DrawDiskTime(), process));
+        };
         _cluster.Checks.Supervise(process.Start(FollowStartAsync));
     }
 

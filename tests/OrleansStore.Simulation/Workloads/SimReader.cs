@@ -3,6 +3,7 @@ using System.Text;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing;
 using OrleansStore.Simulation.Cluster;
+using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Workloads;
 
@@ -28,6 +29,13 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
             if (IsStopped || Cluster.Any() is not { Store: { } store, IsPaused: false })
             {
                 continue;
+            }
+
+            if (Next(8) == 0)
+            {
+                // A new session begins.
+                _position = "";
+                _seen.Clear();
             }
 
             var timeout = TimeSpan.FromMilliseconds(500 + Next(4_000));
@@ -165,7 +173,14 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
         Cluster.Checks.NearbyReads.ObserveTold(key, seen, World.Time);
     }
 
-    private void Keep(RequestContext context) => _position = context.Seen!.ToString();
+    private void Keep(RequestContext context)
+    {
+        _position = context.Seen!.ToString();
+        if (_position.Length == 0 && _seen.Values.Any(static seen => seen > 0))
+        {
+            Cluster.Checks.Report(new Violation(VerifiedProperty.Sessions, "a session has seen a record, but has no position"));
+        }
+    }
 
     private async Task<bool> IsAnsweredAsync(Task call, TimeSpan timeout) =>
         await AnswersWithinAsync(call, timeout + Grace);
