@@ -42,6 +42,24 @@ public sealed class WitnessTests
         Assert.DoesNotContain(leader.Effects.Messages, static message => message.To == message.From);
     }
 
+    [Fact]
+    public void Witness_GetsAnotherRelease_WhenItReturns()
+    {
+        var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
+        group.Elect(1);
+        var leader = group[1].Replica;
+        leader.FollowWitness(group.Time, new ReplicaId(3), hasItsMembers: true);
+        group.Tick(5);
+        var applied = leader.Applied;
+
+        leader.Unreachable = [new ReplicaId(3)];
+        group.Tick(1);
+        leader.Unreachable = [];
+        group.Tick(5);
+
+        Assert.Equal(applied, leader.State.Stateless.Held);
+    }
+
     // As a voter it could be left alone with the witness, and neither would have the entries that it lacks.
     [Fact]
     public void Learner_IsNotCaughtUp_WhileItLacksWhatTheWitnessMayHaveDropped()

@@ -37,6 +37,7 @@ internal sealed class LogOnlyMembers(
     private LogIndex? _releaseAt;
     private long _bytesSinceRelease;
     private Term _releaseTerm;
+    private bool _isWitnessAway;
 
     /// <inheritdoc cref="BucketReplica.CanChangeMembers"/>
     public bool CanChangeMembers =>
@@ -152,6 +153,9 @@ internal sealed class LogOnlyMembers(
 
     public void Tick()
     {
+        // A witness that has crashed before its log-only snapshot starts with records and a short log, so it needs a later release.
+        var isAway = Listed.Witness != ReplicaId.None && conditions.Unreachable.Contains(Listed.Witness);
+        (_releaseTerm, _isWitnessAway) = (_isWitnessAway && !isAway ? Term.None : _releaseTerm, isAway);
         if (core.Stateless.Count == 0 || !CanChangeMembers)
         {
             return;
