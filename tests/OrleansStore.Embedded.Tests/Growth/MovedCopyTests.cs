@@ -96,6 +96,22 @@ public sealed class MovedCopyTests
         Assert.Equal(Revision.None, store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent)!.Revision);
     }
 
+    [Fact]
+    public void Leader_FreesItsRecords_IfItHasSleptThroughItsRemoval()
+    {
+        using var store = new SplittingStore();
+        store.Cluster.World.RunFor(While);
+        store.Cluster.Cut(1);
+        store.Cluster.World.RunFor(While);
+        store.Cluster.Execute(2, new PutKeyspaceRequest(new(SplittingStore.Name) { Primary = "dc2", Policy = new() { Synchronous = ["dc2", "dc3"] } }));
+        store.Cluster.World.RunFor(While);
+
+        store.Cluster.Heal(1);
+        store.Cluster.World.RunFor(While);
+
+        Assert.Equal(Revision.None, store.Cluster[1].Buckets.Storage.Snapshots.Newest(store.Parent)!.Revision);
+    }
+
     private static void AwaitCopy(SplittingStore store) =>
         store.Cluster.RunUntil(() => store.StatusOf(2, store.Parent)?.Applied == store.StatusOf(1, store.Parent)!.Value.Applied);
 

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Consensus;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cuts;
 using OrleansStore.Service.Replicas.Effects;
@@ -100,6 +101,12 @@ internal sealed class ReplicaLifecycle(
     {
         _leftUpTo = commit;
         Replica?.LeftUpTo = commit;
+
+        // A leader that has slept through its removal never hears of a successor, and only a follower drops its records.
+        if (Replica is { Status.Role: RaftRole.Leader } leader && leader.Applied <= commit)
+        {
+            Reload();
+        }
     }
 
     /// <summary>Tells the background work what a turn has changed.</summary>
