@@ -1,3 +1,5 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Consensus;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Verification;
 
@@ -8,11 +10,22 @@ internal sealed class MemoryAudit(SimCluster cluster)
 {
     private const long BudgetBytes = 1 << 20;
 
+    // What one entry may load from tables. A prefix is deleted by many entries, which a lagging replica applies together.
+    private const long LoadBytes = 256 << 10;
+
     // A put is held as a record and as an event, which also has the record that it has replaced.
     private const int BytesPerLoggedByte = 4;
 
     private readonly Dictionary<DatacenterId, (long Held, long Allowed)> _silos = [];
     private readonly HashSet<(DatacenterId Silo, BucketId Bucket)> _loading = [];
+
+    /// <summary>Returns the bytes with which an entry counts as logged.</summary>
+    public static long WeightOf(Entry entry)
+    {
+        var deletesRange = entry is { Type: EntryType.Normal, Data.IsEmpty: false } && CommandCodec.Decode(entry.Data) is TransactionCommand command
+            && command.Transaction.AllOperations.Any(static each => each.Kind == OperationKind.DeleteRange);
+        return entry.Data.Length + (deletesRange ? LoadBytes / BytesPerLoggedByte : 0);
+    }
 
     /// <summary>Notes entries that a silo may apply from now on.</summary>
     public void ObserveLogged(DatacenterId silo, long bytes)

@@ -60,7 +60,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
             ToPosition(state.CompactedTo),
             [.. skipped.Concat(state.Entries).Select(ToEntry)],
             state.Snapshot is { } snapshot ? ToPosition(snapshot.Metadata.LastEntry) : null));
-        cluster.Checks.Memory.ObserveOpened(datacenter, bucket, skipped.Concat(state.Entries).Sum(static entry => (long)entry.Data.Length));
+        cluster.Checks.Memory.ObserveOpened(datacenter, bucket, skipped.Concat(state.Entries).Sum(MemoryAudit.WeightOf));
         return opened with { Log = new WatchedLog(this, opened.Log) };
     }
 
@@ -106,7 +106,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
         var bytes = 0L;
         foreach (var entry in append.Entries.Span)
         {
-            bytes += entry.Data.Length;
+            bytes += MemoryAudit.WeightOf(entry);
         }
 
         cluster.Checks.Memory.ObserveLogged(datacenter, bytes);
