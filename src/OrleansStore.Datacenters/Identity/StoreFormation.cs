@@ -104,10 +104,10 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     internal bool IsRemoved => _register.IsRemoved;
 
     /// <summary>The silos that choose the next topology; empty if this one is among them, or no change has been attempted.</summary>
-    /// <remarks>A wiped silo whose former folder is an acceptor counts as one. Others still forward to it, so its own forwarding could form a loop.</remarks>
+    /// <remarks>A silo whose accepting folder was replaced is left out. It forwards too, which could form a loop.</remarks>
     internal IEnumerable<SiloId> OtherAcceptors =>
-        _state.Record.Register?.Value is { } value && value.Acceptors.All(acceptor => acceptor.Datacenter != Own.Datacenter.Value)
-            ? value.Acceptors.Select(static acceptor => new SiloId(acceptor.Datacenter))
+        Acceptors is var acceptors && !acceptors.Contains(ReplicaId.Create(Own.Datacenter.Value, Own.Incarnation))
+            ? Members.Where(member => acceptors.Contains(member.Replica)).Select(static member => member.Datacenter)
             : [];
 
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.Acceptors"/>.</summary>

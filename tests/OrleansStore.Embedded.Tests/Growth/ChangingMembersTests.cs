@@ -78,6 +78,20 @@ public sealed class ChangingMembersTests
     }
 
     [Fact]
+    public void WipedAcceptor_CanChangeTheTopology_WhileItRejoins()
+    {
+        using var store = new SplittingStore();
+        store.Cluster.Kill(1);
+        store.Cluster.MachineOf(1).Wipe();
+        store.Cluster.Start(1);
+        store.HoldSnapshots(store.Parent, 1);
+        store.Cluster.World.RunFor(While);
+        Assert.True(store.Cluster[1].Uplink.IsJoining);
+
+        Assert.Equal(4, store.Order(4).WantedBuckets);
+    }
+
+    [Fact]
     public void FormerLeader_FreesItsCopySlot()
     {
         using var store = new VirtualCluster(new() { BucketCount = 1, Buckets = new() { MaxMovingBuckets = 1 } });
