@@ -557,12 +557,7 @@ public sealed class BucketReplica : ISnapshotSource
     }
 
     /// <inheritdoc cref="RaftCore.Unpark"/>
-    internal void Unpark(MonotonicTime now, HeartbeatProxy proxy)
-    {
-        // The turn may flush without another input, and the core refuses an earlier time.
-        _parts.Clock.Set(new ReplicaTime(now, _parts.Clock.Wall));
-        _core.Unpark(now, proxy);
-    }
+    internal void Unpark(MonotonicTime now, HeartbeatProxy proxy) => _parts.Parking.Unpark(now, proxy);
 
     /// <inheritdoc cref="RaftCore.CountResponses"/>
     internal void CountResponses(HeartbeatProxy proxy) => _core.CountResponses(proxy);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;

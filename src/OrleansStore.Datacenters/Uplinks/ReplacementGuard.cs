@@ -1,4 +1,3 @@
-using OrleansStore.Datacenters.Growth;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Placement;

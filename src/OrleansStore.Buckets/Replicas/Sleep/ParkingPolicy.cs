@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Replicas.Log;
 using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Consensus;
+using OrleansStore.Consensus.Driving;
 
 namespace OrleansStore.Buckets.Replicas.Sleep;
 
@@ -35,6 +36,14 @@ internal sealed class ParkingPolicy(
 
         var untilSleep = conditions.StaysAwake ? MaxDuration : options.HibernateAfter - (clock.Now - sleep.LastUsed);
         return HasLeaderDuties || MustHandOver ? TimeSpan.Zero : Min(Min(untilSleep, FindTimeUntilDue()), MaxDuration);
+    }
+
+    /// <inheritdoc cref="RaftCore.Unpark"/>
+    public void Unpark(MonotonicTime now, HeartbeatProxy proxy)
+    {
+        // The turn may flush without another input, and the core refuses an earlier time.
+        clock.Set(new ReplicaTime(now, clock.Wall));
+        core.Unpark(now, proxy);
     }
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;

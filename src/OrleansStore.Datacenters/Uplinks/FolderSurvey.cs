@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Wire;
 
-namespace OrleansStore.Datacenters.Growth;
+namespace OrleansStore.Datacenters.Uplinks;
 
 /// <summary>Asks silos whether a folder has a predecessor. The call is its replica id (8 bytes), and the reply is 1 or 0.</summary>
 internal static class FolderSurvey
