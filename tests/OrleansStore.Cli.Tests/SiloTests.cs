@@ -106,8 +106,7 @@ public sealed class SiloTests(ReplicatedStoreFixture real) : IClassFixture<Repli
 
     [Theory]
     [InlineData("--silos 2 --engine embedded", "--engine orleans")]
-    [InlineData("--silos 2 --delay 5ms", "no proxy")]
-    [InlineData("--faults kill-silo,pair", "names pair")]
+    [InlineData("--silos 2 --faults replace", "names replace")]
     public async Task Verify_RefusesWhatSeveralSilosCannotDo(string line, string expected)
     {
         var result = await new Ostore().RunAsync(["verify", "--silo", typeof(SiloTests).Assembly.Location, .. line.Split(' ')]);
