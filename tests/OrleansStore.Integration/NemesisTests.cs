@@ -9,8 +9,8 @@ using Xunit.Abstractions;
 namespace OrleansStore.Integration;
 
 /// <summary>
-/// Real processes behind proxies, clients that record what they are told, and everything that can be done to both: the history must be linearizable, and
-/// nothing lost.
+/// Injects faults into real processes and their links while clients record all responses. The history must be linearizable, and no acknowledged write may
+/// be lost.
 /// </summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {

@@ -10,7 +10,7 @@ internal sealed class MemoryAudit(SimCluster cluster)
 {
     private const long BudgetBytes = 1 << 20;
 
-    // What one entry may load from tables. A prefix is deleted by many entries, which a lagging replica applies together.
+    // The bytes that one entry may load from tables. A prefix is deleted by many entries, which a lagging replica applies together.
     private const long LoadBytes = 256 << 10;
 
     // A put is held as a record and as an event, which also has the record that it has replaced.

@@ -92,7 +92,7 @@ internal sealed class OutdatedDataHandler(
             ErrorCode.DataOutdated, $"{state.Own.Name} must restart: its outdated data has been cleared, and it will join the store as a new incarnation.");
     }
 
-    /// <summary>Lists the silos that may never become members while this one is silent, and that no bucket misses.</summary>
+    /// <summary>Lists the silos that a rejoin does not wait for, because they may never become members while this one is silent.</summary>
     private HashSet<SiloId> ListUnharmed()
     {
         // A silent folder adopts no topology, so its own may have silos that were lost or removed since.
