@@ -1,13 +1,14 @@
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Placement;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters;
 
 /// <summary>The periodic work on the open storage: it frees disk space, writes restore markers, and checks for a pending upgrade.</summary>
-internal sealed class StorageUpkeep(IReplicaStorage storage, IDataDirectory home, IDatacenterUplink uplink, DiskWatch disks)
+internal sealed class StorageUpkeep(IReplicaStorage storage, IDataDirectory home, IDatacenterUplink uplink, DiskWatch disks, Func<Topology> topology)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -25,7 +26,8 @@ internal sealed class StorageUpkeep(IReplicaStorage storage, IDataDirectory home
 
     private async Task<TimeSpan> FreeSpaceAsync(CancellationToken stopping)
     {
-        if (storage.Space != DiskSpaceState.Ample)
+        // The data that were set aside may hold writes that only they and a lost silo had.
+        if (storage.Space != DiskSpaceState.Ample && !topology().HasLostSilo())
         {
             await home.FreeSpaceAsync();
         }

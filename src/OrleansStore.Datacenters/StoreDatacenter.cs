@@ -456,7 +456,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _damage.StartScrub();
         _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work), _voteUpkeep.Start(_work)];
-        new StorageUpkeep(storage, _home, _uplink, Files.Watch).Start(_work);
+        new StorageUpkeep(storage, _home, _uplink, Files.Watch, () => _silo.Placement.Topology).Start(_work);
         new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }
 

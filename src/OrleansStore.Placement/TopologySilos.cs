@@ -29,6 +29,9 @@ internal static class TopologySilos
     /// <summary>Returns the silos that are not lost.</summary>
     public static IEnumerable<StoreSilo> LivingSilos(this Topology topology) => topology.Silos.Where(static silo => silo.State != SiloState.Lost);
 
+    /// <summary>Whether a silo was lost and is not removed yet, so that buckets may still lack a copy.</summary>
+    public static bool HasLostSilo(this Topology topology) => topology.Silos.Any(static silo => silo.State == SiloState.Lost);
+
     /// <summary>Returns the datacenter of a silo. An unknown silo counts as a datacenter of its own.</summary>
     public static DatacenterId HomeOf(this Topology topology, SiloId silo) => topology.FindSilo(silo)?.Datacenter ?? silo;
 

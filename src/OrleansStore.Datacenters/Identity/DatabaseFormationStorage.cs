@@ -35,7 +35,7 @@ internal sealed class DatabaseFormationStorage(DatabaseHome home, bool isShared,
 
     public ValueTask WriteHistoryAsync(RestoreHistory history) => ExecuteAsync(() => home.WriteHistoryAsync(history.Encode(), isOutdated: history.IsOutdated));
 
-    public async ValueTask<string> StartAnewAsync(FormationRecord next)
+    public async ValueTask<string> StartAnewAsync(FormationRecord next, bool mayBeNeeded = false)
     {
         await ExecuteAsync(() => home.WipeAsync(next.Encode()));
         return $"that data was deleted from {home.Name}, because the other datacenters have a complete and newer copy";

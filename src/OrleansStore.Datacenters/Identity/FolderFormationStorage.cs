@@ -46,7 +46,7 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
 
     public ValueTask WriteHistoryAsync(RestoreHistory history) => _history.WriteAsync(history);
 
-    public async ValueTask<string> StartAnewAsync(FormationRecord next)
+    public async ValueTask<string> StartAnewAsync(FormationRecord next, bool mayBeNeeded = false)
     {
         // If there is no identity, an earlier call completed this step before it failed, and the record that it wrote remains valid.
         if (folder.Identity is { } identity)
@@ -56,7 +56,7 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
         }
 
         // The peers will send about the same amount of data again, and a new snapshot needs space next to the one that it replaces.
-        if ((await files.GetSpaceAsync(folder.Path)).AvailableBytes < 2 * await folder.MeasureAsideAsync())
+        if (!mayBeNeeded && (await files.GetSpaceAsync(folder.Path)).AvailableBytes < 2 * await folder.MeasureAsideAsync())
         {
             await folder.RemoveAsideAsync();
             return $"that data was deleted from {folder.Path}, because the disk has no space for a second copy and the other datacenters have a complete and " +

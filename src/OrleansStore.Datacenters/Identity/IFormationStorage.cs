@@ -54,7 +54,8 @@ internal interface IFormationStorage
     /// home.
     /// </summary>
     /// <param name="next">The record of the empty home.</param>
+    /// <param name="mayBeNeeded">Whether another copy was lost too. A folder then keeps the old data even if its disk is short of space.</param>
     /// <returns>A message that says what happened to the old data.</returns>
     /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/> if the storage is still open. Nothing was changed.</exception>
-    ValueTask<string> StartAnewAsync(FormationRecord next);
+    ValueTask<string> StartAnewAsync(FormationRecord next, bool mayBeNeeded = false);
 }

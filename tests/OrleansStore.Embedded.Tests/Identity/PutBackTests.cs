@@ -206,6 +206,25 @@ public sealed class PutBackTests
     }
 
     [Fact]
+    public async Task OlderData_AreKeptOnAShortDisk_IfAnotherCopyWasLost()
+    {
+        var store = Formed();
+        store.Kill(store[3]);
+        var disk = store[3].Disk.Clone();
+        disk.Put("data/dc3/snapshots/1/00000000000000000001.snap", new byte[1 << 20]);
+        disk.CapacityBytes = disk.UsedBytes + (1 << 20);
+        await using var folder = await DataFolder.OpenAsync(disk, "data/dc3");
+        var home = new FolderFormationStorage(disk, folder);
+        var old = (await home.ReadAsync())!;
+
+        await home.StartAnewAsync(
+            new() { Datacenter = old.Datacenter, Incarnation = 7, Phase = FormationPhase.Empty, Topology = old.Topology, Known = old.Known },
+            mayBeNeeded: true);
+
+        Assert.True(await folder.MeasureAsideAsync() > 1 << 20);
+    }
+
+    [Fact]
     public void OlderData_AreDeleted_WhereTheDiskHasNoRoomForThemBesideTheNewOnes()
     {
         using var store = Formed();

@@ -71,14 +71,15 @@ internal sealed class OutdatedDataHandler(
         try
         {
             // The store keeps its topology, whether or not the settings repeat it.
-            outcome = await storage.StartAnewAsync(new FormationRecord
+            var next = new FormationRecord
             {
                 Datacenter = state.Record.Datacenter,
                 Incarnation = RandomIds.DrawIncarnation(random),
                 Phase = FormationPhase.Empty,
                 Topology = state.Topology,
                 Known = state.Record.Known,
-            });
+            };
+            outcome = await storage.StartAnewAsync(next, mayBeNeeded: FindLatestTopology().HasLostSilo());
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DataFolderInUse)
         {
@@ -92,14 +93,15 @@ internal sealed class OutdatedDataHandler(
             ErrorCode.DataOutdated, $"{state.Own.Name} must restart: its outdated data has been cleared, and it will join the store as a new incarnation.");
     }
 
+    // A silent folder adopts no topology, so its own may have silos that were lost or removed since.
+    private Topology FindLatestTopology() => register.ReceivedStates.MaxBy(static each => each.Epoch) is { } received && received.Epoch > state.Topology.Epoch
+        ? Topology.Decode(received.Value.Content.Span)
+        : state.Topology;
+
     /// <summary>Lists the silos that a rejoin does not wait for, because they may never become members while this one is silent.</summary>
     private HashSet<SiloId> ListUnharmed()
     {
-        // A silent folder adopts no topology, so its own may have silos that were lost or removed since.
-        var latest = register.ReceivedStates.MaxBy(static each => each.Epoch) is { } received && received.Epoch > state.Topology.Epoch
-            ? Topology.Decode(received.Value.Content.Span)
-            : state.Topology;
-        var gone = state.Topology.Silos.Select(static silo => silo.Id).Except(latest.LivingSilos().Select(static silo => silo.Id));
+        var gone = state.Topology.Silos.Select(static silo => silo.Id).Except(FindLatestTopology().LivingSilos().Select(static silo => silo.Id));
 
         // A silo that joins for the first time has lost nothing, and its buckets may wait for this one.
         var added = state.Incarnations.Members.Where(static member => member.Previous.IsEmpty).Select(static member => member.Datacenter)
