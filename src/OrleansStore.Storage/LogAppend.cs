@@ -31,10 +31,15 @@ public readonly record struct LogAppend
     public EntryId? CompactedTo { get; init; }
 
     /// <summary>
-    /// Whether the append leads to freeing more space than it uses. Such an append is accepted even when entries are refused because the disk is nearly full.
+    /// Whether the append leads to freeing more space than it uses. Such an append may use more of the disk reserve than other entries.
     /// </summary>
     public bool MakesRoom { get; init; }
 
     /// <summary>The due time that replaces the stored one.</summary>
     public DueTime? DueTime { get; init; }
+
+    /// <summary>Whether the entries only begin a term or change the members.</summary>
+    internal bool IsMembership { get; init; }
+
+    internal SpaceUse Use => IsMembership ? SpaceUse.Membership : MakesRoom ? SpaceUse.Relief : SpaceUse.Entries;
 }

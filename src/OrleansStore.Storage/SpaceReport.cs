@@ -15,4 +15,9 @@ public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBy
     internal long RewriteBytes { get; init; }
 
     internal InodeSpace Inodes { get; init; }
+
+    /// <summary>Whether half of the reserve is used. The other half must last until the buckets have moved away.</summary>
+    internal bool IsNearlyExhausted => AvailableBytes < MinReserveBytes / 2;
+
+    internal long SpaceFor(SpaceUse use) => AvailableBytes - (MinReserveBytes / (int)use);
 }

@@ -15,4 +15,7 @@ public enum DatacenterCondition : uint
 
     /// <summary>Its memory is used up: it refuses writes.</summary>
     MemoryFull = 2,
+
+    /// <summary>It has used half of its disk reserve. Leaders refuse the puts that cannot commit without it.</summary>
+    DiskNearlyExhausted = 4,
 }

@@ -14,6 +14,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
     private StoreException? _failure;
     private bool _isClosed;
     private bool _isWriting;
+    private int _writingBytes;
     private bool _isThrottled;
     private long _completedAppends;
 
@@ -68,6 +69,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
 
     public AppendStatus TryAppend(ILogWriter writer, in LogAppend append, ulong token, long sizeBytes)
     {
+        var free = space.SpaceFor(append.Use);
         lock (_gate)
         {
             if (_failure is not null || _isClosed)
@@ -80,7 +82,8 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
                 return AppendStatus.Fenced;
             }
 
-            if (space.State == DiskSpaceState.Critical && !append.Entries.IsEmpty && !append.MakesRoom)
+            // A batch that did not fit would block all buckets, including those that could free the disk by leaving it.
+            if (!append.Entries.IsEmpty && _writingBytes + _filling.PayloadBytes + sizeBytes > free)
             {
                 return AppendStatus.DiskFull;
             }
@@ -151,7 +154,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
             }
 
             (_filling, _writing) = (_writing, _filling);
-            _isWriting = true;
+            (_isWriting, _writingBytes) = (true, _writing.PayloadBytes);
             return _writing;
         }
     }
@@ -164,7 +167,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
         lock (_gate)
         {
             _writing.Clear();
-            _isWriting = false;
+            (_isWriting, _writingBytes) = (false, 0);
             (wasThrottled, _isThrottled) = (_isThrottled, false);
             _completedAppends += appends;
         }

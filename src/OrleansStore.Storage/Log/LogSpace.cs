@@ -48,7 +48,8 @@ internal sealed class LogSpace(LogEnvironment environment, AsyncSignal loopSigna
         {
             lock (_gate)
             {
-                return _bytesSinceCheck >= CheckAfterBytes || environment.Time.GetElapsedTime(_checkedAt) >= environment.Options.SpaceCheckInterval;
+                return _bytesSinceCheck >= Math.Min(CheckAfterBytes, _monitor.Report.AvailableBytes / 8)
+                    || environment.Time.GetElapsedTime(_checkedAt) >= environment.Options.SpaceCheckInterval;
             }
         }
     }
@@ -58,6 +59,31 @@ internal sealed class LogSpace(LogEnvironment environment, AsyncSignal loopSigna
         lock (_gate)
         {
             _bytesSinceCheck += bytes;
+        }
+    }
+
+    /// <summary>Returns the bytes that may still be written for a purpose. It errs on the low side, because deletions count only once measured.</summary>
+    public long SpaceFor(SpaceUse use)
+    {
+        lock (_gate)
+        {
+            return use == SpaceUse.Entries && _state == DiskSpaceState.Critical ? 0 : _monitor.Report.SpaceFor(use) - _bytesSinceCheck;
+        }
+    }
+
+    /// <summary>Counts bytes that are about to be written beside the log. Returns false if they do not fit.</summary>
+    public async ValueTask<bool> TryTakeAsync(SpaceUse use, long bytes)
+    {
+        if (IsCheckDue || SpaceFor(use) < bytes)
+        {
+            await CheckAsync();
+        }
+
+        lock (_gate)
+        {
+            var fits = SpaceFor(use) >= bytes;
+            _bytesSinceCheck += fits ? bytes : 0;
+            return fits;
         }
     }
 

@@ -25,9 +25,6 @@ internal sealed class SegmentCleaner(
     /// <summary>The segments that have left the index and are not deleted yet.</summary>
     public IReadOnlyCollection<SegmentFile> Dropped => _dropped;
 
-    /// <summary>Whether disk space is low, but sufficient to copy the live records of a segment before deleting it.</summary>
-    private bool CanRelieveLowSpace => space.State != DiskSpaceState.Ample && space.Report.AvailableBytes > environment.Options.SegmentBytes;
-
     /// <summary>Performs one step of reclaiming disk space, or else memory of the index.</summary>
     /// <returns>False if there was nothing to do.</returns>
     public async ValueTask<bool> StepAsync()
@@ -76,6 +73,12 @@ internal sealed class SegmentCleaner(
             (_cleaning, _toCopy) = (oldest, new Queue<BucketLog>(index.BucketsThatNeed(oldest)));
         }
 
+        // The segment is deleted only after the last copy, so all of them must fit.
+        if (space.SpaceFor(SpaceUse.Relief) < oldest.LiveBytes)
+        {
+            return false;
+        }
+
         await CopyForwardAsync(oldest);
         return true;
     }
@@ -83,7 +86,7 @@ internal sealed class SegmentCleaner(
     private bool IsWorthCleaning()
     {
         var log = index.Statistics;
-        return CleaningPolicy.ShouldClean(environment.Options, log.LogBytes, log.LiveBytes, log.Segments, CanRelieveLowSpace);
+        return CleaningPolicy.ShouldClean(environment.Options, log.LogBytes, log.LiveBytes, log.Segments, isSpaceShort: space.State != DiskSpaceState.Ample);
     }
 
     /// <summary>Deletes a segment that a durable batch has marked as not needed for recovery. If a crash undoes the deletion, recovery repeats it.</summary>
@@ -95,6 +98,10 @@ internal sealed class SegmentCleaner(
         }
 
         await index.ReleaseAsync(segment);
+        if (space.IsCheckDue || space.State != DiskSpaceState.Ample)
+        {
+            await space.CheckAsync();
+        }
     }
 
     private async ValueTask<bool> TryDeleteAsync(ulong number)

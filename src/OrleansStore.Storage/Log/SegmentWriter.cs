@@ -59,11 +59,11 @@ internal sealed class SegmentWriter(
         Invariant.Check(bytes.Length == size, $"a batch has {bytes.Length} bytes instead of {size}");
 
         await WriteWhenSpaceIsFreeAsync(position, bytes);
+        space.CountWritten(size);
         await ZeroAheadAsync(position + size);
         await Active.File.SyncAsync();
 
         index.ApplyBatch(Active, batch.Payload.Span, kind);
-        space.CountWritten(size);
         _nextSequence++;
         DurableFirstSegment = FirstSegment;
         IsSealed = kind == BatchKind.Seal;
@@ -138,7 +138,7 @@ internal sealed class SegmentWriter(
         }
 
         // The zeros are synced together with the batch that extends the file anyway, so they need no extra sync.
-        var count = (int)Math.Clamp(environment.Options.SegmentBytes - end, 0, _zeros.Length);
+        var count = (int)Math.Clamp(Math.Min(environment.Options.SegmentBytes - end, space.SpaceFor(SpaceUse.Entries) / 8), 0, _zeros.Length);
         try
         {
             if (count > 0)

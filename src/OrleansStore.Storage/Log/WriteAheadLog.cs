@@ -134,6 +134,9 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     /// <inheritdoc cref="LogSpace.SpaceForSnapshot"/>
     public long SpaceForSnapshot(long promisedBytes) => _space.SpaceForSnapshot(promisedBytes);
 
+    /// <inheritdoc cref="LogSpace.TryTakeAsync"/>
+    public ValueTask<bool> TryTakeSpaceAsync(SpaceUse use, long bytes) => _space.TryTakeAsync(use, bytes);
+
     /// <summary>Waits for the retry interval before another attempt to get a file handle.</summary>
     /// <exception cref="StoreException">The log failed or was closed.</exception>
     public async ValueTask PauseAsync()

@@ -236,20 +236,12 @@ internal sealed partial class FileSnapshotStore
 
     private async ValueTask RequireSpaceAsync(int bytes)
     {
-        if (Interlocked.Add(ref _bytesSinceSpaceCheck, bytes) < SpaceCheckBytes)
-        {
-            return;
-        }
-
-        await GuardReadAsync(_log.CheckSpaceAsync);
-        if (_log.SpaceForSnapshot(promisedBytes: 0) < 0)
+        if (!await GuardReadAsync(() => _log.TryTakeSpaceAsync(SpaceUse.Snapshot, bytes)))
         {
             // The remaining space is reserved for the log. If the log runs out of space, the whole silo fails, while without this snapshot the log only stays
             // longer. The next write checks the space again.
             throw new StoreException(ErrorCode.DiskFull, "The disk is too full for a snapshot.", isTransient: true);
         }
-
-        Interlocked.Exchange(ref _bytesSinceSpaceCheck, 0);
     }
 
     private List<SnapshotDescriptor> Register(SnapshotDescriptor snapshot)

@@ -11,8 +11,6 @@ namespace OrleansStore.Storage.Snapshots;
 /// </summary>
 internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStaging, IDisposable
 {
-    private const long SpaceCheckBytes = 8L << 20;
-
     private readonly IFileSystem _files;
     private readonly string _directory;
     private readonly StoreId _storeId;
@@ -34,7 +32,6 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     private long _largestSnapshotBytes;
     private long _largestTablesBytes;
     private long _lastTemporary;
-    private long _bytesSinceSpaceCheck;
 
     /// <summary>Creates the store. <see cref="OpenAsync(IFileSystem, string, StoreId, WriteAheadLog)"/> also loads the existing snapshots.</summary>
     private FileSnapshotStore(IFileSystem files, string directory, StoreId storeId, WriteAheadLog log)

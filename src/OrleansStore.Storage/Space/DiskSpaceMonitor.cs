@@ -10,8 +10,8 @@ namespace OrleansStore.Storage.Space;
 /// <para>The reserve R is divided so that a full store can always be emptied. As free space falls below each level:</para>
 /// <code>
 ///  R     puts are refused; deletes, which are also log entries, continue
-///  R/4   entries are refused (critical); writes that reclaim space continue: hard states, compaction, copying forward
-///  R/8   snapshots are refused; a new snapshot must fit entirely above this level
+///  R/2   leaders in other silos refuse the puts that cannot commit without this one
+///  R/4   entries are refused (critical); see <see cref="SpaceUse"/> for the writes that continue
 /// </code>
 /// <para>A snapshot replaces the previous one only once it is durable, so the threshold for puts is at least 1.5 times the largest snapshot.</para>
 /// <para>Not safe for concurrent use.</para>
@@ -20,7 +20,6 @@ public sealed class DiskSpaceMonitor
 {
     private const int CriticalDivisor = 4;
     private const int HysteresisDivisor = 8;
-    private const int SnapshotDivisor = 8;
 
     private readonly int _reservePercent;
     private readonly long _minReserveBytes;
@@ -103,7 +102,7 @@ public sealed class DiskSpaceMonitor
 
     /// <summary>Returns the maximum size of a new snapshot.</summary>
     /// <param name="promisedBytes">The bytes that snapshots in progress have yet to write.</param>
-    public long RoomForSnapshot(long promisedBytes) => Report.AvailableBytes - (ReserveBytes(Report.VolumeBytes) / SnapshotDivisor) - promisedBytes;
+    public long RoomForSnapshot(long promisedBytes) => Report.SpaceFor(SpaceUse.Snapshot) - promisedBytes;
 
     private static long PartOf(long bytes, int percent) => (long)((Int128)bytes * percent / 100);
 }

@@ -230,6 +230,25 @@ public sealed class DiskSpaceTests
         Assert.True(disk.UsedBytes < 100_000, $"{disk.UsedBytes} bytes");
     }
 
+    // Time stands still, as it nearly does for a fast disk.
+    [Theory, Trait("Category", "Durability")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Log_NeverUsesItsWholeReserve(bool makesRoom)
+    {
+        var disk = new MemoryDisk(seed: 1) { CapacityBytes = 4 * MiB };
+        var host = StorageHost.Open(disk, new StorageOptions());
+        var (busy, leaving) = (host.OpenReplica(new BucketId(1)).Log, host.OpenReplica(new BucketId(2)).Log);
+
+        for (var index = 1UL; host.Append(busy, Entry(index) with { MakesRoom = makesRoom }) == AppendStatus.Queued; index++)
+        {
+            Assert.Null(host.Storage.Impediment);
+        }
+
+        Assert.Equal(AppendStatus.Queued, host.Append(leaving, Entry(1) with { IsMembership = true }));
+        Assert.InRange(disk.CapacityBytes - disk.UsedBytes, MiB / 32, MiB / 3);
+    }
+
     // A leader offers a snapshot again and again: what did not fit must not fill up what is left.
     [Fact, Trait("Category", "Durability")]
     public void Reception_LeavesTheReserveAlone_HoweverOftenItIsTried()

@@ -63,6 +63,7 @@ internal sealed class ClusterMonitor
     {
         _memory.Measure();
         var condition = (_storage.Space != DiskSpaceState.Ample ? DatacenterCondition.DiskFull : DatacenterCondition.None)
+            | (_storage.IsNearlyExhausted ? DatacenterCondition.DiskNearlyExhausted : DatacenterCondition.None)
             | (_memory.State >= MemoryState.Full ? DatacenterCondition.MemoryFull : DatacenterCondition.None);
         _links.ReportCondition(condition);
         bool hasJoinerReturned;

@@ -183,6 +183,16 @@ internal sealed class ClusterView
         return full == 0 || voters - full > voters / 2;
     }
 
+    /// <summary>
+    /// Whether puts would commit only with a voter whose disk is nearly exhausted. They would pile up ahead of the change of members that relieves it.
+    /// </summary>
+    public bool NeedsExhaustedDisk(GroupConfig config)
+    {
+        var reachable = config.Voters.Except(FindUnreachable(config)).ToList();
+        var exhausted = reachable.Count(voter => ConditionOf(new SiloId(voter.Datacenter)).HasFlag(DatacenterCondition.DiskNearlyExhausted));
+        return exhausted > 0 && reachable.Count - exhausted <= config.Voters.Length / 2;
+    }
+
     /// <summary>The bytes of history that a bucket may keep, by the memory of this process and of the members that have its records.</summary>
     public long FindAffordableHistory(GroupConfig config, StatelessMembers logOnly)
     {

@@ -37,7 +37,8 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
 
         var (view, config, logOnly) = (cluster.View, replica.Config, replica.State.Stateless);
         (View, _config, _logOnlyMembers) = (view, config, logOnly);
-        replica.RefusesWritesWith = view.RefusesWritesWith ?? (view.HasMajorityMemory(config) ? null : WriteStatus.MemoryFull);
+        replica.RefusesWritesWith = view.RefusesWritesWith
+            ?? (view.NeedsExhaustedDisk(config) ? WriteStatus.DiskFull : view.HasMajorityMemory(config) ? null : WriteStatus.MemoryFull);
 
         // A delete loads its record from the tables into the history, so it must wait for flushes as a put does.
         replica.RefusesDeletes = view.Space == DiskSpaceState.Critical || (view.RefusesWritesWith == WriteStatus.Throttled && replica.State.HasTables);

@@ -115,7 +115,7 @@ internal sealed class LogWriter(
         var freesSpace = HasBlockedWrites && _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null
             || MemoryMarshal.ToEnumerable(write.Entries).Any(MovesBucket));
         StoreException? failure = null;
-        while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace || BeginsTerm(write), out failure))
+        while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace || IsMembership(write), out failure))
         {
             _blocked.Dequeue();
         }
@@ -126,8 +126,8 @@ internal sealed class LogWriter(
     // A bucket must be able to leave a full disk. That takes a leader and a few changes of the members.
     private static bool MovesBucket(Entry entry) => entry is { Type: EntryType.ConfigChange } or { Data.Span: [_, (byte)CommandKind.SetStateless, ..] };
 
-    private static bool BeginsTerm(in ReplicaWrite write) => MemoryMarshal.ToEnumerable(write.Entries)
-        .All(static entry => entry.Data.Span is [] or [_, (byte)CommandKind.RaiseFeatureLevel or (byte)CommandKind.SetPolicy, ..]);
+    private static bool IsMembership(in ReplicaWrite write) => MemoryMarshal.ToEnumerable(write.Entries)
+        .All(static entry => MovesBucket(entry) || entry.Data.Span is [] or [_, (byte)CommandKind.RaiseFeatureLevel or (byte)CommandKind.SetPolicy, ..]);
 
     /// <returns>False if the write must wait for queue capacity or disk space.</returns>
     private bool TryAppend(in ReplicaWrite write, bool freesSpace, out StoreException? failure)
@@ -141,6 +141,7 @@ internal sealed class LogWriter(
                 Entries = write.Entries,
                 CompactedTo = write.CompactedTo,
                 MakesRoom = freesSpace,
+                IsMembership = freesSpace && IsMembership(write),
                 DueTime = write.DueTime is { } due ? StoredTimes.ToDueTime(due.At) : null,
             },
             write.Token);

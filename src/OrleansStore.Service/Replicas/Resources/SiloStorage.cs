@@ -22,6 +22,9 @@ internal sealed class SiloStorage
 
     public DiskSpaceState Space => Current?.Space ?? DiskSpaceState.Ample;
 
+    /// <inheritdoc cref="SpaceReport.IsNearlyExhausted"/>
+    public bool IsNearlyExhausted => Space != DiskSpaceState.Ample && Opened.Statistics.Space.IsNearlyExhausted;
+
     public StoreId StoreId => Current?.Identity.StoreId ?? StoreId.None;
 
     /// <summary>The stored state of the buckets at startup. It is current for those that have not been loaded since.</summary>
