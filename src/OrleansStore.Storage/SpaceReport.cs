@@ -19,5 +19,13 @@ public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBy
     /// <summary>Whether half of the reserve is used. The other half must last until the buckets have moved away.</summary>
     internal bool IsNearlyExhausted => AvailableBytes < MinReserveBytes / 2;
 
-    internal long SpaceFor(SpaceUse use) => AvailableBytes - (MinReserveBytes / (int)use);
+    internal long SpaceFor(SpaceUse use) => AvailableBytes - use switch
+    {
+        SpaceUse.Entries => MinReserveBytes / 6,
+        SpaceUse.Snapshot => MinReserveBytes / 8,
+
+        // Buckets must also be able to leave if another program has taken most of the reserve.
+        SpaceUse.Relief => Math.Min(MinReserveBytes / 16, 1 << 20),
+        _ => Math.Min(MinReserveBytes / 32, 128 << 10),
+    };
 }

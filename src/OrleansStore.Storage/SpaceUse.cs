@@ -1,17 +1,17 @@
 namespace OrleansStore.Storage;
 
-/// <summary>The purpose of a write, which decides how much of the disk reserve it may use. It must leave the reserve divided by the value.</summary>
+/// <summary>The purpose of a write, which decides how much of the disk reserve it may use. Later ones may use more.</summary>
 internal enum SpaceUse
 {
     /// <summary>Ordinary log entries. They are also refused as soon as the space is measured as critical.</summary>
-    Entries = 6,
+    Entries,
 
     /// <summary>Snapshots and tables.</summary>
-    Snapshot = 8,
+    Snapshot,
 
     /// <summary>Entries that precede a move or a compaction, and the copies that let the log delete a segment.</summary>
-    Relief = 16,
+    Relief,
 
     /// <summary>The small entries that elect a leader or move a bucket. The rest is for votes, compactions and the topology.</summary>
-    Membership = 32,
+    Membership,
 }

@@ -11,7 +11,7 @@ namespace OrleansStore.Storage.Folders;
 internal sealed class TableFiles(IBlockingFileSystem files, FileSnapshotStore snapshots, WriteAheadLog log) : ITableMedium
 {
     // A sync of the log may have to wait for the dirty pages of other files. Syncing in steps bounds that wait, and paces a merge to the disk.
-    private const long SyncStepBytes = 8 << 20;
+    private const long SyncStepBytes = 2 << 20;
 
     /// <summary>Hands the stored tables to a store. The snapshot store has synced their folders, so no crash can bring back an unlisted one.</summary>
     public async ValueTask StartAsync(TableStore store)

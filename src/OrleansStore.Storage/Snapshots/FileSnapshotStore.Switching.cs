@@ -10,7 +10,9 @@ internal sealed partial class FileSnapshotStore
     public async ValueTask WriteAsync(IFile file, long position, ReadOnlyMemory<byte> bytes)
     {
         ThrowIfFailed();
-        await RequireSpaceAsync(bytes.Length);
+
+        // The snapshot by which a replica drops its records has one block.
+        await RequireSpaceAsync(position + bytes.Length <= StorageOptions.SnapshotBlockBytes ? SpaceUse.Membership : SpaceUse.Snapshot, bytes.Length);
         await GuardWriteAsync(async () =>
         {
             await file.WriteAsync(position, bytes);
@@ -234,9 +236,9 @@ internal sealed partial class FileSnapshotStore
         }
     }
 
-    private async ValueTask RequireSpaceAsync(int bytes)
+    private async ValueTask RequireSpaceAsync(SpaceUse use, int bytes)
     {
-        if (!await GuardReadAsync(() => _log.TryTakeSpaceAsync(SpaceUse.Snapshot, bytes)))
+        if (!await GuardReadAsync(() => _log.TryTakeSpaceAsync(use, bytes)))
         {
             // The remaining space is reserved for the log. If the log runs out of space, the whole silo fails, while without this snapshot the log only stays
             // longer. The next write checks the space again.
