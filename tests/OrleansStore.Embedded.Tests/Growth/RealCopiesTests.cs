@@ -40,6 +40,20 @@ public sealed class RealCopiesTests
     }
 
     [Fact]
+    public void JoiningSilo_SurvivesARequestThatWouldLeaveNoAcceptor()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, Spares = 1 });
+        store.AddSilo(2, seed: 1);
+        store.RunUntil(() => store.Find(2)?.Buckets.IsReachable(new(1)) == true);
+        store.Kill(1);
+
+        Assert.Throws<StoreException>(() => store.Run(2, () => store[2].Silos.ChangeAsync(new SiloChange("dc1", SiloChangeKind.Lost), default)));
+
+        store.Start(1);
+        Assert.Equal(2, store.AwaitBalance().Length);
+    }
+
+    [Fact]
     public void DeadAsynchronousReplica_GetsNoVote_UntilItIsBack()
     {
         using var store = new SplittingStore(policy: new() { Synchronous = ["dc1"], Asynchronous = ["dc3"] });

@@ -194,7 +194,9 @@ internal sealed class TopologyRegister(FormationState state, LocalHistory histor
             var next = change.Apply(topology);
             if (!ReferenceEquals(next, topology))
             {
-                if (!register.TryPropose(_now, new RegisterValue(acceptors.AcceptorsFor(next, register.State.Value), Encode(next))))
+                // No acceptor remains if a silo that is still joining is asked to declare the only member lost.
+                if (acceptors.AcceptorsFor(next, register.State.Value) is not { Length: > 0 } successors
+                    || !register.TryPropose(_now, new RegisterValue(successors, Encode(next))))
                 {
                     RefuseChange(new StoreException(
                         ErrorCode.Unavailable,
