@@ -25,6 +25,8 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
     public bool PrefersLongAttempts => call.PrefersLongAttempts;
 
+    public bool IsBulk => call.IsBulk;
+
     public bool AwaitsSlowAnswer => call.AwaitsSlowAnswer;
 
     public TimeSpan TransferTime { get; private set; }

@@ -25,6 +25,9 @@ internal abstract class StoreCall<TResult>
     /// <inheritdoc cref="IAttempts{TResult}.PrefersLongAttempts"/>
     public virtual bool PrefersLongAttempts => false;
 
+    /// <inheritdoc cref="IAttempts{TResult}.IsBulk"/>
+    public virtual bool IsBulk => false;
+
     /// <inheritdoc cref="IAttempts{TResult}.AwaitsSlowAnswer"/>
     public virtual bool AwaitsSlowAnswer => false;
 

@@ -19,6 +19,9 @@ internal interface IAttempts<TResult>
     /// <summary>Whether the client waits for the response to an attempt until the call ends. The server still gets only the time of one attempt.</summary>
     bool AwaitsSlowAnswer => false;
 
+    /// <summary>Whether the call is a batch, which slows down if the store is overloaded, as transfers of files do.</summary>
+    bool IsBulk => false;
+
     /// <summary>The time that the attempts have spent on moving the bytes of a file. It does not count towards the timeout of the call.</summary>
     TimeSpan TransferTime => TimeSpan.Zero;
 

@@ -19,6 +19,9 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
     // A shorter attempt could not reach a distant leader.
     private static readonly TimeSpan ShortestKeepAliveAttempt = TimeSpan.FromMilliseconds(200);
 
+    // How long bulk work waits for an overloaded store. The store remembers the id of a request for longer.
+    private static readonly TimeSpan MaxOverloadTime = TimeSpan.FromMinutes(5);
+
     // The resolution of timers. A shorter delay would be no delay.
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(1);
 
@@ -40,6 +43,7 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
             ? Min(Options.AttemptTimeout, Max(ShortestKeepAliveAttempt, TimeSpan.FromTicks(life.Ticks / AttemptsPerTimeToLive)))
             : attempts.PrefersLongAttempts ? Max(Options.AttemptTimeout, limit / 2)
             : Options.AttemptTimeout;
+        var (outlastsOverload, overloadTime) = (timeout is null && (attempts.IsBulk || Options is TransferRetryOptions), TimeSpan.Zero);
         for (var failures = 0; ; failures++)
         {
             var sentAt = Time.GetTimestamp();
@@ -53,11 +57,18 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
             }
 
             var earlierLimit = limit;
-            limit = (timeout ?? Options.Timeout) + attempts.TransferTime;
+            limit = (timeout ?? Options.Timeout) + attempts.TransferTime + overloadTime;
             if (Time.GetElapsedTime(sentAt) - (limit - earlierLimit) >= serverTimeout && ++slowAttempts % attempts.EndpointCount == 0)
             {
                 // The request timed out at every endpoint. A large or distant request needs more time, or it would never complete.
                 attemptTimeout *= 2;
+            }
+
+            if (outlastsOverload && attempt.Fault?.Code == ErrorCode.Throttled)
+            {
+                // The store works, so the timeout starts again.
+                overloadTime = Min(Time.GetElapsedTime(started), MaxOverloadTime);
+                limit = Options.Timeout + attempts.TransferTime + overloadTime;
             }
 
             mayBeUnderWay |= attempt.Verdict == AttemptVerdict.Lost;

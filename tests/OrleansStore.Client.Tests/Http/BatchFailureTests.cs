@@ -10,6 +10,24 @@ public sealed class BatchFailureTests
     private static readonly Operation[] Puts = [Operation.Put("a", "1"), Operation.Put("b", "2")];
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Overload_SlowsABatchDown_UnlessItHasItsOwnTimeout(bool hasTimeout)
+    {
+        var (time, refusals) = (new SteppedTime(), 0);
+        await using var server = new ScriptedServer(_ =>
+        {
+            time.Advance(TimeSpan.FromSeconds(3));
+            return ++refusals < 8 ? Results(Error("throttled"), Error("throttled")) : Results(Created, Created);
+        });
+        using var store = Scripted.Connect([server.Address], time: time);
+
+        var results = await store.PutManyAsync(Puts, new PutManyOptions { Timeout = hasTimeout ? TimeSpan.FromSeconds(10) : null });
+
+        Assert.All(results, result => Assert.Equal(hasTimeout, result.Outcome is not WriteOutcome.Applied));
+    }
+
+    [Theory]
     [InlineData("throttled")]
     [InlineData("outcome-unknown")]
     public async Task Retry_HasOnlyTheOpenPuts_AndTheSameId(string code)

@@ -106,7 +106,7 @@ internal sealed class HttpBatches(CallEnvironment environment, WriteTickets tick
         PutManyCall? call = null;
         _ = await tickets.CommitAsync(null, options.Timeout, (ticket, left) =>
             new HttpAttempts<WriteOutcome>(environment, call = new PutManyCall(batch, ticket), options.Seen)
-                .RunAsync(left, timeToLive: null, cancellationToken)).ConfigureAwait(false);
+                .RunAsync(options.Timeout is null ? null : left, timeToLive: null, cancellationToken)).ConfigureAwait(false);
         return call!;
     }
 }

@@ -23,6 +23,8 @@ internal sealed class PutManyCall(PutBatch batch, WriteTicket ticket) : StoreCal
 
     public override string Operation => "put-many";
 
+    public override bool IsBulk => true;
+
     /// <summary>The result of each put after the call. Null means that it provably had no effect, and must be sent on its own.</summary>
     public PutResult?[] Results { get; } = new PutResult?[batch.Puts.Length];
 
