@@ -139,7 +139,7 @@ public sealed partial class Topology
         return new(Epoch, BucketCount, LastDatacenter, Datacenters, Goal, plan.IsOpen && !HasChanged ? [Goal] : PastGoals, keyspaces, AccessMode, SiloTable);
     }
 
-    private Topology With(KeyspaceSet keyspaces, bool movesBuckets = false, SiloTable? silos = null)
+    internal Topology With(KeyspaceSet keyspaces, bool movesBuckets = false, SiloTable? silos = null)
     {
         ThrowIfAny([.. keyspaces.Check(PastGoals.Length + 1), .. keyspaces.CheckHolders(Datacenters)], nameof(keyspaces));
 

@@ -35,6 +35,7 @@ namespace OrleansStore.Placement;
 ///             10  silos, once one was added, from feature level 4 on: as SiloTableCodec draws it
 ///             11  splits of keyspaces, from feature level 4 on: as SplitPlanCodec draws it
 ///             12  silos that last shared the votes on keyspaces, from feature level 5 on, each: number (2)
+///             13  policy of the default keyspace, from feature level 5 on: the rules as in sections 4 and 8, epoch of the change (8)
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -64,6 +65,7 @@ internal static class TopologyCodec
     private const ushort SiloSection = 10;
     private const ushort SplitSection = 11;
     private const ushort CountedSection = 12;
+    private const ushort DefaultPolicySection = 13;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -273,7 +275,7 @@ internal static class TopologyCodec
         ReadOnlySpan<bool> sections =
         [
             draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles,
-            !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty, !topology.SiloTable.Counted.IsEmpty,
+            !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty, !topology.SiloTable.Counted.IsEmpty, keyspaces.Default is not null,
         ];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
@@ -330,6 +332,7 @@ internal static class TopologyCodec
         WriteSection(writer, SiloSection, topology.HasSilos, () => SiloTableCodec.Write(writer, topology));
         WriteSection(writer, SplitSection, !keyspaces.Splits.IsEmpty, () => SplitPlanCodec.Write(writer, keyspaces));
         WriteSection(writer, CountedSection, !topology.SiloTable.Counted.IsEmpty, () => SiloTableCodec.WriteCounted(writer, topology.SiloTable));
+        WriteSection(writer, DefaultPolicySection, keyspaces.Default is not null, () => PolicyCodec.WriteDefault(writer, keyspaces.Default!.Value));
     }
 
     private static void WriteSection(BinaryWriter writer, ushort kind, bool isNeeded, Action writeContent)
@@ -382,7 +385,7 @@ internal static class TopologyCodec
                 continue;
             }
 
-            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection or SplitSection)
+            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection or SplitSection or DefaultPolicySection)
             {
                 keyspaces = kind switch
                 {
@@ -390,6 +393,7 @@ internal static class TopologyCodec
                     PolicySection => PolicyCodec.Read(reader, length, keyspaces),
                     FilePolicySection => FilePolicyCodec.Read(reader, length, keyspaces),
                     SplitSection => SplitPlanCodec.Read(reader, keyspaces),
+                    DefaultPolicySection => keyspaces with { Default = PolicyCodec.ReadDefault(reader) },
                     RestoreSection => RestoreCodec.Read(reader, length, keyspaces),
                     _ => FounderTableCodec.Read(reader, length, keyspaces),
                 };

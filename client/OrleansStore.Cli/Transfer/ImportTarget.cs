@@ -12,11 +12,12 @@ namespace OrleansStore.Cli.Transfer;
 /// <param name="hasDefaultTimeToLive">Whether a record that is written without an expiry would get one.</param>
 /// <param name="onlyIfAbsent">Whether existing records are left alone.</param>
 /// <param name="time">The clock.</param>
+/// <param name="timeout">The timeout of one batch.</param>
 internal sealed class ImportTarget(
-    IStore store, HttpStore connection, StoreNamespace? space, bool hasDefaultTimeToLive, bool onlyIfAbsent, TimeProvider time)
+    IStore store, HttpStore connection, StoreNamespace? space, bool hasDefaultTimeToLive, bool onlyIfAbsent, TimeProvider time, TimeSpan timeout)
 {
     private readonly ConcurrentDictionary<LeaseId, bool> _endedLeases = new();
-    private readonly PutManyOptions _options = new() { OnlyIfAbsent = onlyIfAbsent };
+    private readonly PutManyOptions _options = new() { OnlyIfAbsent = onlyIfAbsent, Timeout = timeout };
 
     /// <summary>Chooses the worker for a key. Each worker gets a range of buckets, so that its batches need few log entries.</summary>
     public int WorkerOf(StoreKey key, int workers) =>

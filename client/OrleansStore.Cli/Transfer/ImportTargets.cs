@@ -82,10 +82,10 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
 
         if (!_targets.TryGetValue(name, out var target))
         {
-            var keyspace = name == StoreKeyspace.DefaultName ? null : await Keyspaces.FindAsync(name, cancellationToken);
-            var hasDefaultTimeToLive = keyspace?.Policy.DefaultTimeToLive is not null;
+            var hasDefaultTimeToLive = await MayHaveDefaultTimeToLiveAsync(name, cancellationToken);
             target = new ImportTarget(
-                session.StoreIn(name), session.Connection.InKeyspace(name), session.Namespace, hasDefaultTimeToLive, options.OnlyIfAbsent, session.Host.Time);
+                session.StoreIn(name), session.Connection.InKeyspace(name), session.Namespace, hasDefaultTimeToLive, options.OnlyIfAbsent, session.Host.Time,
+                session.BulkTimeout);
             _targets.Add(name, target);
         }
 
@@ -138,5 +138,18 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
         }
 
         return revision;
+    }
+
+    private async ValueTask<bool> MayHaveDefaultTimeToLiveAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await Keyspaces.FindAsync(name, cancellationToken))?.Policy.DefaultTimeToLive is not null;
+        }
+        catch (StoreException e) when (name == StoreKeyspace.DefaultName)
+        {
+            // Writing to it needs no right to list keyspaces, and the writes report any other failure. The first release has no such list.
+            return e.Code != ErrorCode.NotFound;
+        }
     }
 }

@@ -95,16 +95,19 @@ internal static class RestorePlan
                 "or add --replace.");
     }
 
-    // The default keyspace has no policy besides that for splits, and its placement belongs to its store.
-    private static KeyspaceWish SpecOf(string name, BackupKeyspace source, bool usesDefaultPlacement) =>
-        name == Keyspace.DefaultName ? new KeyspaceWish(name)
-        : source.Name == Keyspace.DefaultName ? new KeyspaceWish(name) { Buckets = Math.Min(source.BucketCount, Topology.MaxKeyspaceBuckets / 4) }
-        : new KeyspaceWish(name)
-        {
-            Buckets = source.BucketCount,
-            Primary = usesDefaultPlacement && source.Primary != KeyspaceWish.FollowCallers ? null : source.Primary,
-            Policy = usesDefaultPlacement ? source.Policy with { Synchronous = null, Asynchronous = null, Witness = null, FileCopies = null } : source.Policy,
-        };
+    // The placement of the default keyspace belongs to its store.
+    private static KeyspaceWish SpecOf(string name, BackupKeyspace source, bool usesDefaultPlacement)
+    {
+        var unplaced = new KeyspaceWish(name) { Policy = source.Policy with { Synchronous = null, Asynchronous = null, Witness = null, FileCopies = null } };
+        return name == Keyspace.DefaultName ? unplaced
+            : source.Name == Keyspace.DefaultName ? unplaced with { Buckets = Math.Min(source.BucketCount, Topology.MaxKeyspaceBuckets / 4) }
+            : new KeyspaceWish(name)
+            {
+                Buckets = source.BucketCount,
+                Primary = usesDefaultPlacement && source.Primary != KeyspaceWish.FollowCallers ? null : source.Primary,
+                Policy = usesDefaultPlacement ? unplaced.Policy : source.Policy,
+            };
+    }
 
     private static StoreException Invalid(string message) => new(ErrorCode.BadRequest, message);
 

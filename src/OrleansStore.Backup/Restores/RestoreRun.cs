@@ -145,6 +145,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
 
             // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
             var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, Reads = null, FileCopies = null };
+            policy = plan.IsDefault ? plan.Spec.Policy : policy;
             if (plan.Spec != plan.LoadingSpec || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
             {
                 await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = policy }, token);
@@ -224,9 +225,9 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             notes.Add($"Keyspace {name} existed and was empty, so it keeps its buckets and its placement.");
         }
 
-        if (plan.IsDefault && plan.Source.Policy with { SplitBytes = null, MaxBuckets = null } != new KeyspacePolicy())
+        if (plan.IsDefault && plan.Source.Policy is not { Synchronous: null, Asynchronous: null, FileCopies: null })
         {
-            notes.Add($"The policy of {plan.Source.Name} is left out, because the keyspace {Keyspace.DefaultName} cannot have one.");
+            notes.Add($"The datacenters and file copies of {plan.Source.Name} are left out, because the keyspace {Keyspace.DefaultName} keeps its placement.");
         }
 
         return notes;

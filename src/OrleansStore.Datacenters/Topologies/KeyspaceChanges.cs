@@ -94,8 +94,9 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         await _agreement.AwaitReachableAsync(chosen.Epoch, cancellationToken);
     }
 
-    private static bool IsSameChange(Topology proposed, Topology chosen, string name) =>
-        proposed.FindKeyspace(name) is { } wanted && chosen.FindKeyspace(name) is { State: KeyspaceState.Active } actual
+    private static bool IsSameChange(Topology proposed, Topology chosen, string name) => name == Keyspace.DefaultName
+        ? (chosen.KeyspaceSet.Default, chosen.SplitPlanOf(KeyspaceId.Default)) == (proposed.KeyspaceSet.Default, proposed.SplitPlanOf(KeyspaceId.Default))
+        : proposed.FindKeyspace(name) is { } wanted && chosen.FindKeyspace(name) is { State: KeyspaceState.Active } actual
         && (actual.Id, actual.Changed, actual.BucketCount, actual.Primary, actual.Layout, actual.Rules, chosen.SplitPlanOf(actual.Id))
         == (wanted.Id, wanted.Changed, wanted.BucketCount, wanted.Primary, wanted.Layout, wanted.Rules, proposed.SplitPlanOf(wanted.Id));
 

@@ -20,7 +20,7 @@ internal static class KeyspacePlan
     {
         var found = FindServing(topology, spec.Name);
         var isThere = found is not null || spec.Name == Keyspace.DefaultName;
-        RequireExpected(spec, isThere, found?.Changed ?? Epoch.None.Next);
+        RequireExpected(spec, isThere, topology.LastChangeOf(found));
         if (spec.Buckets is { } requested && (!BucketCount.TryCreate(requested, out _) || requested > Topology.MaxKeyspaceBuckets))
         {
             throw Refuse($"The bucket count of a keyspace must be a power of two up to {Topology.MaxKeyspaceBuckets}, but {requested} was requested.");
@@ -31,18 +31,10 @@ internal static class KeyspacePlan
             RequireKnownCount(topology, found, count);
         }
 
-        if (spec.Name == Keyspace.DefaultName)
-        {
-            return spec.Primary is null && spec.Policy with { SplitBytes = null, MaxBuckets = null } == new KeyspacePolicy()
-                ? GrantSplits(topology, topology, spec, level)
-                : throw Refuse(
-                    $"The keyspace {Keyspace.DefaultName} cannot have a policy other than for splits, and its primary datacenter was fixed when the store " +
-                    "was created. Create another keyspace instead.");
-        }
-
         try
         {
-            return GrantSplits(topology, Grant(topology, found, spec, replicaOf, level), spec, level);
+            var granted = spec.Name == Keyspace.DefaultName ? GrantDefault(topology, spec, level) : Grant(topology, found, spec, replicaOf, level);
+            return GrantSplits(topology, granted, spec, level);
         }
         catch (ArgumentException reason)
         {
@@ -113,6 +105,21 @@ internal static class KeyspacePlan
         _ => throw NotUpgraded($"The primary {primary} needs", level),
     };
 
+    private static Topology GrantDefault(Topology topology, KeyspaceWish spec, ushort level)
+    {
+        if (spec.Primary is not null || PolicyPlan.Apply(topology, KeyspaceLayout.Ring, spec.Policy) != KeyspaceLayout.Ring)
+        {
+            throw Refuse(
+                $"The keyspace {Keyspace.DefaultName} cannot name datacenters: the ring places it, and its primary datacenter was fixed when the store " +
+                "was created. Create another keyspace instead.");
+        }
+
+        var present = topology.RulesOf(keyspace: null);
+        return PolicyPlan.Apply(present, spec.Policy) is var rules && rules == present ? topology
+            : level >= FeatureLevels.Growth ? topology.WithDefaultRules(rules)
+            : throw NotUpgraded($"A policy of the keyspace {Keyspace.DefaultName} needs", level, FeatureLevels.Growth);
+    }
+
     private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
     {
         var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, spec.Policy);
@@ -165,6 +172,6 @@ internal static class KeyspacePlan
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);
 
-    private static StoreException NotUpgraded(string subjectAndVerb, ushort level) => new(
-        ErrorCode.NotUpgraded, $"{subjectAndVerb} feature level {FeatureLevels.Trimming}, but the data are at level {level}. Finalize the upgrade first.");
+    private static StoreException NotUpgraded(string subjectAndVerb, ushort level, ushort needed = FeatureLevels.Trimming) => new(
+        ErrorCode.NotUpgraded, $"{subjectAndVerb} feature level {needed}, but the data are at level {level}. Finalize the upgrade first.");
 }

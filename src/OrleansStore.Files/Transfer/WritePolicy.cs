@@ -23,7 +23,7 @@ internal sealed record WritePolicy(ImmutableArray<DatacenterId> Datacenters, Dat
     public static WritePolicy Of(Topology topology, KeyspaceId id)
     {
         var keyspace = Find(topology, id);
-        var copies = keyspace?.Rules.FileCopies ?? 0;
+        var copies = topology.RulesOf(keyspace).FileCopies;
         if (keyspace?.Layout is { IsRing: false } layout)
         {
             return new WritePolicy(layout.Synchronous, layout.Witness, copies > 0 ? copies : layout.Synchronous.Length, layout.VoterCount);

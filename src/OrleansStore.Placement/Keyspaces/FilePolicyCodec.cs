@@ -21,12 +21,25 @@ internal static class FilePolicyCodec
         foreach (var keyspace in all)
         {
             writer.Write(keyspace.Id.Value);
-            writer.Write((byte)keyspace.Rules.FileCopies);
-            writer.Write(keyspace.Rules.InlineBytes);
-            writer.Write(keyspace.Rules.SkipsCompression);
-            writer.Write(keyspace.Rules.QuotaFileBytes);
+            WriteRules(writer, keyspace.Rules);
         }
     }
+
+    public static void WriteRules(BinaryWriter writer, KeyspaceRules rules)
+    {
+        writer.Write((byte)rules.FileCopies);
+        writer.Write(rules.InlineBytes);
+        writer.Write(rules.SkipsCompression);
+        writer.Write(rules.QuotaFileBytes);
+    }
+
+    public static KeyspaceRules ReadRules(BinaryReader reader, KeyspaceRules others) => others with
+    {
+        FileCopies = reader.ReadByte(),
+        InlineBytes = reader.ReadInt32(),
+        SkipsCompression = reader.ReadBoolean(),
+        QuotaFileBytes = reader.ReadInt64(),
+    };
 
     /// <exception cref="CorruptionException">The settings belong to no keyspace.</exception>
     public static KeyspaceSet Read(BinaryReader reader, int length, KeyspaceSet keyspaces)
@@ -37,14 +50,7 @@ internal static class FilePolicyCodec
             var id = new KeyspaceId(reader.ReadUInt32());
             var found = all.FirstOrDefault(keyspace => keyspace.Id == id)
                 ?? throw TopologyCodec.Damage($"file settings of keyspace {id}, which does not exist");
-            var rules = found.Rules with
-            {
-                FileCopies = reader.ReadByte(),
-                InlineBytes = reader.ReadInt32(),
-                SkipsCompression = reader.ReadBoolean(),
-                QuotaFileBytes = reader.ReadInt64(),
-            };
-            all = all.Replace(found, found with { Rules = rules });
+            all = all.Replace(found, found with { Rules = ReadRules(reader, found.Rules) });
         }
 
         return keyspaces with { All = all };

@@ -19,6 +19,9 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
     /// <summary>The plans that differ from the default. One of them may be that of the default keyspace.</summary>
     public ImmutableDictionary<KeyspaceId, SplitPlan> Splits { get; private init; } = [];
 
+    /// <summary>The rules of the default keyspace, and the epoch that last changed them. It is null if they were never changed.</summary>
+    public (KeyspaceRules Rules, Epoch Changed)? Default { get; init; }
+
     public KeyspaceSet WithPlan(KeyspaceId keyspace, SplitPlan plan) =>
         this with { Splits = plan == default ? Splits.Remove(keyspace) : Splits.SetItem(keyspace, plan) };
 
@@ -42,6 +45,7 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
             buckets <= Topology.MaxKeyspaceBuckets,
             $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
 
+        errors.Require(Default?.Rules.IsValid != false, $"Keyspace {Keyspace.DefaultName}: a limit is negative, or a time is not whole milliseconds.");
         var founders = All.Sum(static keyspace => (long)keyspace.Founders.Length);
         errors.Require(founders <= MaxFounders, $"The keyspaces have {founders} founders in total, but at most {MaxFounders} are allowed.");
         errors.Require(Last.Value <= KeyspaceId.MaxValue, $"The keyspace number {Last} is above the maximum, {KeyspaceId.MaxValue}.");

@@ -34,14 +34,7 @@ internal static class PolicyCodec
             writer.Write((byte)keyspace.FewestVoters);
             Write(writer, keyspace.Layout);
             Write(writer, keyspace.FoundingLayout);
-            var rules = keyspace.Rules;
-            writer.Write(rules.FollowsCallers ? FollowsCallers : rules.HasAutomaticLeaders ? AutomaticLeaders : (byte)0);
-            writer.Write((byte)((rules.AwaitsAllVoters ? AwaitsAllVotersFlag : 0) | (rules.ReadsLocally ? ReadsLocallyFlag : 0)));
-            writer.Write((long)rules.DefaultTimeToLive.TotalMilliseconds);
-            writer.Write((long)rules.HistoryAge.TotalMilliseconds);
-            writer.Write(rules.HistoryBytes);
-            writer.Write(rules.QuotaBytes);
-            writer.Write(rules.QuotaRequests);
+            Write(writer, keyspace.Rules);
         }
     }
 
@@ -63,6 +56,27 @@ internal static class PolicyCodec
         }
 
         return keyspaces with { All = all };
+    }
+
+    public static void WriteDefault(BinaryWriter writer, (KeyspaceRules Rules, Epoch Changed) policy)
+    {
+        Write(writer, policy.Rules);
+        FilePolicyCodec.WriteRules(writer, policy.Rules);
+        writer.Write(policy.Changed.Value);
+    }
+
+    public static (KeyspaceRules Rules, Epoch Changed) ReadDefault(BinaryReader reader) =>
+        (FilePolicyCodec.ReadRules(reader, ReadRules(leaders: reader.ReadByte(), flags: reader.ReadByte(), reader)), new Epoch(reader.ReadUInt64()));
+
+    private static void Write(BinaryWriter writer, KeyspaceRules rules)
+    {
+        writer.Write(rules.FollowsCallers ? FollowsCallers : rules.HasAutomaticLeaders ? AutomaticLeaders : (byte)0);
+        writer.Write((byte)((rules.AwaitsAllVoters ? AwaitsAllVotersFlag : 0) | (rules.ReadsLocally ? ReadsLocallyFlag : 0)));
+        writer.Write((long)rules.DefaultTimeToLive.TotalMilliseconds);
+        writer.Write((long)rules.HistoryAge.TotalMilliseconds);
+        writer.Write(rules.HistoryBytes);
+        writer.Write(rules.QuotaBytes);
+        writer.Write(rules.QuotaRequests);
     }
 
     private static int MeasureLists(KeyspaceLayout layout) => sizeof(ushort) * (layout.Synchronous.Length + layout.Asynchronous.Length);

@@ -26,7 +26,7 @@ internal sealed record CopyPolicy(
             return null;
         }
 
-        var (layout, copies) = (keyspace?.Layout ?? KeyspaceLayout.Ring, keyspace?.Rules.FileCopies ?? 0);
+        var (layout, copies) = (keyspace?.Layout ?? KeyspaceLayout.Ring, topology.RulesOf(keyspace).FileCopies);
         return layout.IsRing
             ? new CopyPolicy(copies > 0 ? copies : topology.Goal.ReplicasPerBucket, [.. topology.Goal.Datacenters.Select(static each => each.Id)], [])
             : new CopyPolicy(copies > 0 ? copies : layout.Synchronous.Length, layout.Synchronous, layout.Asynchronous, layout.Witness);

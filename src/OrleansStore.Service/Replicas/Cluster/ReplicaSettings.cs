@@ -45,7 +45,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.IsSpaceShort = view.Space != DiskSpaceState.Ample;
         replica.IsMemoryShort = view.IsMemoryShort;
         replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
-        replica.Conditions.ReadsLocally = topology.Placement.KeyspaceOf(bucket) is { Rules.ReadsLocally: true };
+        replica.Conditions.ReadsLocally = FindPolicy(topology.Placement) is { Rules.ReadsLocally: true };
         replica.Conditions.IsMoving = config.Voters.Any(voter => !topology.Placement.IsHeldBy(bucket, new SiloId(voter.Datacenter)));
         replica.MayLead = view.MayLead;
         replica.FeatureFloor = view.FeatureFloor;
@@ -64,12 +64,17 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     public void ApplyPolicy(BucketReplica replica)
     {
         var placement = topology.Placement;
-        if (!ReferenceEquals(placement, _placement) && (_placement = placement).KeyspaceOf(bucket) is { Rules: var rules } keyspace)
+        if (!ReferenceEquals(placement, _placement) && FindPolicy(_placement = placement) is var (rules, changed))
         {
-            replica.Policy = new BucketPolicy(keyspace.Changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes);
+            replica.Policy = new BucketPolicy(changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes);
             replica.AwaitsAllVoters = rules.AwaitsAllVoters;
         }
     }
+
+    private (KeyspaceRules Rules, Epoch Changed)? FindPolicy(PlacementMap placement) =>
+        bucket.Keyspace == KeyspaceId.Default ? placement.Topology.KeyspaceSet.Default
+        : placement.KeyspaceOf(bucket) is { } keyspace ? (keyspace.Rules, keyspace.Changed)
+        : null;
 
     /// <summary>
     /// Returns the replica next to most callers, or else the one in the primary datacenter. If the bucket is about to leave this datacenter, returns the first

@@ -51,10 +51,8 @@ export function keyspacesPage({ signal }) {
   const buttonsOf = ({ name, buckets }) => [
     rowButton('Usage', name, () => showUsage(name)),
     buckets > 1 && rowButton('Split', name, changing(() => split(name), `Changed ${name}.`)),
-    name !== 'default' && [
-      rowButton('Edit', name, changing(() => edit(name), `Changed ${name}.`)),
-      rowButton('Delete', name, changing(() => remove(name), `Deleted ${name}.`), 'danger'),
-    ],
+    rowButton('Edit', name, changing(() => edit(name), `Changed ${name}.`)),
+    name !== 'default' && rowButton('Delete', name, changing(() => remove(name), `Deleted ${name}.`), 'danger'),
   ];
   const columns = [
     ['Name', ({ name, state, progress }) => [h('a', { href: hrefOf('keys', { keyspace: name }) }, name), state !== 'active' && badge('warning', state), progress]],

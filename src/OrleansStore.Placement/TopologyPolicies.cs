@@ -1,0 +1,17 @@
+namespace OrleansStore.Placement;
+
+/// <summary>Reads and changes the rules of keyspaces, including the default one, which <see cref="Topology.Keyspaces"/> does not list.</summary>
+internal static class TopologyPolicies
+{
+    /// <summary>Returns the rules of a keyspace. Null stands for the default keyspace.</summary>
+    public static KeyspaceRules RulesOf(this Topology topology, Keyspace? keyspace) =>
+        keyspace?.Rules ?? topology.KeyspaceSet.Default?.Rules ?? KeyspaceRules.None;
+
+    /// <summary>Returns the epoch that created a keyspace or last changed its policy. Null stands for the default keyspace.</summary>
+    public static Epoch LastChangeOf(this Topology topology, Keyspace? keyspace) =>
+        keyspace?.Changed ?? topology.KeyspaceSet.Default?.Changed ?? Epoch.None.Next;
+
+    /// <summary>Makes the topology of the next epoch with other rules for the default keyspace. The result needs feature level 5.</summary>
+    public static Topology WithDefaultRules(this Topology topology, KeyspaceRules rules) =>
+        topology.With(topology.KeyspaceSet with { Default = (rules, topology.Epoch.Next) });
+}
