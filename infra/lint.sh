@@ -10,5 +10,5 @@ lint() {
 
 lint shellcheck fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent \
-  bench/{run,loads,delays}.py bench/scenarios/{compare,distance,large,recovery,transfers}.py
+  bench/{run,loads,delays}.py bench/scenarios/{compare,distance,floods,large,recovery,transfers}.py
 exit "$status"

@@ -129,6 +129,7 @@ internal static class CliApplication
             new ServiceCommands(runner),
             new InitCommand(runner),
             new StatusCommand(runner),
+            new TopCommand(runner),
             new AccessCommands(runner),
             new CertificatesCommand(runner),
             new DatacenterCommands(runner),

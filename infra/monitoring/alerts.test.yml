@@ -481,3 +481,16 @@ tests:
             exp_annotations:
               summary: "The moves that dc1 has planned have made no progress for 30 minutes."
               runbook: infra/docs/operate/runbook.md#orleansstorebalancerstalled
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_admission_refused_total{datacenter="dc1"}', values: 0+600x20}
+    alert_rule_test:
+      - {alertname: OrleansStoreCallerThrottled, eval_time: 8m}
+      - alertname: OrleansStoreCallerThrottled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "dc1 keeps refusing requests because of overload or a quota."
+              runbook: infra/docs/operate/runbook.md#orleansstorecallerthrottled

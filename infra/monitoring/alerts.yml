@@ -160,6 +160,14 @@ groups:
           summary: "{{ $labels.datacenter }} refuses writes for lack of disk space."
           runbook: infra/docs/operate/runbook.md#orleansstorediskfull
 
+      - alert: OrleansStoreCallerThrottled
+        expr: rate(orleansstore_admission_refused_total[5m]) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} keeps refusing requests because of overload or a quota."
+          runbook: infra/docs/operate/runbook.md#orleansstorecallerthrottled
+
       - alert: OrleansStoreSplitStalled
         expr: orleansstore_splits_stalled_seconds > 1800
         labels: {severity: warning}

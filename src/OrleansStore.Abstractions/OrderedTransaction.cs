@@ -52,6 +52,9 @@ internal sealed class OrderedTransaction
     /// <summary>The steps of all branches, at any depth.</summary>
     public ImmutableArray<OrderedStep> AllSteps { get; }
 
+    /// <summary>The size of its keys and values.</summary>
+    public long Bytes => _bytes;
+
     /// <summary>Whether no branch can change anything.</summary>
     public bool IsReadOnly { get; private set; } = true;
 

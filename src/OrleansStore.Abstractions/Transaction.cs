@@ -13,6 +13,9 @@ namespace OrleansStore;
 /// </remarks>
 public sealed class Transaction
 {
+    // Applying a step takes about as long as replicating this many bytes.
+    private const int StepWeight = 1024;
+
     /// <summary>Creates a transaction.</summary>
     /// <param name="guards">
     /// At most <see cref="StoreLimits.MaxGuards"/> guards. The result identifies the first that fails. Several guards may test the same key.
@@ -61,7 +64,7 @@ public sealed class Transaction
         operations = operations.IsDefault ? [] : operations;
         AllOperations = otherwise.IsDefaultOrEmpty ? operations : operations.AddRange(otherwise);
         CheckCounts(guards, AllOperations);
-        CheckBytes(guards, AllOperations, maxValueBytes);
+        Weight = CheckBytes(guards, AllOperations, maxValueBytes) + (AllOperations.Length * StepWeight);
         CheckKeysDiffer(operations);
         CheckKeysDiffer(otherwise.IsDefault ? [] : otherwise);
         UsesLocks = CheckLocks(guards, AllOperations);
@@ -90,11 +93,15 @@ public sealed class Transaction
     {
         (Ordered, IsExtended, IsReadOnly) = (ordered, true, ordered.IsReadOnly);
         (Guards, Operations, Otherwise) = ([], [], []);
+        Weight = (int)ordered.Bytes + (ordered.AllSteps.Length * StepWeight);
         AllOperations = ordered.AllSteps is [{ Write: { } only }] ? [only] : [.. ordered.AllSteps.Select(static step => step.Write).OfType<Operation>()];
     }
 
     /// <summary>The ordered transaction that takes the place of guards and operations; null for none.</summary>
     internal OrderedTransaction? Ordered { get; }
+
+    /// <summary>An estimate of the work that it causes, in bytes.</summary>
+    internal int Weight { get; }
 
     /// <summary>The conditions, in the order in which they are tried.</summary>
     public ImmutableArray<Guard> Guards { get; }
@@ -154,6 +161,20 @@ public sealed class Transaction
         new(guards, operations, otherwise, StoreLimits.MaxValueBytes, usesRanges);
 
     internal ImmutableArray<Operation> BranchOf(bool succeeded) => succeeded ? Operations : Otherwise;
+
+    /// <summary>Whether it has operations, and all of them are in one namespace.</summary>
+    internal bool IsWithin(NamespaceId space)
+    {
+        foreach (var operation in AllOperations)
+        {
+            if (operation.Key.Namespace != space)
+            {
+                return false;
+            }
+        }
+
+        return !AllOperations.IsEmpty;
+    }
 
     /// <summary>Whether the outcomes are reported as <see cref="WriteStatus.NotFound"/>: the transaction is plain, and only deleted missing keys.</summary>
     internal bool IsNotFound(ReadOnlySpan<OperationOutcome> outcomes)
@@ -288,7 +309,7 @@ public sealed class Transaction
         }
     }
 
-    private static void CheckBytes(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations, int maxValueBytes)
+    private static int CheckBytes(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations, int maxValueBytes)
     {
         long total = 0;
         foreach (var guard in guards)
@@ -307,6 +328,8 @@ public sealed class Transaction
         {
             throw new ArgumentException($"The transaction has {total} bytes; at most {StoreLimits.MaxTransactionBytes} are allowed.", nameof(operations));
         }
+
+        return (int)total;
     }
 
     private static void CheckValue(ReadOnlyMemory<byte> value, int maxValueBytes, string parameter)

@@ -10,4 +10,7 @@ internal sealed class ConsulRequest(HttpContext http, RequestTarget target, Faca
 {
     /// <summary>The route, and the view of its handler; null if Consul has no such call.</summary>
     public (ConsulRoute Route, ConsulCall Call)? Found { get; set; }
+
+    public override bool IsCoordination =>
+        Target.Path.StartsWith("/v1/session/", StringComparison.Ordinal) || Target.Path.StartsWith("/v1/agent/check/", StringComparison.Ordinal);
 }

@@ -20,7 +20,8 @@ internal static class ConsulServer
     public static void MapConsul(this WebApplication app, IStoreService store, ServiceRegistry registry, HttpFacadeOptions limits, TimeProvider time)
     {
         var log = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory);
-        var front = new ConsulFront(new FacadeContext(store, limits, time, log), registry, app.Lifetime.ApplicationStopping);
+        var facade = new FacadeContext(store, limits, time, log) { Keyspace = ServiceRegistry.Keyspace };
+        var front = new ConsulFront(facade, registry, app.Lifetime.ApplicationStopping);
         app.Lifetime.ApplicationStopped.Register(front.Dispose);
         app.Use(Http2StreamRepair.ServeAsync);
         app.Run(front.HandleAsync);

@@ -19,10 +19,20 @@ internal sealed record SilosAnswer(string Datacenter, IReadOnlyList<double> Boun
 /// <param name="Protection">Its protection, release and memory. Release 0.3 does not report them.</param>
 /// <param name="Workers">Its background work. Release 0.3 does not report it.</param>
 /// <param name="Tables">Its records on disk, unless its release or its storage keeps all of them in memory.</param>
+/// <param name="Flows">Its 32 heaviest callers of the last 30 seconds. Releases before 0.5 do not report them.</param>
 internal sealed record SiloEntry(
     string Datacenter, string Silo, long UptimeMs, bool Ready, IReadOnlyList<ReasonEntry> Reasons, IReadOnlyList<SiloLinkEntry> Links,
     IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null, IReadOnlyList<WorkerEntry>? Workers = null,
-    TablesEntry? Tables = null);
+    TablesEntry? Tables = null, IReadOnlyList<FlowEntry>? Flows = null);
+
+/// <summary>The requests of one user in one keyspace.</summary>
+/// <param name="Keyspace">The keyspace.</param>
+/// <param name="User">The user, or <c>(store)</c> for background work.</param>
+/// <param name="Running">How many are in progress.</param>
+/// <param name="Waiting">How many wait for their turn.</param>
+/// <param name="CompletedPerSecond">How many ended in the last second, apart from the refused ones.</param>
+/// <param name="RefusedPerSecond">How many were throttled in the last second.</param>
+internal sealed record FlowEntry(string Keyspace, string User, int Running, int Waiting, int CompletedPerSecond, int RefusedPerSecond);
 
 /// <summary>The sorted tables of one process.</summary>
 /// <param name="Count">The number of tables.</param>

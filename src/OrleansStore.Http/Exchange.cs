@@ -6,6 +6,8 @@ using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Admission;
+using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.Http;
@@ -15,11 +17,13 @@ namespace OrleansStore.Http;
 /// <param name="target">The request target as it was sent.</param>
 /// <param name="endpoint">The endpoint, or null if the API has no such path.</param>
 /// <param name="facade">The facade that answers.</param>
-internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoint, FacadeContext facade)
+internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoint, FacadeContext facade) : IOverflowUser
 {
     private readonly long _started = facade.Time.GetTimestamp();
     private string? _requestId;
     private AnswerLease? _answer;
+    private BodyLease? _body;
+    private IDisposable? _overflowSlot;
     private bool _isInStore;
     private TimeSpan _maxStaleness;
 
@@ -46,10 +50,10 @@ internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoi
     public bool IsHead => HttpMethods.IsHead(Method);
 
     /// <summary>The request's share of <see cref="FacadeContext.Bodies"/>. It is released when the request ends.</summary>
-    public BodyLease Body { get; } = new(facade.Bodies);
+    public BodyLease Body => _body ??= new(Facade.Bodies, this);
 
     /// <summary>The request's share of <see cref="FacadeContext.Answers"/>. It is released when the request ends.</summary>
-    public AnswerLease Answer => _answer ??= new(Facade.Answers);
+    public AnswerLease Answer => _answer ??= new(Facade.Answers, this);
 
     /// <summary>How long the caller waits, counted from the arrival of the request.</summary>
     public TimeSpan Timeout { get; set; } = facade.Options.DefaultTimeout;
@@ -59,6 +63,15 @@ internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoi
 
     /// <summary>The result of authentication; null if the request has no credential for the store.</summary>
     public Caller? Caller { get; set; }
+
+    /// <summary>The flow against whose shares the request counts. It is final once the caller is authenticated.</summary>
+    public FlowId Flow => new(Facade.Keyspace ?? Target.Keyspace ?? Caller?.Credential?.Keyspace ?? Placement.Keyspace.DefaultName, Caller?.UserId ?? 0);
+
+    /// <summary>Whether the request is for locks, leases, services or administration, which must work while their own keyspace is flooded.</summary>
+    public virtual bool IsCoordination => Route.IsCoordination;
+
+    /// <summary>The latest request to the store, which may know why it was throttled.</summary>
+    public GuardedRequest? StoreRequest { get; set; }
 
     /// <summary>The span of the request; null if it is not traced.</summary>
     public TraceSpan? Trace { get; set; }
@@ -109,12 +122,23 @@ internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoi
     /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the store works on too many requests.</exception>
     public void Admit()
     {
-        if (!_isInStore)
+        if (!_isInStore && !Facade.Requests.TryEnter() && (_overflowSlot = TryTake(Facade.Requests.Overflow, 1)) is null)
         {
-            Facade.Requests.Enter();
-            _isInStore = true;
+            Facade.Requests.CountRefused();
+            throw new StoreException(ErrorCode.Throttled, RequestGate.Refusal, isTransient: true);
         }
+
+        _isInStore = true;
     }
+
+    /// <summary>Whether <see cref="Admit"/> would succeed although all ordinary slots are taken.</summary>
+    public bool HasOverflowSlot()
+    {
+        using var slot = TryTake(Facade.Requests.Overflow, 1);
+        return slot is not null;
+    }
+
+    public IDisposable? TryTake(Overflow overflow, long amount) => overflow.TryTake(Flow, IsCoordination, amount);
 
     /// <summary>Waits up to <see cref="Timeout"/> for memory for the response. Other requests may use the admission slot meanwhile.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the memory did not become free in time.</exception>
@@ -154,11 +178,13 @@ internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoi
     /// <summary>Releases the admission slot once the store has answered. From then on, the request waits only for its client.</summary>
     public void Leave()
     {
-        if (_isInStore)
+        if (_isInStore && _overflowSlot is null)
         {
-            _isInStore = false;
             Facade.Requests.Exit();
         }
+
+        _overflowSlot?.Dispose();
+        (_isInStore, _overflowSlot) = (false, null);
     }
 
     /// <summary>Sets the bucket and the request id of the response.</summary>

@@ -28,8 +28,11 @@ internal static class ExchangeRequests
     }
 
     /// <summary>Takes an admission slot and executes a request in the keyspace of the exchange.</summary>
-    public static ValueTask<TResult> ExecuteAsync<TResult>(this Exchange exchange, StoreRequest<TResult> request, bool isWrite) =>
-        exchange.Store.ExecuteAsync(request, exchange.Enter(isWrite), exchange.Http.RequestAborted);
+    public static ValueTask<TResult> ExecuteAsync<TResult>(this Exchange exchange, StoreRequest<TResult> request, bool isWrite)
+    {
+        exchange.StoreRequest = request;
+        return exchange.Store.ExecuteAsync(request, exchange.Enter(isWrite), exchange.Http.RequestAborted);
+    }
 
     /// <summary>Executes an idempotent administrative request. It takes no admission slot, so it works while the store is overloaded.</summary>
     public static ValueTask<TResult> AdministerAsync<TResult>(this Exchange exchange, StoreRequest<TResult> request) =>

@@ -17,6 +17,9 @@ internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Opti
 {
     private readonly SharedLimits _shared = Options.Shared ?? new(Options, Time);
 
+    /// <summary>The keyspace of a front that serves only one.</summary>
+    public string? Keyspace { get; init; }
+
     /// <summary>The memory for request bodies.</summary>
     public BodyBudget Bodies => _shared.Bodies;
 

@@ -47,12 +47,13 @@ public sealed record HttpFacadeOptions
 
     /// <summary>
     /// The maximum number of concurrent requests to the store for keys, transactions and outcomes. Further requests are <c>throttled</c>. In [1, 1,000,000].
-    /// Default 4,096.
+    /// Default 8,192.
     /// </summary>
     /// <remarks>
     /// Health, metrics, status and the OpenAPI document are exempt. A request does not count while its body or its response is being transferred.
+    /// Beyond this limit and those of memory, a further quarter is divided among keyspaces and users, so that one of them cannot shut out the others.
     /// </remarks>
-    public int MaxConcurrentRequests { get; init; } = 4096;
+    public int MaxConcurrentRequests { get; init; } = 8192;
 
     /// <summary>The timeout of a request that specifies none. In [1 ms, <see cref="MaxTimeout"/>]. Default 5 s.</summary>
     public TimeSpan DefaultTimeout { get; init; } = TimeSpan.FromSeconds(5);

@@ -60,6 +60,9 @@ internal sealed class Route
     /// <summary>Whether the path also exists for every keyspace, under <c>/v1/keyspaces/{name}</c>.</summary>
     public bool IsPerKeyspace { get; init; }
 
+    /// <inheritdoc cref="Exchange.IsCoordination"/>
+    public bool IsCoordination { get; init; }
+
     /// <summary>Checks what ASP.NET Core ignores in a path that it has matched: upper and lower case, a trailing slash, and text after a catch-all.</summary>
     public bool Matches(ReadOnlySpan<char> path) =>
         path.StartsWith(_prefix, StringComparison.Ordinal)

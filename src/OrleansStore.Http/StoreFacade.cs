@@ -116,6 +116,8 @@ internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
 
     protected override void BeginTrace(Exchange exchange) => ExchangeTracing.Begin(exchange);
 
+    protected override bool NeedsBrake(Exception exception) => false;
+
     protected override void Count(Exchange exchange, int status) => _metrics.Answered(exchange, status);
 
     protected override async ValueTask<bool> EnterAsync(Exchange exchange)
@@ -127,14 +129,14 @@ internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
             return false;
         }
 
-        if (exchange.Route.IsGuarded && _context.Requests.IsFull)
+        await _entrance.EnterAsync(exchange);
+        if (exchange.Route.IsGuarded && _context.Requests.IsFull && !exchange.HasOverflowSlot())
         {
             _context.Requests.CountRefused();
-            await RefuseAsync(exchange, Problem.Throttled(RequestGate.Refusal));
+            await RefuseAsync(exchange, RequestHeaders.ReadTimeout(exchange) ?? Problem.Throttled(RequestGate.Refusal));
             return false;
         }
 
-        await _entrance.EnterAsync(exchange);
         return true;
     }
 

@@ -22,6 +22,13 @@ public sealed class StatusTests(ReplicatedStoreFixture real) : IClassFixture<Rep
     }
 
     [Fact]
+    public Task Top_ShowsTheCallersOfOtherDatacenters() => Until.TrueAsync("the caller has a row", async () =>
+    {
+        (await new Ostore(real.Addresses[1]).RunAsync("put", "top", "1")).Ends(ExitCode.Ok);
+        return Regex.IsMatch((await new Ostore(real.Addresses[0]).RunAsync("top")).Ends(ExitCode.Ok).Output, @"(?m)^default +anonymous +\d+ +0 +\d+ +0");
+    });
+
+    [Fact]
     public async Task OneEndpoint_ShowsTheProtectionOfAllDatacenters()
     {
         var ostore = new Ostore(real.Addresses[0]);

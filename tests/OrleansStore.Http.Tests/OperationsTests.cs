@@ -238,6 +238,29 @@ public sealed class OperationsTests(HostFixture fixture) : IClassFixture<HostFix
     }
 
     [Fact]
+    public async Task Locks_AreServed_WhileRecordsHaveTakenAllSlots()
+    {
+        var (release, entered) = (new TaskCompletionSource(), 0);
+        var store = new ScriptedStore
+        {
+            Read = async (_, _) =>
+            {
+                await (Interlocked.Increment(ref entered) <= 17 ? release.Task : Task.CompletedTask);
+                return new ReadResult(ReadStatus.NotFound, null, default, default);
+            },
+        };
+        await using var host = await TestHost.StartAsync(store, new HttpFacadeOptions { MaxConcurrentRequests = 16 });
+        var flood = Task.WhenAll(Enumerable.Range(0, 17).Select(_ => host.GetAsync("/v1/kv/a")));
+        await Until.TrueAsync("the flood has its slots and its overflow", () => Volatile.Read(ref entered) == 17);
+
+        var (record, held) = (await host.GetAsync("/v1/kv/a"), await host.GetAsync("/v1/locks/a"));
+        release.SetResult();
+        await flood;
+
+        Assert.Equal((503, 404), (record.Status, held.Status));
+    }
+
+    [Fact]
     public async Task Bodies_AreThrottled_PastTheirMemory_AndItIsGivenBack()
     {
         var gate = new TaskCompletionSource();

@@ -121,7 +121,8 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         CheckRemains();
         CheckTransfers();
 
-        // A replica that has left is woken to drop its records.
+        // A replica that has left is woken to drop its records, once its silo has seen that the move is complete.
+        cluster.World.Poll(() => cluster.Datacenters.All(static each => each.Silo is { Placement.HasChanged: false } or { Moves.IsComplete: true }), Patience);
         CheckOrphans();
 
         // What they have woken falls asleep again, and stays so.

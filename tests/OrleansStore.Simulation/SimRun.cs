@@ -69,6 +69,7 @@ internal sealed class SimRun : IDisposable
             .. Many(faults is { IsDistant: true, IsLong: true, DriftIsBeyondBound: false } ? 1 : 0, _ => new SimExpiry(cluster)),
             .. For(SimFeatures.Maintenance, () => new SimMaintenance(cluster)),
             .. For(SimFeatures.Bulk, () => new SimBulk(cluster)),
+            .. Many(faults.Uses(SimFeatures.Bulk) && faults.Seed % 2 == 0 ? 1 : 0, _ => new SimFlood(cluster)),
             .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
             .. For(SimFeatures.Policies, () => new SimPolicies(cluster)),
             .. For(SimFeatures.LocalReads, () => new SimReadPolicy(cluster)),

@@ -6,6 +6,7 @@ namespace OrleansStore.Cli.Administration;
 /// <summary>The JSON output of the administration commands. Scripts rely on the names, and on which members are omitted if they are null.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(TopologyOutput)), JsonSerializable(typeof(StopCheckOutput)), JsonSerializable(typeof(UpgradeOutput))]
+[JsonSerializable(typeof(TopOutput))]
 internal sealed partial class AdministrationJson : JsonSerializerContext;
 
 internal sealed record TopologyOutput(

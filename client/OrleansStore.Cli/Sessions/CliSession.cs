@@ -40,6 +40,9 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
 
     public TimeSpan Timeout => timeout;
 
+    /// <summary>The timeout of one batch of an import, which should outlast an overload.</summary>
+    public TimeSpan BulkTimeout { get; init; } = CallOptions.MaxTimeout;
+
     /// <summary>The timeout for one page of a scan. It is longer by default, because the first scan after the store starts wakes every bucket.</summary>
     public required TimeSpan PageTimeout { get; init; }
 

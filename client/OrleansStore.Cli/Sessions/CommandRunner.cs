@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansStore.Cli.Endpoints;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -27,6 +28,7 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
                 Keyspace = arguments.GetValue(globals.Keyspace) ?? (host.Variable(GlobalOptions.KeyspaceVariable) is { Length: > 0 } set ? set : null),
                 Security = connects ? globals.Security.Read(arguments, host, usesTls) : ConnectionSecurity.None,
                 PageTimeout = arguments.GetValue(globals.Timeout) ?? GlobalOptions.DefaultPageTimeout,
+                BulkTimeout = arguments.GetValue(globals.Timeout) ?? CallOptions.MaxTimeout,
             };
             var exit = await body(session, arguments, cancellationToken);
             session.Flush();

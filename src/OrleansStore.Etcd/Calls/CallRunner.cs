@@ -69,6 +69,9 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
         return Task.CompletedTask;
     }
 
+    protected override bool NeedsBrake(Exception exception) =>
+        base.NeedsBrake(exception) || (exception is RpcException error && error.Status.Detail == EtcdErrors.TooManyRequests().Status.Detail);
+
     protected override void OnDisconnected(EtcdRequest exchange) => exchange.Error = EtcdErrors.Cancelled();
 
     protected override void Count(EtcdRequest exchange, int status) =>

@@ -28,6 +28,8 @@ internal sealed class EtcdRequest(HttpContext http, FacadeContext facade) : Exch
 
     public StatusCode Code => Error?.StatusCode ?? StatusCode.OK;
 
+    public override bool IsCoordination => Name is not ("Range" or "Put" or "DeleteRange" or "Txn");
+
     /// <summary>Whether the client prefers an error to waiting for a leader.</summary>
     public bool RequiresLeader => Headers["hasleader"] == "true" || Headers["Grpc-Metadata-hasleader"] == "true";
 }

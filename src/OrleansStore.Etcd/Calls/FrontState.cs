@@ -25,7 +25,7 @@ internal sealed class FrontState : IDisposable
     public FrontState(IStoreService store, EtcdOptions options, TimeProvider time, ILogger logger, CancellationToken stopping)
     {
         (Store, Options, Time, Stopping) = (store, options, time, stopping);
-        Facade = new FacadeContext(store, options.Limits, time, logger);
+        Facade = new FacadeContext(store, options.Limits, time, logger) { Keyspace = options.Keyspace };
         Keyspace = new FrontKeyspace(store, options.Keyspace, time);
         Metrics = new EtcdMetrics(store.Datacenter);
         Authenticator = new FrontAuthenticator(Facade, ProtocolName, Metrics.Meter);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Records;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Files.Contents;
@@ -10,6 +11,9 @@ namespace OrleansStore.Files.Contents;
 internal sealed class NewBlock(FileScope scope, IBlockDraft draft) : IDisposable
 {
     private const int MaxAttempts = 4;
+
+    // A block waits for half of this. That is less than other uploads wait for its memory.
+    private static readonly TimeSpan AdmissionTimeout = TimeSpan.FromSeconds(12);
 
     private StoredBlock? _stored;
     private BlockHome _home;
@@ -31,8 +35,16 @@ internal sealed class NewBlock(FileScope scope, IBlockDraft draft) : IDisposable
     public async ValueTask StoreAsync(ContentId content, CancellationToken cancellationToken)
     {
         DropUnnamed();
-        (_home, _deadline) = (new BlockHome(scope.Records.Keyspace, content), scope.Router.Wall + scope.BucketLead + scope.Options.CopyDeadline);
-        _stored = await draft.StoreAsync(content, _deadline, cancellationToken);
+        var ticket = await scope.Router.AdmitAsync((WorkKind.Block, Length), scope.Records.Context with { Timeout = AdmissionTimeout }, cancellationToken);
+        try
+        {
+            (_home, _deadline) = (new BlockHome(scope.Records.Keyspace, content), scope.Router.Wall + scope.BucketLead + scope.Options.CopyDeadline);
+            _stored = await draft.StoreAsync(content, _deadline, cancellationToken);
+        }
+        finally
+        {
+            scope.Router.Environment.Admission.Exit(ticket, wasServed: _stored is not null);
+        }
     }
 
     /// <summary>Stores new copies after a write was refused because of the deadline. It counts from the bucket's time, which may be ahead of ours.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansStore.Placement;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -21,6 +22,11 @@ namespace OrleansStore.Files.Silos;
 internal sealed record SiloReport(
     string Datacenter, string Silo, long UptimeMs, ReadinessReason[] Reasons, ReportedLink[] Links, long[] Reads, long[] Writes, long Failed)
 {
+    private const int MaxFlows = 32;
+
+    /// <summary>Its heaviest callers. Null in the reports of releases before 0.5.</summary>
+    public FlowStatus[]? Flows { get; init; }
+
     /// <summary>Null in the report of release 0.3.</summary>
     public SiloProtection? Protection { get; init; }
 
@@ -40,6 +46,7 @@ internal sealed record SiloReport(
             router.Datacenter, silo, (long)uptime.TotalMilliseconds, [.. router.Status.Readiness.Reasons], [.. links], totals.Reads, totals.Writes,
             totals.Failed)
         {
+            Flows = [.. router.Environment.Admission.List().Take(MaxFlows)],
             Workers = router.Status.Supervisor?.List().ToArray(),
         };
     }

@@ -65,7 +65,8 @@ internal sealed class BlockStore(TransferContext context) : IBlockStore
     private Draft CreateDraft(KeyspaceId keyspace, int maxBytes, bool encrypt)
     {
         var environment = context.Environment;
-        var compress = WritePolicy.Find(environment.Topology.Current, keyspace)?.Rules.SkipsCompression != true;
+        var topology = environment.Topology.Current;
+        var compress = !topology.RulesOf(WritePolicy.Find(topology, keyspace)).SkipsCompression;
         var id = new BlockId(environment.Random.NextUInt64());
         return new Draft(context, keyspace, new BlockBuilder(context.Pool, id, maxBytes, compress, encrypt, environment.SimulatedKeys));
     }

@@ -2,6 +2,7 @@ using OrleansStore.Contract;
 using OrleansStore.Files.Silos;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service.Access.Modes;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Work;
@@ -26,8 +27,10 @@ internal static class SilosHandler
         return new(
             report.Datacenter, report.Silo, report.UptimeMs, readiness.IsReady, HealthHandler.ReasonsOf(readiness), [.. links], report.Reads, report.Writes,
             report.Failed, report.Protection is { } own ? ToEntry(own) : null, report.Workers?.Select(ToEntry).ToList(),
-            report.Tables is { } tables ? ToEntry(tables) : null);
+            report.Tables is { } tables ? ToEntry(tables) : null, report.Flows?.Select(ToEntry).ToList());
     }
+
+    private static FlowEntry ToEntry(FlowStatus flow) => new(flow.Keyspace, flow.User, flow.Running, flow.Waiting, flow.EndedPerSecond, flow.RefusedPerSecond);
 
     private static TablesEntry ToEntry(TableStatistics tables) => new(
         tables.Tables, tables.DiskBytes, tables.PendingMerges, tables.CachedBytes,

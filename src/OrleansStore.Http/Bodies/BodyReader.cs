@@ -1,6 +1,8 @@
 using System.Buffers;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
+using OrleansStore.Service.Admission;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Bodies;
 
@@ -26,6 +28,12 @@ internal static class BodyReader
         {
             exchange.Body.IsCompleted = true;
             return new ValueTask<BodyResult>(new BodyResult([], null));
+        }
+
+        if (declared > WorkKind.LargeWriteBytes && declared <= maxBytes
+            && exchange.Facade.Store.FindAdmission()?.FindBacklog(exchange.Flow, exchange.Remaining) is { } backlog)
+        {
+            return new ValueTask<BodyResult>(new BodyResult([], Problem.Throttled(backlog)));
         }
 
         return declared > maxBytes

@@ -1,3 +1,5 @@
+using OrleansStore.Service.Admission;
+
 namespace OrleansStore.Http.Budgets;
 
 /// <summary>The memory budget, in bytes, for the responses and watch events that clients have not read yet. Safe for concurrent use.</summary>
@@ -48,6 +50,9 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
 
     /// <summary>The number of responses and events that wait for memory.</summary>
     public long Waiting => Volatile.Read(ref _waiting);
+
+    /// <summary>The memory for flows that find the budget used up.</summary>
+    public Overflow Overflow { get; } = new(capacity);
 
     /// <summary>The bytes held now.</summary>
     public long Used => Volatile.Read(ref _used);

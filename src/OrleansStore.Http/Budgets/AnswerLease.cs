@@ -1,12 +1,20 @@
 namespace OrleansStore.Http.Budgets;
 
 /// <summary>One request's share of the <see cref="AnswerBudget"/>. Each method replaces the previous reservation.</summary>
-internal sealed class AnswerLease(AnswerBudget budget)
+internal sealed class AnswerLease(AnswerBudget budget, IOverflowUser? user = null)
 {
     /// <summary>A response of this size is not counted, because it fits into the server's output buffer.</summary>
     public const int FreeBytes = PacedOutput.PieceBytes;
 
     private long _held;
+    private IDisposable? _overflow;
+
+    /// <summary>Reserves memory of the overflow, for a request that the budget has refused.</summary>
+    public bool TryReserveOverflow(long bytes)
+    {
+        Release();
+        return (_overflow = user?.TryTake(budget.Overflow, bytes)) is not null;
+    }
 
     /// <summary>Reserves memory that the request can do without, if the budget is nearly unused.</summary>
     public bool TryReserveSpare(long bytes)
@@ -40,7 +48,7 @@ internal sealed class AnswerLease(AnswerBudget budget)
         }
         else if (budget.Take(more, more) == 0)
         {
-            throw AnswerBudget.Throttled();
+            more = TryReserveOverflow(bytes) ? 0 : throw AnswerBudget.Throttled();
         }
 
         _held += more;
@@ -49,7 +57,11 @@ internal sealed class AnswerLease(AnswerBudget budget)
     /// <summary>As <see cref="Resize"/>, but it keeps a reservation that is larger.</summary>
     public void Cover(long bytes, bool mayRefuse) => Resize(Math.Max(bytes, _held), mayRefuse);
 
-    public void Release() => budget.Return(Interlocked.Exchange(ref _held, 0));
+    public void Release()
+    {
+        budget.Return(Interlocked.Exchange(ref _held, 0));
+        _overflow?.Dispose();
+    }
 
     // Waiters share three quarters of the budget. So only one response that counts as a half exists at a time, and it leaves memory for other callers.
     private long ChargeFor(long bytes) => bytes <= FreeBytes ? 0 : Math.Min(bytes, budget.Capacity / 2);

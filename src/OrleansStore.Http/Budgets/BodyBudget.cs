@@ -1,3 +1,5 @@
+using OrleansStore.Service.Admission;
+
 namespace OrleansStore.Http.Budgets;
 
 /// <summary>The memory for request bodies, in bytes. Safe for concurrent use.</summary>
@@ -17,6 +19,9 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
     private readonly HashSet<BodyLease> _arriving = [];
     private long _used;
     private long _evicted;
+
+    /// <summary>The memory for flows that find the budget used up.</summary>
+    public Overflow Overflow { get; } = new(capacity);
 
     /// <summary>The bytes held now.</summary>
     public long Used => Volatile.Read(ref _used);

@@ -4,8 +4,10 @@ namespace OrleansStore.Http.Budgets;
 
 /// <summary>One request's share of the body budget, and how far its body was read. One request uses it, but others may call <see cref="Evict"/>.</summary>
 /// <param name="budget">The budget.</param>
-internal sealed class BodyLease(BodyBudget budget)
+/// <param name="user">The request; null if it may not use the overflow.</param>
+internal sealed class BodyLease(BodyBudget budget, IOverflowUser? user = null)
 {
+    private Action? _returnOverflow;
     private long _taken;
     private PipeReader? _reader;
     private volatile bool _isEvicted;
@@ -39,7 +41,9 @@ internal sealed class BodyLease(BodyBudget budget)
     {
         if (_isEvicted || !budget.TryTake(this, bytes))
         {
-            return false;
+            var share = _isEvicted ? null : user?.TryTake(budget.Overflow, bytes);
+            _returnOverflow += share is null ? null : share.Dispose;
+            return share is not null;
         }
 
         Interlocked.Add(ref _taken, bytes);
@@ -82,5 +86,9 @@ internal sealed class BodyLease(BodyBudget budget)
     }
 
     /// <summary>Releases all reserved bytes.</summary>
-    public void Release() => budget.Return(Interlocked.Exchange(ref _taken, 0));
+    public void Release()
+    {
+        budget.Return(Interlocked.Exchange(ref _taken, 0));
+        _returnOverflow?.Invoke();
+    }
 }

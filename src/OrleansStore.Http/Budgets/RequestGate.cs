@@ -1,3 +1,5 @@
+using OrleansStore.Service.Admission;
+
 namespace OrleansStore.Http.Budgets;
 
 /// <summary>Limits the number of requests that the store works on concurrently. Safe for concurrent use.</summary>
@@ -11,27 +13,30 @@ internal sealed class RequestGate(int capacity)
     private int _count;
     private long _refused;
 
+    /// <summary>The slots for flows that find all others taken.</summary>
+    public Overflow Overflow { get; } = new(capacity);
+
     /// <summary>The requests that were refused.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
-    /// <summary>Whether a request that arrives now would be refused. This allows a refusal before the body is read.</summary>
+    /// <summary>Whether a request that arrives now would need the overflow. This allows a refusal before the body is read.</summary>
     public bool IsFull => Volatile.Read(ref _count) >= capacity;
 
     /// <summary>Takes a slot, which must be released with <see cref="Exit"/>.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: no slot is free.</exception>
-    public void Enter()
+    public bool TryEnter()
     {
-        if (Interlocked.Increment(ref _count) > capacity)
+        if (Interlocked.Increment(ref _count) <= capacity)
         {
-            Interlocked.Decrement(ref _count);
-            CountRefused();
-            throw new StoreException(ErrorCode.Throttled, Refusal, isTransient: true);
+            return true;
         }
+
+        Exit();
+        return false;
     }
 
     /// <summary>Releases a slot.</summary>
     public void Exit() => Interlocked.Decrement(ref _count);
 
-    /// <summary>Counts a request that was refused on its arrival.</summary>
+    /// <summary>Counts a request that was refused.</summary>
     public void CountRefused() => Interlocked.Increment(ref _refused);
 }

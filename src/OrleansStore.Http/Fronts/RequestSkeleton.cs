@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Listening;
+using OrleansStore.Http.Replies;
 using OrleansStore.Http.Tracing;
 using OrleansStore.Service.Tracing;
 
@@ -40,6 +41,7 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
             {
                 // The outermost handler: every exception gets the response that promises least about the outcome.
                 exchange.Release();
+                await (NeedsBrake(exception) ? FloodBrake.ApplyAsync(exchange) : Task.CompletedTask);
                 await FailAsync(exchange, exception);
             }
 
@@ -77,6 +79,9 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
 
     /// <summary>Reports a failure in the format of the protocol. The response may have started.</summary>
     protected abstract Task FailAsync(TExchange exchange, Exception exception);
+
+    /// <summary>Whether a failure is a refusal for overload, to which <see cref="FailAsync"/> does not apply the <see cref="FloodBrake"/> itself.</summary>
+    protected virtual bool NeedsBrake(Exception exception) => exception is StoreException { Code: ErrorCode.Throttled };
 
     /// <summary>Records a finished request in the metrics of the front.</summary>
     protected abstract void Count(TExchange exchange, int status);

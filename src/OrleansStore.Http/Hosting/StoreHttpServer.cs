@@ -30,7 +30,9 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
             ContentRootPath = AppContext.BaseDirectory,
             EnvironmentName = Environments.Production,
         });
-        builder.WebHost.UseKestrelCore();
+
+        // No budget covers what the server reads ahead of a waiting request. By default that is a megabyte for each connection.
+        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = 128 << 10);
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         return builder;

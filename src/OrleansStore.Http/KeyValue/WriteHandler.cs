@@ -49,7 +49,12 @@ internal static class WriteHandler
     private static Task PutAsync(Exchange exchange, in KeyRequest request, RequestConditions conditions, string? contentType, BodyResult body) =>
         (body.Problem ?? (exchange.Remaining <= TimeSpan.Zero ? BodyReader.TooSlow : null)) is { } problem
             ? Reply.ProblemAsync(exchange, problem)
-            : WriteAsync(exchange, Operation.Put(request.Key, body.Bytes, contentType, request.Expiry, request.Lease?.Owner), GuardsOf(request, conditions));
+            : WriteAsync(exchange, Operation.Put(request.Key, body.Bytes, contentType, ExpiryOf(exchange, request), request.Lease?.Owner),
+                GuardsOf(request, conditions));
+
+    // A client that does not know the release of the server sends the header, which older ones ignore.
+    private static Expiry ExpiryOf(Exchange exchange, in KeyRequest request) =>
+        request is { Expiry.Kind: ExpiryKind.Never, Lease: null } && exchange.Headers["Prefer"] == "ttl=never" ? Expiry.Permanent : request.Expiry;
 
     private static ImmutableArray<Guard> GuardsOf(in KeyRequest request, RequestConditions conditions) =>
         request.Locks.IsEmpty ? conditions.ToGuards(request.Key) : [.. request.Locks.Select(Guard.HoldsLock), .. conditions.ToGuards(request.Key)];

@@ -82,7 +82,8 @@ internal static class Reply
 
         var answers = exchange.Facade.Answers;
         var bytes = Math.Min(value.Length, exchange.Facade.Options.MaxBufferedAnswerBytes);
-        if (answers.Take(bytes, bytes) == 0)
+        var taken = answers.Take(bytes, bytes);
+        if (taken == 0 && !exchange.Answer.TryReserveOverflow(bytes))
         {
             exchange.Response.Clear();
             await ProblemAsync(exchange, Problem.Throttled(AnswerBudget.Refusal));
@@ -98,7 +99,7 @@ internal static class Reply
         }
         finally
         {
-            answers.Return(bytes);
+            answers.Return(taken);
         }
     }
 
@@ -131,6 +132,12 @@ internal static class Reply
     /// <summary>Answers with problem details. The connection stays usable unless the rest of the body forbids it.</summary>
     public static async Task ProblemAsync(Exchange exchange, Problem problem)
     {
+        if (problem.Type == ProblemTypes.Throttled)
+        {
+            problem = exchange.StoreRequest?.Refusal is { } reason ? problem with { Detail = reason } : problem;
+            await FloodBrake.ApplyAsync(exchange);
+        }
+
         if (problem.ClosesConnection)
         {
             UnreadBody.Close(exchange);

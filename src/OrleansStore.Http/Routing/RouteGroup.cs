@@ -48,7 +48,8 @@ internal sealed record RouteGroup(IEndpointRouteBuilder Endpoints)
     {
         if (!_routes.TryGetValue(pattern, out var route))
         {
-            _routes[pattern] = route = new Route(pattern) { IsGuarded = IsGuarded, Entry = Entry, IsPerKeyspace = IsPerKeyspace };
+            var isData = Tag is "keys" or "files" or "transactions";
+            _routes[pattern] = route = new Route(pattern) { IsGuarded = IsGuarded, Entry = Entry, IsPerKeyspace = IsPerKeyspace, IsCoordination = !isData };
             Map(route, RefuseMethodAsync);
         }
 

@@ -18,20 +18,7 @@ internal static class ScanHandler
         var query = ScanQuery.Read(exchange);
         exchange.Use(query.Level);
 
-        // Without values a page is small, whatever the values are.
-        var answers = exchange.Facade.Answers;
-        var mostBytes = query.IncludeValues && !exchange.IsHead
-            ? ScanRequest.MaxPageBytes
-            : query.Limit * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes);
-        var reserved = answers.Take(
-            GatheringFactor * Math.Min(LeastPageBytes, mostBytes), GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
-        if (reserved == 0)
-        {
-            await Reply.ProblemAsync(exchange, Problem.Throttled(AnswerBudget.Refusal));
-            return;
-        }
-
-        var (page, refusal) = await ReadAsync(exchange, query, reserved);
+        var (page, refusal) = await ReadAsync(exchange, query);
         using (page)
         {
             await (page is null ? Reply.ProblemAsync(exchange, refusal!) : WriteAsync(exchange, page, query));
@@ -39,25 +26,13 @@ internal static class ScanHandler
     }
 
     // This is a separate method so that no reference to the store's reply stays alive while the client reads the page.
-    private static async Task<(PendingPage? Page, Problem? Problem)> ReadAsync(Exchange exchange, ScanQuery query, long reserved)
+    private static async Task<(PendingPage? Page, Problem? Problem)> ReadAsync(Exchange exchange, ScanQuery query)
     {
         var answers = exchange.Facade.Answers;
-        var left = reserved;
+        var (includesValues, reserved, left) = (query.IncludeValues && !exchange.IsHead, 0L, 0L);
         try
         {
-            var request = new ScanRequest(
-                NamespaceId.Default,
-                query.Range.Prefix,
-                query.Position.Length > 0 ? query.Position : query.Range.Start,
-                query.Range.End,
-                query.Limit,
-                (int)(reserved / GatheringFactor),
-                includeValues: query.IncludeValues && !exchange.IsHead,
-                consistency: query.Level.Consistency)
-            {
-                Moment = query.Moment,
-            };
-            var reply = await exchange.ExecuteAsync(new ScanPageRequest(request), isWrite: false);
+            var reply = await exchange.ExecuteAsync(new ScanPageRequest(PageOf(LeastPageBytes)) { Reserve = Reserve }, isWrite: false);
             if (reply.Status != ReadStatus.Found)
             {
                 return (null, ProblemDetails.Of(reply, query.Moment, query.Level.Consistency));
@@ -70,6 +45,24 @@ internal static class ScanHandler
         {
             answers.Return(left);
         }
+
+        ScanRequest Reserve()
+        {
+            // Without values a page is small, whatever the values are.
+            var mostBytes = includesValues ? ScanRequest.MaxPageBytes : query.Limit * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes);
+            var least = GatheringFactor * Math.Min(LeastPageBytes, mostBytes);
+            left = reserved = answers.Take(least, GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
+            return reserved > 0 || exchange.Answer.TryReserveOverflow(least)
+                ? PageOf((int)(Math.Max(reserved, least) / GatheringFactor))
+                : throw AnswerBudget.Throttled();
+        }
+
+        ScanRequest PageOf(int bytes) => new(
+            NamespaceId.Default, query.Range.Prefix, query.Position.Length > 0 ? query.Position : query.Range.Start, query.Range.End, query.Limit, bytes,
+            includesValues, query.Level.Consistency)
+        {
+            Moment = query.Moment,
+        };
     }
 
     private static async Task WriteAsync(Exchange exchange, PendingPage page, ScanQuery query)

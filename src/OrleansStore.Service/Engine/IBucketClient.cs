@@ -29,6 +29,9 @@ public interface IBucketClient
     /// <summary>The longest recent round trip to another silo.</summary>
     internal TimeSpan RoundTrip => TimeSpan.Zero;
 
+    /// <summary>The round trip to the farthest silo without queueing; zero if none is distant.</summary>
+    internal TimeSpan Distance => TimeSpan.Zero;
+
     /// <summary>Whether a silo is so far away that saving a round trip to it is worth extra messages.</summary>
     internal bool IsDistant(SiloId silo) => false;
 

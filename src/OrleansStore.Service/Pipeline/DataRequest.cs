@@ -1,5 +1,5 @@
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Routing.Access;
-using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Pipeline;
@@ -9,8 +9,8 @@ internal abstract class DataRequest<TResult> : StoreRequest<TResult>
 {
     public override bool UsesRecords => true;
 
-    /// <summary>Whether the request may visit all buckets. Such requests have a lower limit of their own.</summary>
-    protected virtual bool IsScan => false;
+    /// <summary>The lane in which the request waits for its turn, and its cost there. It is read after the validation.</summary>
+    protected virtual (WorkKind Kind, int Cost) Work => (WorkKind.Read, 1);
 
     public override void RequireEntry(AccessCheck access) => access.Client();
 
@@ -36,12 +36,23 @@ internal abstract class DataRequest<TResult> : StoreRequest<TResult>
         return default;
     }
 
-    public sealed override bool TryAdmit(KeyspaceRouter router, out InFlightLimit? slots, out TResult refusal)
+    /// <summary>Takes the quota of the request, and waits for its turn.</summary>
+    public ValueTask<Ticket> AdmitAsync(KeyspaceRouter router, in RequestContext context, CancellationToken cancellationToken)
     {
-        var limit = IsScan ? router.Environment.ScanSlots : router.Environment.RequestSlots;
-        slots = TryTakeQuota(router) && limit.TryEnter() ? limit : null;
-        refusal = slots is null ? Throttled(router) : default!;
-        return slots is not null;
+        if (TryTakeQuota(router))
+        {
+            return router.AdmitAsync(Work, context, cancellationToken);
+        }
+
+        router.Environment.Admission.CountRefusal(router.FlowOf(context.Principal), context.Principal);
+        return new(new Ticket { Refusal = "The keyspace has reached its quota of requests a second. Nothing was changed. Retry after a delay." });
+    }
+
+    /// <summary>Records why the request was not admitted, and returns its result.</summary>
+    public TResult Refuse(KeyspaceRouter router, string reason)
+    {
+        Refusal = reason;
+        return Throttled(router);
     }
 
     /// <summary>Counts the request against the request rate of its keyspace.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Admission;
 
 namespace OrleansStore.Service.Pipeline;
 
@@ -11,6 +12,9 @@ internal interface IRequestExecutor
 
     /// <summary>Makes the checks that fronts need besides those of their requests; null if the executor has no access control.</summary>
     AccessGate? Gate => null;
+
+    /// <summary>The admission control of this process; null if the executor has no router.</summary>
+    FairGate? Admission => null;
 
     /// <summary>Returns what the router knows of a bucket, without any IO; null if the executor has no router.</summary>
     RouteHint? FindRoute(BucketId bucket) => null;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
-using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Tracing;
 
@@ -86,18 +86,26 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
             request.RequireOpen(router);
         }
 
-        if (!request.TryAdmit(router, out var slots, out var refusal))
+        Ticket ticket = default;
+        if (request is DataRequest<TResult> data)
         {
-            Count(context, request.OperationName!, nameof(WriteStatus.Throttled), TimeSpan.Zero);
-            return refusal;
+            var admission = data.AdmitAsync(router, context, cancellationToken);
+            MonotonicTime? queuedAt = admission.IsCompleted ? null : router.Now;
+            ticket = await admission;
+            context = queuedAt is { } since ? context.After(router.Now - since) : context;
+            if (ticket.Refusal is { } reason)
+            {
+                Count(context, request.OperationName!, nameof(WriteStatus.Throttled), TimeSpan.Zero);
+                return data.Refuse(router, reason);
+            }
         }
 
         if (request.MayWaitLong)
         {
-            return await SuperviseAsync(request, slots, context, cancellationToken);
+            return await SuperviseAsync(request, ticket, context, cancellationToken);
         }
 
-        var routed = MeterAndRouteAsync(request, slots, context, cancellationToken);
+        var routed = MeterAndRouteAsync(request, ticket, context, cancellationToken);
         return request.OutlivesCaller ? await routed.AsTask().WaitAsync(cancellationToken) : await routed;
     }
 
@@ -126,7 +134,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         ErrorCode? error = ErrorCode.OutcomeUnknown;
         try
         {
-            var result = await MeterAndRouteAsync(request, slots: null, context, cancellationToken);
+            var result = await MeterAndRouteAsync(request, ticket: default, context, cancellationToken);
             error = request.ErrorOf(result);
             return result;
         }
@@ -142,13 +150,13 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
     }
 
     private async ValueTask<TResult> SuperviseAsync<TResult>(
-        StoreRequest<TResult> request, InFlightLimit? slots, RequestContext context, CancellationToken cancellationToken)
+        StoreRequest<TResult> request, Ticket ticket, RequestContext context, CancellationToken cancellationToken)
     {
         using var supervision = new Supervision(Gate, request, context, cancellationToken);
         request.Supervision = supervision;
         try
         {
-            return await MeterAndRouteAsync(request, slots, context, supervision.Token);
+            return await MeterAndRouteAsync(request, ticket, context, supervision.Token);
         }
         catch (OperationCanceledException) when (supervision.Refusal is { } refusal)
         {
@@ -158,16 +166,16 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
 
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
     private async ValueTask<TResult> MeterAndRouteAsync<TResult>(
-        StoreRequest<TResult> request, InFlightLimit? slots, RequestContext context, CancellationToken cancellationToken)
+        StoreRequest<TResult> request, Ticket ticket, RequestContext context, CancellationToken cancellationToken)
     {
-        var (started, status) = (router.Now, "CallerGaveUp");
+        var (started, status, readBytes) = (router.Now, "CallerGaveUp", 0);
         try
         {
             var result = await request.RouteAsync(router, context, cancellationToken);
 
             // The silo may have found its store only during the request, and a position without a store has no token.
             _ = context.Seen?.TryBind(router.Status.StoreId);
-            status = request.StatusOf(result);
+            (status, readBytes) = (request.StatusOf(result), request.ReadBytesOf(result));
             return result;
         }
         catch (StoreException refusal)
@@ -177,7 +185,8 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         }
         finally
         {
-            slots?.Exit();
+            var wasServed = status is nameof(WriteStatus.Applied) or nameof(ReadStatus.Found) or nameof(ReadStatus.NotFound);
+            router.Environment.Admission.Exit(ticket, wasServed, readBytes);
             if (request.OperationName is { } operation)
             {
                 Count(context, operation, status, router.Now - started);

@@ -1,4 +1,3 @@
-using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Pipeline;
@@ -34,21 +33,14 @@ internal abstract class StoreRequest<TResult> : GuardedRequest
     /// <summary>Refuses a request that <see cref="UsesRecords"/> if one of its keyspaces is being restored.</summary>
     public virtual void RequireOpen(KeyspaceRouter router) => router.RequireOpen();
 
-    /// <summary>Takes the quota and the slot that the request needs.</summary>
-    /// <param name="router">The router of the keyspace.</param>
-    /// <param name="slots">The limit from which a slot was taken, if any.</param>
-    /// <param name="refusal">The result for a request that is not admitted.</param>
-    public virtual bool TryAdmit(KeyspaceRouter router, out InFlightLimit? slots, out TResult refusal)
-    {
-        (slots, refusal) = (null, default!);
-        return true;
-    }
-
     /// <summary>Performs the request.</summary>
     public abstract ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken);
 
     /// <summary>Returns the value of the label <c>status</c> in metrics.</summary>
     public virtual string StatusOf(TResult result) => "Completed";
+
+    /// <summary>Returns the size of the value that a read of one key has found.</summary>
+    public virtual int ReadBytesOf(TResult result) => 0;
 
     /// <summary>Returns the error for the audit log if the result says that an administrative change was not made.</summary>
     public virtual ErrorCode? ErrorOf(TResult result) => null;

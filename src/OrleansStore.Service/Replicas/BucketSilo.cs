@@ -123,6 +123,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     TimeSpan IBucketClient.RoundTrip => _parts.Cluster.RoundTrip;
 
+    TimeSpan IBucketClient.Distance => _parts.Cluster.Distances.Longest;
+
     IChangeSource IBucketClient.Changes => _parts.Watches;
 
     ISiloScans? IBucketClient.Scans => _parts.Scans;

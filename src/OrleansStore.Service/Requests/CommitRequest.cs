@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -27,6 +28,8 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override string OperationName => "write";
 
     public override bool OutlivesCaller => _plan.Split is not null;
+
+    protected override (WorkKind Kind, int Cost) Work => WorkKind.Of(transaction, spansBuckets: _plan.Split is not null);
 
     private bool HasLevel3Form =>
         transaction.UsesRanges && _plan.Split is null && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Map, _plan.Bucket);

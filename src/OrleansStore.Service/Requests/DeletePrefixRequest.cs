@@ -1,3 +1,4 @@
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -13,7 +14,7 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
 
     public override string OperationName => "delete-prefix";
 
-    protected override bool IsScan => true;
+    protected override (WorkKind Kind, int Cost) Work => (WorkKind.Scan, 1);
 
     public override void RequireEntry(AccessCheck access)
     {

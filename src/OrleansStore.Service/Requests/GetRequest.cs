@@ -1,3 +1,4 @@
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -13,6 +14,9 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
 
     public override string OperationName => "read";
 
+    protected override (WorkKind Kind, int Cost) Work => (
+        key.Namespace == NamespaceId.System ? WorkKind.Renewal : key.Namespace == NamespaceId.Contents ? WorkKind.FileStep : WorkKind.Read, 1);
+
     public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         key.IsDefault ? throw new ArgumentException("A read needs a key.")
         : !Enum.IsDefined(consistency) ? throw new ArgumentOutOfRangeException(null, consistency, "The consistency is unknown.")
@@ -25,6 +29,8 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
         router.Reader.ReadAsync(key, consistency, context, cancellationToken);
 
     public override string StatusOf(StoreReply<ReadResult> result) => Enum.GetName(result.Result.Status)!;
+
+    public override int ReadBytesOf(StoreReply<ReadResult> result) => result.Result.Record?.Value.Length ?? 0;
 
     protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(key.Namespace, consistency == ReadConsistency.Linearizable);
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Security.Claims;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -55,6 +56,8 @@ internal sealed class KeepLeasesRequest(ImmutableArray<LeaseId> leases) : DataRe
     public ImmutableArray<LeaseId> Leases => leases;
 
     public override string OperationName => "keep-leases";
+
+    protected override (WorkKind Kind, int Cost) Work => (WorkKind.Renewal, 1);
 
     public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {

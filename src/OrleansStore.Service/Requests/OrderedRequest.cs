@@ -1,3 +1,4 @@
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -15,6 +16,8 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
 
     public override string? ChangeDescription =>
         transaction.Steps is [{ Kind: OrderedStepKind.LiftRevision } lift] ? $"lift the revision to {lift.Revision.Value}" : null;
+
+    protected override (WorkKind Kind, int Cost) Work => WorkKind.Of(_plan.Transaction, spansBuckets: false);
 
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Paging;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
@@ -33,6 +34,8 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
     public ReadConsistency Consistency { get; init; } = ReadConsistency.Linearizable;
 
     public override string OperationName => "scan";
+
+    protected override (WorkKind Kind, int Cost) Work => (range.IsOneKey || Limit == 1 ? WorkKind.Read : WorkKind.Range, 1);
 
     public static long MemoryOf(StoreRecord record) => RecordOverheadBytes + record.Key.Bytes.Length + record.ContentType.Length + record.Value.Length;
 
@@ -77,6 +80,8 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
     }
 
     public override string StatusOf(RangeReply result) => result.Status.ToString();
+
+    public override int ReadBytesOf(RangeReply result) => range.IsOneKey && result.Records is [var only] ? only.Value.Length : 0;
 
     protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(range.Namespace, Consistency == ReadConsistency.Linearizable);
 

@@ -1,3 +1,5 @@
+using OrleansStore.Placement.Hashing;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -7,11 +9,14 @@ namespace OrleansStore.Service.Requests;
 /// <summary>Reads a page of records in key order.</summary>
 internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
 {
-    public ScanRequest Scan => scan;
+    /// <summary>Reserves memory once the request has its turn, and returns the same scan with the page size that fits. A waiting one thus holds none.</summary>
+    public Func<ScanRequest>? Reserve { get; init; }
 
     public override string OperationName => "scan";
 
-    protected override bool IsScan => true;
+    // The blocks of one file are in one bucket.
+    protected override (WorkKind Kind, int Cost) Work => (
+        scan.Namespace == NamespaceId.Contents && KeyHash.IsFixedBy(scan.Namespace, scan.Prefix.Span) ? WorkKind.FileStep : WorkKind.Scan, 1);
 
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
@@ -32,7 +37,10 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         access.At(scan.Consistency).Records(StoreAction.Scan, scan.Namespace, scan.Prefix, scan.Start, scan.End);
 
     public override ValueTask<ScanReply> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.Scanner.ScanAsync(scan, context, cancellationToken);
+        router.Scanner.ScanAsync(Begin(), context, cancellationToken);
+
+    /// <summary>Returns the scan to run.</summary>
+    public ScanRequest Begin() => Reserve?.Invoke() ?? scan;
 
     public override string StatusOf(ScanReply result) => result.Status.ToString();
 

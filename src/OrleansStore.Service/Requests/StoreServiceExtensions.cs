@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 
 namespace OrleansStore.Service.Requests;
@@ -9,6 +10,9 @@ internal static class StoreServiceExtensions
 {
     /// <summary>Returns the access control of the process; null for a service that an application implemented.</summary>
     public static AccessControl? FindAccessControl(this IStoreService store) => (store as IRequestExecutor)?.Access;
+
+    /// <inheritdoc cref="IRequestExecutor.Admission"/>
+    public static FairGate? FindAdmission(this IStoreService store) => (store as IRequestExecutor)?.Admission;
 
     /// <inheritdoc cref="IRequestExecutor.FindRoute"/>
     public static RouteHint? FindRoute(this IStoreService store, BucketId bucket) => (store as IRequestExecutor)?.FindRoute(bucket);
@@ -48,7 +52,7 @@ internal static class StoreServiceExtensions
             CompositeRequest<TResult> composite => composite.RunAsync(store, context, token),
             GetRequest get => store.ReadAsync(get.Key, get.Consistency, context, token),
             CommitRequest write => store.WriteAsync(write.Transaction, write.Identity, context, token),
-            ScanPageRequest page => store.ScanAsync(page.Scan, context, token),
+            ScanPageRequest page => store.ScanAsync(page.Begin(), context, token),
             DeletePrefixRequest delete => store.DeletePrefixAsync(delete.Deletion, context, token),
             GetOutcomeRequest outcome => store.GetOutcomeAsync(outcome.Key, outcome.RequestId, outcome.FirstSent, context, token),
             KeepLeasesRequest keep => store.KeepLeasesAsync(keep.Leases, context, token),

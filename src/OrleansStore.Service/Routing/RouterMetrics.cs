@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Routing.Calls;
 
@@ -23,9 +24,9 @@ internal sealed class RouterMetrics : IDisposable
 
     /// <summary>Creates the instruments.</summary>
     /// <param name="datacenter">A tag of every measurement: one process may hold several routers.</param>
-    /// <param name="inFlight">Reads the number of requests in progress.</param>
+    /// <param name="admission">Counts the running and waiting requests.</param>
     /// <param name="readiness">Reads whether the datacenter should get requests.</param>
-    public RouterMetrics(string datacenter, Func<int> inFlight, Func<Readiness> readiness)
+    public RouterMetrics(string datacenter, FairGate admission, Func<Readiness> readiness)
     {
         _datacenter = new KeyValuePair<string, object?>("datacenter", datacenter);
         _meter = new Meter(MeterName);
@@ -41,7 +42,15 @@ internal sealed class RouterMetrics : IDisposable
         _sessions = _meter.CreateCounter<long>("orleansstore.router.sessions", "{session}", "Sessions opened.");
         _duration = _meter.CreateHistogram<double>("orleansstore.router.duration", "s", "The duration of requests, by operation.");
         _meter.CreateObservableGauge(
-            "orleansstore.router.in_flight", () => new Measurement<int>(inFlight(), _datacenter), "{request}", "Requests in progress.");
+            "orleansstore.router.in_flight", () => new Measurement<int>(admission.Running, _datacenter), "{request}", "Requests in progress.");
+        _meter.CreateObservableGauge(
+            "orleansstore.admission.waiting",
+            () => admission.List().GroupBy(static flow => flow.Keyspace).Select(flows => new Measurement<int>(
+                flows.Sum(static flow => flow.Waiting), _datacenter, new KeyValuePair<string, object?>("keyspace", flows.Key))),
+            "{request}",
+            "Requests that wait for their turn, by keyspace.");
+        _meter.CreateObservableCounter(
+            "orleansstore.admission.refused", () => new Measurement<long>(admission.Refused, _datacenter), "{request}", "Requests refused as throttled.");
         _meter.CreateObservableGauge(
             "orleansstore.datacenter.ready", () => new Measurement<int>(readiness().IsReady ? 1 : 0, _datacenter), null,
             "Whether the datacenter should get requests: 1 or 0, as /health/ready reports.");

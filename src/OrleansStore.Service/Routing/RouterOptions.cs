@@ -43,10 +43,10 @@ public sealed record RouterOptions
     /// <summary>How often a write whose session turns out to have ended is tried in a new one. Default 3.</summary>
     public int MaxSessionRenewals { get; init; } = 3;
 
-    /// <summary>The most requests at a time; more are throttled. Default 8,192.</summary>
+    /// <summary>The most running and waiting requests. A quarter more is kept for callers that have few, and the rest are throttled. Default 8,192.</summary>
     public int MaxInFlight { get; init; } = 8192;
 
-    /// <summary>The most scans at a time; more are throttled. Default 16. A scan that returns values holds up to about three pages of them.</summary>
+    /// <summary>The most scans at a time; more wait. Default 16. A scan that returns values holds up to about three pages of them.</summary>
     public int MaxScans { get; init; } = 16;
 
     /// <summary>

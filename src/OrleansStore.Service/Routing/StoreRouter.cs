@@ -3,6 +3,7 @@ using System.Security.Claims;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pipeline;
@@ -98,6 +99,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     AccessControl? IRequestExecutor.Access => _router.Access;
 
     AccessGate? IRequestExecutor.Gate => _pipeline.Gate;
+
+    FairGate? IRequestExecutor.Admission => _router.Environment.Admission;
 
     RouteHint? IRequestExecutor.FindRoute(BucketId bucket)
     {

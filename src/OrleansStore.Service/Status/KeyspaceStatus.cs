@@ -37,7 +37,10 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
         var id = keyspace?.Id ?? KeyspaceId.Default;
         var (plan, buckets) = (topology.SplitPlanOf(id), topology.CountOf(id).Value);
         KeyspaceStatus status = keyspace is null
-            ? new(id, Keyspace.DefaultName, buckets, topology.Find(topology.Goal.PrimaryDatacenter)?.Name, IsDeleting: false, Epoch.None.Next)
+            ? new(id, Keyspace.DefaultName, buckets, topology.Find(topology.Goal.PrimaryDatacenter)?.Name, IsDeleting: false, topology.LastChangeOf(null))
+            {
+                Policy = Describe(topology, KeyspaceLayout.Ring, topology.RulesOf(null)),
+            }
             : new(id, keyspace.Name, buckets, topology.Find(keyspace.Primary)?.Name, keyspace.State == KeyspaceState.Deleting, keyspace.Changed)
             {
                 FollowsCallers = keyspace.Rules.FollowsCallers,

@@ -19,12 +19,12 @@ internal sealed class RateLimiter(long rate, TimeSpan period, long burst)
     /// <summary>Creates a limiter for <see cref="PauseAsync"/>. Its burst of 20 ms only makes up for timers that fire late.</summary>
     public static RateLimiter ForPacing(long bytesPerSecond) => PerSecond(bytesPerSecond, bytesPerSecond / 50);
 
-    /// <summary>Takes one unit if that is allowed now. A refusal takes nothing.</summary>
-    public bool TryTake(MonotonicTime now)
+    /// <summary>Takes an amount if that is allowed now. A refusal takes nothing.</summary>
+    public bool TryTake(MonotonicTime now, long amount = 1)
     {
         lock (_gate)
         {
-            var paidAt = PaidAfter(1, now);
+            var paidAt = PaidAfter(amount, now);
             var isAllowed = Excess(paidAt, now) <= 0;
             _paidAt = isAllowed ? paidAt : _paidAt;
             return isAllowed;

@@ -1,6 +1,7 @@
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Silos;
+using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Growth;
 
@@ -91,6 +92,21 @@ public sealed class MovedCopyTests
         store.Cluster.World.RunFor(While);
 
         held.SetResult();
+        store.Cluster.World.RunFor(2 * While);
+
+        Assert.Equal(Revision.None, store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent)!.Revision);
+    }
+
+    [Fact]
+    public void Replica_FreesItsRecords_IfItsFirstAttemptFails()
+    {
+        using var store = new SplittingStore();
+        store.Cluster.World.RunFor(While);
+        store.Cluster.DiskOf(3).LacksRoom = static operation => operation.Kind == DiskOperationKind.Create && operation.Path.Contains(".snap.");
+        store.Cluster.Execute(1, new PutKeyspaceRequest(new(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } }));
+        store.Cluster.World.RunFor(While);
+
+        store.Cluster.DiskOf(3).LacksRoom = null;
         store.Cluster.World.RunFor(2 * While);
 
         Assert.Equal(Revision.None, store.Cluster[3].Buckets.Storage.Snapshots.Newest(store.Parent)!.Revision);

@@ -165,7 +165,7 @@ public sealed class ScanTests
         {
             var scans = Enumerable.Range(0, 3).Select(_ => fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default), For(5), default).AsTask()).ToArray();
             var replies = await Task.WhenAll(scans);
-            Assert.Equal([ReadStatus.Found, ReadStatus.Found, ReadStatus.Throttled], replies.Select(reply => reply.Status));
+            Assert.Equal([ReadStatus.Found, ReadStatus.Found, ReadStatus.Found], replies.Select(reply => reply.Status));
         });
 
         Assert.Equal(6, most);
@@ -194,7 +194,7 @@ public sealed class ScanTests
         });
 
         Assert.Equal(64, MostOf(1));
-        Assert.Equal(64 + 32 + 21 + (13 * 16), MostOf(16));
+        Assert.Equal(64 + 32 + 21 + (9 * 16), MostOf(16));
     }
 
     // The selection knows keys and sizes only; what it asks for never has values, and no more of it than fits a page.

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Security.Claims;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Routing;
@@ -155,7 +156,9 @@ public sealed class ServiceTests
         listener.SetMeasurementEventCallback<int>(Note);
         listener.SetMeasurementEventCallback<double>(Note);
         listener.Start();
-        using var metrics = new RouterMetrics("measured", () => 3, static () => Readiness.Ready);
+        var gate = new FairGate(maxRequests: 3, maxScans: 1, TimeProvider.System, static () => default);
+        Assert.All(Enumerable.Range(0, 4), _ => Assert.True(gate.EnterAsync(new("k", 0), new(), WorkKind.Read, 1, default, default).AsTask().IsCompleted));
+        using var metrics = new RouterMetrics("measured", gate, static () => Readiness.Ready);
         metrics.CountRequest("write", "OutcomeUnknown", TimeSpan.FromSeconds(1));
         metrics.CountRequest("write", "Applied", TimeSpan.FromSeconds(1));
         metrics.CountRetry(OrleansStore.Service.Routing.Calls.AttemptVerdict.NotLeader);

@@ -32,7 +32,7 @@ public sealed class MatrixTests
     {
         ["B"] = "By default, only the synchronous datacenters keep blocks.",
         ["C"] = "Locks and leases are exempt from quotas, so that programs can coordinate a cleanup.",
-        ["D"] = "Users are in the keyspace default, which has no policy.",
+        ["D"] = "Users are in the keyspace default, whose placement is fixed and whose limits do not apply to them.",
         ["F"] = "It has no bytes of files.",
         ["H"] = "It belongs to a holder that the restored store does not know.",
         ["L"] = "It has its own lifetime: that of a lock, a lease, an upload or the history.",

@@ -30,7 +30,7 @@ internal sealed class SimCluster : IDisposable
     {
         Faults = faults;
 
-        // Files and access control keep buckets of the default keyspace awake, and that keyspace can have no policy.
+        // Files and access control keep buckets of the default keyspace awake, and that keyspace cannot name its datacenters.
         var isApart = faults.Uses(SimFeatures.Policies | SimFeatures.LocalReads | SimFeatures.Abandonment | SimFeatures.Files | SimFeatures.Access);
         WorkKeyspace = isApart ? "work" : Keyspace.DefaultName;
         Machines = new VirtualCluster(CreateSettings(isApart ? 2 : FoundingBuckets), starts: false);

@@ -50,7 +50,7 @@ internal sealed class PutCall : WriteCall
             return null;
         }
 
-        // The default keyspace has no default time to live, so a plain put is permanent there. Older releases do not accept ttl=never.
+        // Older releases refuse ttl=never and ignore the preference for it. That suffices in their default keyspace, which has no time to live.
         if (put.Expiry.Kind == ExpiryKind.At && !(put.Expiry.IsPermanent && isDefaultKeyspace))
         {
             return null;
@@ -71,6 +71,11 @@ internal sealed class PutCall : WriteCall
         if (_conditionHeader is not null)
         {
             message.Headers.TryAddWithoutValidation(_conditionHeader, _condition);
+        }
+
+        if (_put.Expiry.IsPermanent)
+        {
+            message.Headers.TryAddWithoutValidation("Prefer", "ttl=never");
         }
 
         return message;

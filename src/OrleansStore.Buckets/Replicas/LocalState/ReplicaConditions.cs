@@ -24,6 +24,9 @@ internal sealed class ReplicaConditions
     /// <summary>Returns whether the changes of all buckets exceed their budget. That can change many times between two ticks.</summary>
     public Func<bool> IsBudgetExceeded { get; set; } = static () => false;
 
+    /// <summary>Takes a write from the small allowance that its keyspace has while the silo throttles writes.</summary>
+    public Func<Transaction, bool> TryTakeAllowance { get; set; } = static _ => false;
+
     /// <summary>Returns the memory that the changes of all buckets take.</summary>
     public Func<long> ReadSiloChangeBytes { get; set; } = static () => 0;
 

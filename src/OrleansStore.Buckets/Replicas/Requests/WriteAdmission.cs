@@ -19,6 +19,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     /// <summary>Returns the status with which a write is refused for lack of disk space or memory, or null if it may proceed.</summary>
     public WriteStatus? FindShortage(Transaction transaction) =>
         conditions.RefusesWritesWith is { } status && (conditions.RefusesDeletes || (!IsExempt(transaction) && NeedsCapacity(transaction, status)))
+            && !IsAllowed(transaction, status)
             ? ThrottleIfHandingOver(status)
             : FindFlushShortage(transaction);
 
@@ -36,7 +37,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     /// <summary>Returns the reason the bucket cannot vote on its part of a cross-bucket transaction, or null if it can.</summary>
     public WriteStatus? FindObstacle(PartRequest request, TransactionPart part)
     {
-        if (conditions.RefusesWritesWith is { } status && (conditions.RefusesDeletes || NeedsCapacity(part.Transaction, status)))
+        if (conditions.RefusesWritesWith is { } status && (conditions.RefusesDeletes || NeedsCapacity(part.Transaction, status))
+            && !IsAllowed(part.Transaction, status))
         {
             return ThrottleIfHandingOver(status);
         }
@@ -56,6 +58,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
     private static ushort LevelOf(Transaction transaction) =>
         transaction.UsesRanges ? FeatureLevels.Trimming : TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
+
+    private bool IsAllowed(Transaction transaction, WriteStatus shortage) => shortage == WriteStatus.Throttled && conditions.TryTakeAllowance(transaction);
 
     private bool NeedsCapacity(Transaction transaction, WriteStatus shortage) =>
         shortage == WriteStatus.MemoryFull ? StateGrowth.Grows(State, transaction) : !StateGrowth.OnlyDeletes(State, transaction);

@@ -19,8 +19,12 @@ internal sealed class Distances(Func<IReadOnlyList<LinkStatus>> readLinks)
     private readonly Dictionary<SiloId, (int Samples, TimeSpan Shortest)> _seen = [];
     private volatile FrozenSet<SiloId> _distant = [];
     private MonotonicTime? _nextSample;
+    private long _longestTicks;
 
     public bool IsAnyDistant => _distant.Count > 0;
+
+    /// <summary>The floor of the round trips to the farthest distant silo.</summary>
+    public TimeSpan Longest => new(Volatile.Read(ref _longestTicks));
 
     public bool IsDistant(SiloId silo) => _distant.Contains(silo);
 
@@ -44,6 +48,7 @@ internal sealed class Distances(Func<IReadOnlyList<LinkStatus>> readLinks)
         if (hasChanged)
         {
             _distant = [.. from each in _seen where each.Value.Samples == MinSamples && each.Value.Shortest >= MinRoundTrip select each.Key];
+            Volatile.Write(ref _longestTicks, _distant.Select(silo => _seen[silo].Shortest.Ticks).DefaultIfEmpty().Max());
         }
     }
 }

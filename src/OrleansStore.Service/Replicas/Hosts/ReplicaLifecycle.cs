@@ -69,6 +69,7 @@ internal sealed class ReplicaLifecycle(
                 Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
+                Replica.Conditions.TryTakeAllowance = write => services.TableBudget.Allowance.TryTake(bucket.Keyspace, write, services.Clock.Now);
                 Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
                 State = HostState.Active;
@@ -103,7 +104,10 @@ internal sealed class ReplicaLifecycle(
         Replica?.LeftUpTo = commit;
 
         // A leader that has slept through its removal never hears of a successor, and only a follower drops its records.
-        if (Replica is { Status.Role: RaftRole.Leader } leader && leader.Applied <= commit)
+        var hasSlept = Replica is { Status.Role: RaftRole.Leader } leader && leader.Applied <= commit;
+
+        // The log-only snapshot may have failed, or a received one may have overtaken it.
+        if (hasSlept || (Replica is { State.IsHollow: true } && services.Storage.Current?.Snapshots.Newest(bucket)?.Revision > Revision.None))
         {
             Reload();
         }

@@ -1,3 +1,4 @@
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas.Resources;
 
@@ -43,6 +44,8 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
 
     /// <summary>Whether writes must wait, because they are faster than flushes or merges.</summary>
     public bool IsOverrun => storage.Current?.Tables is { } tables && (tables.IsBehind || IsExceeded);
+
+    public WriteAllowance Allowance { get; } = new();
 
     private long Share => Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes) / options.SilosInProcess;
 

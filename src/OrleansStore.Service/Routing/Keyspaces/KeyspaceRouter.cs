@@ -1,5 +1,9 @@
+using System.Runtime.CompilerServices;
+using System.Security.Claims;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Admission;
+using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Deletions;
 using OrleansStore.Service.Routing.Leases;
@@ -110,7 +114,6 @@ internal sealed class KeyspaceRouter
     /// <inheritdoc cref="KeyspaceRoutes.Map"/>
     public PlacementMap Map => Routes.Map;
 
-    /// <inheritdoc cref="KeyspaceRoutes.Rules"/>
     public KeyspaceRules Rules => Routes.Rules;
 
     /// <summary>Whether this is the router of the default keyspace.</summary>
@@ -124,6 +127,23 @@ internal sealed class KeyspaceRouter
         Map.Keyspace, Routes.Name, IsServedInGrace: Routes.Definition?.Layout is { VoterCount: 1, Synchronous: [var voter] } && voter == Environment.Home);
 
     public BucketId BucketOf(StoreKey key) => Routes.BucketOf(key);
+
+    public FlowId FlowOf(ClaimsPrincipal principal) =>
+        new(Routes.Name, principal is InternalPrincipal { IsBackground: true } ? FlowId.StoreUser : InternalPrincipal.UserIdOf(principal));
+
+    /// <inheritdoc cref="FairGate.EnterAsync"/>
+    [AsyncMethodBuilder(typeof(PooledAsync<>))]
+    public async ValueTask<Ticket> AdmitAsync((WorkKind Kind, int Cost) work, RequestContext context, CancellationToken cancellationToken)
+    {
+        var user = context.Principal;
+        var ticket = await Environment.Admission.EnterAsync(FlowOf(user), user, work.Kind, work.Cost, context.Timeout, cancellationToken);
+        if (ticket.MustYield)
+        {
+            await Task.Yield();
+        }
+
+        return ticket;
+    }
 
     /// <summary>Refuses a caller's request for records while this keyspace is being restored.</summary>
     /// <exception cref="StoreException">It is being restored; transient.</exception>

@@ -21,12 +21,8 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
             environment.Client.CountLoad(routes.Map.Keyspace);
         }
 
-        if (routes.Definition is not { Rules: var rules } keyspace)
-        {
-            return true;
-        }
-
-        if (needsLeader && rules.FollowsCallers)
+        var rules = routes.Rules;
+        if (needsLeader && rules.FollowsCallers && routes.Definition is { } keyspace)
         {
             follower.CountRequest(keyspace);
         }
@@ -41,7 +37,8 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
     /// <inheritdoc cref="TryTake(NamespaceId, bool)"/>
     public bool TryTake(Transaction transaction) => TryTake(
         transaction.AllOperations is [var only] ? only.Key.Namespace
-        : transaction.UsesFiles && transaction.AllOperations.All(static step => step.Key.Namespace == NamespaceId.Contents) ? NamespaceId.Contents
+        : transaction.IsWithin(NamespaceId.Contents) ? NamespaceId.Contents
+        : transaction.IsWithin(NamespaceId.System) ? NamespaceId.System
         : NamespaceId.Default,
         needsLeader: true);
 
@@ -49,9 +46,9 @@ internal sealed class QuotaKeeper(RouterEnvironment environment, KeyspaceRoutes 
     public Task RefreshSizesAsync(Transaction transaction, RequestContext context)
     {
         var rules = routes.Rules;
-        var records = rules.QuotaBytes > 0 ? RefreshAsync(routes.RecordSize!, rules.QuotaBytes, transaction, context) : Task.CompletedTask;
+        var records = rules.QuotaBytes > 0 ? RefreshAsync(routes.RecordSize, rules.QuotaBytes, transaction, context) : Task.CompletedTask;
         return rules.QuotaFileBytes > 0 && transaction.UsesFiles
-            ? Task.WhenAll(records, RefreshAsync(routes.FileSize!, rules.QuotaFileBytes, transaction, context))
+            ? Task.WhenAll(records, RefreshAsync(routes.FileSize, rules.QuotaFileBytes, transaction, context))
             : records;
     }
 

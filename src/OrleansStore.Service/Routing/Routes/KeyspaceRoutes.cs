@@ -25,11 +25,8 @@ internal sealed class KeyspaceRoutes
     {
         (_environment, _map, _definition) = (environment, map, definition);
         (_hints, _tryLearnSplit) = (new LeaderHints(CountWithChildren(map)), TryLearnSplit);
-        if (definition is not null)
-        {
-            RecordSize = new ByteQuota(map.BucketCount.Value);
-            FileSize = new ByteQuota(map.BucketCount.Value, countsFiles: true);
-        }
+        RecordSize = new ByteQuota(map.BucketCount.Value);
+        FileSize = new ByteQuota(map.BucketCount.Value, countsFiles: true);
     }
 
     /// <summary>The current placement of the keyspace's buckets.</summary>
@@ -40,14 +37,13 @@ internal sealed class KeyspaceRoutes
 
     public string Name => _definition?.Name ?? Keyspace.DefaultName;
 
-    /// <summary>The rules of the keyspace. The default keyspace has none.</summary>
-    public KeyspaceRules Rules => _definition?.Rules ?? KeyspaceRules.None;
+    public KeyspaceRules Rules => _map.Topology.RulesOf(_definition);
 
-    /// <summary>The estimated size of the records, by which routes flag writes as over the quota; null for the default keyspace.</summary>
-    public ByteQuota? RecordSize { get; }
+    /// <summary>The estimated size of the records, by which routes flag writes as over the quota.</summary>
+    public ByteQuota RecordSize { get; }
 
     /// <summary>Like <see cref="RecordSize"/>, for files.</summary>
-    public ByteQuota? FileSize { get; }
+    public ByteQuota FileSize { get; }
 
     /// <summary>The mark of the backup that is being loaded into the keyspace; null if there is none.</summary>
     public RestoreMark? Restore => _map is { Topology.Restores.IsEmpty: false } map ? map.Topology.FindRestore(map.Keyspace) : null;
@@ -148,8 +144,8 @@ internal sealed class KeyspaceRoutes
             ReadsLocally = rules.ReadsLocally,
             AwaitsAllVoters = rules.AwaitsAllVoters,
             TryLearnSplit = _tryLearnSplit,
-            IsOverQuota = rules.QuotaBytes > 0 && RecordSize!.Bytes >= rules.QuotaBytes,
-            IsOverFileQuota = rules.QuotaFileBytes > 0 && FileSize!.Bytes >= rules.QuotaFileBytes,
+            IsOverQuota = rules.QuotaBytes > 0 && RecordSize.Bytes >= rules.QuotaBytes,
+            IsOverFileQuota = rules.QuotaFileBytes > 0 && FileSize.Bytes >= rules.QuotaFileBytes,
         };
     }
 

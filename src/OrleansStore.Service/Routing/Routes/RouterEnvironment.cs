@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Work;
@@ -21,9 +22,8 @@ internal sealed class RouterEnvironment : IDisposable
     {
         (Datacenter, Client, Status, Time, Options) = (datacenter, client, status, time, options);
         Random = new LockedRandom(random);
-        RequestSlots = new InFlightLimit(options.MaxInFlight);
-        ScanSlots = new InFlightLimit(options.MaxScans);
-        Metrics = new RouterMetrics(datacenter, () => RequestSlots.Count, () => status.Readiness);
+        Admission = new FairGate(options.MaxInFlight, options.MaxScans, time, () => client.Distance);
+        Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness);
         TopologyAdopted = new Signal(time);
         Caller = new BucketCaller(client, status, TopologyAdopted, time, Random, options, Metrics);
     }
@@ -48,11 +48,7 @@ internal sealed class RouterEnvironment : IDisposable
 
     public BucketCaller Caller { get; }
 
-    /// <summary>Limits the concurrent requests for single keys and transactions.</summary>
-    public InFlightLimit RequestSlots { get; }
-
-    /// <summary>Limits the concurrent requests that visit all buckets.</summary>
-    public InFlightLimit ScanSlots { get; }
+    public FairGate Admission { get; }
 
     /// <summary>The access control of this process. It reads its records through a router, so it is attached once the routers exist.</summary>
     public AccessControl Access
@@ -77,7 +73,7 @@ internal sealed class RouterEnvironment : IDisposable
     public WallTime Wall => Client.Wall;
 
     /// <summary>The number of buckets that a scan may query at a time, given the scans in progress.</summary>
-    public int ScanParallelism => Math.Max(Options.SharedScanParallelism, Options.ScanParallelism / Math.Max(1, ScanSlots.Count));
+    public int ScanParallelism => Math.Max(Options.SharedScanParallelism, Options.ScanParallelism / Math.Max(1, Admission.RunningScans));
 
     public RequestClock StartClock(in RequestContext context, CancellationToken cancellationToken) =>
         new(Client, context.Timeout, Options.AnswerMargin, Time, cancellationToken);

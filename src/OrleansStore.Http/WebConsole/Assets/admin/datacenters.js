@@ -7,6 +7,7 @@ import { count, number } from '../ui/format.js';
 import { field, input, select } from '../ui/forms.js';
 import { problem, toast } from '../ui/notices.js';
 import { badge, button, card, code, empty, heading, rowButton, table } from '../ui/widgets.js';
+import { drawCallers } from './callers.js';
 import { disksCard } from './disks.js';
 import { drawMoves } from './moves.js';
 import { drawProtection } from './protection.js';
@@ -102,7 +103,7 @@ export function datacentersPage({ signal }) {
   }
 
   const [datacenters, protection, moves] = [h('div.region', {}, empty('Loading…')), h('div.region'), h('div.region')];
-  const [tables, workers, showsAll] = [h('div.region'), h('div.region'), h('input', { type: 'checkbox' })];
+  const [callers, tables, workers, showsAll] = [h('div.region'), h('div.region'), h('div.region'), h('input', { type: 'checkbox' })];
   const updateWorkers = () => update(workers, drawWorkers(monitor.state ?? {}, showsAll.checked));
   showsAll.addEventListener('change', updateWorkers);
   monitor.subscribe(() => {
@@ -111,6 +112,7 @@ export function datacentersPage({ signal }) {
       update(datacenters, drawTable(monitor.state));
       update(protection, drawProtection(monitor.state));
       update(moves, drawMoves(monitor.state.topology));
+      update(callers, drawCallers(monitor.state));
       update(tables, drawTables(monitor.state));
       updateWorkers();
     }
@@ -121,6 +123,7 @@ export function datacentersPage({ signal }) {
     silosCard(signal),
     card('Protection', null, protection),
     card('Bucket moves', null, moves),
+    card('Callers', null, callers),
     card('Records on disk', null, tables),
     disksCard(signal),
     card('Background work', h('div.checks', {}, h('label', {}, showsAll, 'Show healthy workers')), workers),

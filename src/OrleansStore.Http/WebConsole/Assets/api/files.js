@@ -31,7 +31,7 @@ export const deleteFile = (keyspace, name, revision) => call('DELETE', pathOf(ke
 /** Replaces the bytes of a file if it still has the revision of `former`, or creates it if that is null. Its metadata, lease and expiry are kept. */
 export function writeFile(keyspace, name, former, { bytes, contentType }) {
   const metadata = Object.entries(former?.metadata ?? {}).map(([key, value]) => [`meta.${key}`, encodeURIComponent(value)]);
-  const isPermanent = former && !former.lease && keyspace !== 'default';
+  const isPermanent = former && !former.lease;
   const ttl = former?.expires ? `${Math.max(1, Date.parse(former.expires) - Date.now())}ms` : isPermanent ? 'never' : undefined;
   const headers = { ...conditionOf(former), ...(contentType && { 'Content-Type': contentType }) };
   return call('PUT', pathOf(keyspace, name), { query: { ...Object.fromEntries(metadata), lease: former?.lease, ttl }, headers, body: bytes });

@@ -60,7 +60,7 @@ export async function readRecord(keyspace, name, signal) {
 /** Writes a record if it still has this revision, or does not exist if that is 0. */
 export function putRecord(keyspace, name, revision, { bytes, contentType, lease, flags, ttl, expires, isPermanent }) {
   // Without an expiry, a put would get the default time to live of the keyspace.
-  const expiry = ttl ? { ttl } : expires ? { expires } : isPermanent && keyspace !== 'default' ? { ttl: 'never' } : {};
+  const expiry = ttl ? { ttl } : expires ? { expires } : isPermanent ? { ttl: 'never' } : {};
   const key = toWire(name);
   const put = { key, value: toBase64(bytes), contentType: contentType || undefined, lease, flags: flags || undefined, ...expiry };
   return call('POST', inKeyspace(keyspace, 'txn'), { json: { if: [{ key, revision }], then: [{ put }] } });
