@@ -8,12 +8,14 @@ namespace OrleansStore;
 /// <remarks>
 /// The header has the format (1 byte), flags (1), its own length (2), the size of the file (8), the content id (16; zero for none), the time (8) and the
 /// CRC-32C (4). Then come the metadata, the entity tag, the checksum and the headers. Numbers are little-endian, and a text has a length of two bytes.
+/// If a flag says so, a <see cref="VersionStamp"/> ends the header.
 /// </remarks>
 internal static class FileRecordLayout
 {
     private const byte Format = 1;
     private const byte HasLayoutFlag = 1;
     private const byte IsPlainPutFlag = 2;
+    private const byte HasStampFlag = 4;
     private const int SizeOffset = 4;
     private const int ContentOffset = 12;
     private const int TimeOffset = 28;
@@ -31,6 +33,22 @@ internal static class FileRecordLayout
 
     /// <summary>Returns the bytes of an inline file, or the path of an upload.</summary>
     public static ReadOnlyMemory<byte> TailOf(ReadOnlyMemory<byte> value) => value[HeaderLengthOf(value.Span)..];
+
+    public static VersionStamp? StampOf(ReadOnlySpan<byte> value) =>
+        HeaderLengthOf(value) - VersionStamp.Bytes is >= FixedBytes and var start && (value[1] & HasStampFlag) != 0 ? VersionStamp.Read(value[start..]) : null;
+
+    /// <summary>Returns a copy of a valid value with another stamp.</summary>
+    public static byte[] WithStamp(ReadOnlySpan<byte> value, VersionStamp stamp)
+    {
+        var end = HeaderLengthOf(value);
+        var start = StampOf(value) is null ? end : end - VersionStamp.Bytes;
+        Span<byte> encoded = stackalloc byte[VersionStamp.Bytes];
+        stamp.Write(encoded);
+        byte[] stamped = [.. value[..start], .. encoded, .. value[end..]];
+        stamped[1] |= HasStampFlag;
+        BinaryPrimitives.WriteUInt16LittleEndian(stamped.AsSpan(2), (ushort)(start + VersionStamp.Bytes));
+        return stamped;
+    }
 
     /// <summary>Encodes the parts of a description that the record itself does not hold.</summary>
     public static byte[] Encode(StoreFileInfo file, ReadOnlySpan<byte> tail)
@@ -51,12 +69,13 @@ internal static class FileRecordLayout
         Write(ref rest, attributes.Checksum);
         Write(ref rest, attributes.Headers);
         tail.CopyTo(rest);
-        return value;
+        return file.Stamp is { } stamp ? WithStamp(value, stamp) : value;
     }
 
-    /// <summary>Describes the file of a name. The value may lack its inline bytes.</summary>
+    /// <summary>Describes the file of a name or a version. The value may lack its inline bytes.</summary>
     /// <exception cref="InvalidDataException">The value is malformed.</exception>
-    public static StoreFileInfo Decode(StoreRecord name) => Decode(name.Key.GetText(), name.Value.Span, name.ContentType, name.ModifyRevision) with
+    public static StoreFileInfo Decode(StoreRecord name) => Decode(
+        VersionKeys.NameOf(name.Key).GetText(), name.Value.Span, name.ContentType, name.ModifyRevision) with
     {
         ExpiresAt = name.ExpiresAt is { } end && end != WallTime.Max ? DateTimeOffset.FromUnixTimeMilliseconds(end.UnixMilliseconds) : null,
         Lease = name.Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : null,
@@ -84,6 +103,7 @@ internal static class FileRecordLayout
             Content = ContentOf(value),
             HasLayout = (value[1] & HasLayoutFlag) != 0,
             IsPlainPut = (value[1] & IsPlainPutFlag) != 0,
+            Stamp = StampOf(value) is var stamp && stamp is null or { RetainUntil.IsStorable: true } ? stamp : throw Malformed(),
             Metadata = ReadPairs(ref rest),
             Attributes = new ProtocolAttributes { EntityTag = ReadText(ref rest), Checksum = ReadText(ref rest), Headers = ReadPairs(ref rest) },
         };

@@ -14,8 +14,8 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     /// <remarks>The bytes are not copied, so do not modify them afterwards.</remarks>
     public KeyRange(NamespaceId namespaceId, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Length, StoreLimits.MaxKeyBytes + 1, nameof(start));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(end.Length, StoreLimits.MaxKeyBytes + 1, nameof(end));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Length, namespaceId.MaxKeyBytes + 1, nameof(start));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(end.Length, namespaceId.MaxKeyBytes + 1, nameof(end));
         (Namespace, Start, End) = (namespaceId, start, end);
     }
 
@@ -35,7 +35,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     public bool IsOneKey => !Start.IsEmpty && End.Length == Start.Length + 1 && End.Span[^1] == 0 && End.Span[..^1].SequenceEqual(Start.Span);
 
     /// <summary>A key that stands for the range where one is needed: its start, cut to the length of a key, or else the lowest key.</summary>
-    internal StoreKey FirstKey => new(Namespace, Start.IsEmpty ? new byte[1] : Start[..Math.Min(Start.Length, StoreLimits.MaxKeyBytes)]);
+    internal StoreKey FirstKey => new(Namespace, Start.IsEmpty ? new byte[1] : Start[..Math.Min(Start.Length, Namespace.MaxKeyBytes)]);
 
     /// <summary>The longest prefix that all keys of the range have.</summary>
     internal ReadOnlyMemory<byte> CommonPrefix
@@ -54,7 +54,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
                 length = start[length..].IndexOfAnyExcept((byte)0xFF) is >= 0 and var other ? length + other : start.Length;
             }
 
-            return Start[..Math.Min(length, StoreLimits.MaxKeyBytes)];
+            return Start[..Math.Min(length, Namespace.MaxKeyBytes)];
         }
     }
 

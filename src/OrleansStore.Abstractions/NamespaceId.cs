@@ -17,15 +17,24 @@ public readonly record struct NamespaceId(uint Value)
 
     /// <summary>The names of files. A key is a path, and its value is described by <see cref="FileRecordLayout"/>.</summary>
     /// <remarks>
-    /// Earlier releases let grain callers use any number, so the two namespaces of files have numbers that no program is likely to have chosen.
+    /// Earlier releases let grain callers use any number, so the namespaces of files have numbers that no program is likely to have chosen.
     /// </remarks>
     internal static readonly NamespaceId Files = new(0x9F11E5A1);
 
     /// <summary>All other records of files: uploads, blocks, trash and disks. Their keys are described by <see cref="ContentKeys"/>.</summary>
     internal static readonly NamespaceId Contents = new(0x9F11E5A2);
 
-    /// <summary>Whether this is <see cref="Files"/> or <see cref="Contents"/>.</summary>
-    internal bool BelongsToFiles => this == Files || this == Contents;
+    /// <summary>The old versions and delete markers of files, from feature level 5. Their keys are described by <see cref="VersionKeys"/>.</summary>
+    internal static readonly NamespaceId Versions = new(0x9F11E5A3);
+
+    /// <summary>Whether this is <see cref="Files"/>, <see cref="Versions"/> or <see cref="Contents"/>.</summary>
+    internal bool BelongsToFiles => HoldsFiles || this == Contents;
+
+    /// <summary>Whether this is <see cref="Files"/> or <see cref="Versions"/>, whose values have the same layout.</summary>
+    internal bool HoldsFiles => this == Files || this == Versions;
+
+    /// <summary>The length of its longest key.</summary>
+    internal int MaxKeyBytes => this == Versions ? VersionKeys.MaxBytes : StoreLimits.MaxKeyBytes;
 
     /// <summary>The number in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);

@@ -35,9 +35,9 @@ public sealed class ScanRequest
         bool includeValues = true,
         ReadConsistency consistency = ReadConsistency.Linearizable)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(prefix.Length, StoreLimits.MaxKeyBytes, nameof(prefix));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Length, StoreLimits.MaxKeyBytes + 1, nameof(start));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(end.Length, StoreLimits.MaxKeyBytes + 1, nameof(end));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(prefix.Length, namespaceId.MaxKeyBytes, nameof(prefix));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Length, namespaceId.MaxKeyBytes + 1, nameof(start));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(end.Length, namespaceId.MaxKeyBytes + 1, nameof(end));
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, MaxLimit);
         ArgumentOutOfRangeException.ThrowIfLessThan(maxBytes, 1);
@@ -117,7 +117,10 @@ public sealed class ScanRequest
 
     /// <summary>Returns the common prefix of the group of a key in the range, with the delimiter at its end; empty if the key is in no group.</summary>
     internal ReadOnlyMemory<byte> GroupOf(ReadOnlyMemory<byte> key) =>
-        !Delimiter.IsEmpty && key.Span[Prefix.Length..].IndexOf(Delimiter.Span) is >= 0 and var at ? key[..(Prefix.Length + at + Delimiter.Length)] : default;
+        !Delimiter.IsEmpty && key.Span[Prefix.Length..] is var rest
+        && (Namespace == NamespaceId.Versions ? VersionKeys.PathOf(rest) : rest).IndexOf(Delimiter.Span) is >= 0 and var at
+            ? key[..(Prefix.Length + at + Delimiter.Length)]
+            : default;
 
     /// <summary>Returns the start of a page that begins with a key in the range, or with the whole group of that key.</summary>
     internal ReadOnlyMemory<byte> StartOf(ReadOnlyMemory<byte> key) => GroupOf(key) is { IsEmpty: false } group ? group : key;

@@ -32,6 +32,15 @@ public sealed record StoreFileInfo
     /// <summary>The lease with which the file ends; null for none.</summary>
     public LeaseId? Lease { get; init; }
 
+    /// <summary>The state of this version. It is set only in a list of versions.</summary>
+    public FileVersionState? Versioning { get; init; }
+
+    /// <summary>The stored stamp; null for a file that was written without versioning.</summary>
+    internal VersionStamp? Stamp { get; init; }
+
+    /// <summary>The stamp with its number, also for a file that has none stored.</summary>
+    internal VersionStamp Version => VersionStamp.Of(Stamp, Revision);
+
     /// <summary>The blocks of the file; <see cref="ContentId.None"/> if its bytes are stored in its name.</summary>
     internal ContentId Content { get; init; }
 

@@ -17,7 +17,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
             throw new ArgumentException("A key must have at least one byte.", nameof(bytes));
         }
 
-        if (bytes.Length > StoreLimits.MaxKeyBytes)
+        if (bytes.Length > namespaceId.MaxKeyBytes)
         {
             throw new ArgumentException($"The key has {bytes.Length} bytes; at most {StoreLimits.MaxKeyBytes} are allowed.", nameof(bytes));
         }

@@ -47,6 +47,9 @@ public sealed record KeyspaceRules
     /// <summary>Whether the leaders follow a sustained load, while the ring places the replicas. Such rules need feature level 4.</summary>
     internal bool HasAutomaticLeaders { get; init; }
 
+    /// <summary>The directories that keep the versions of their files. They need feature level 5.</summary>
+    internal VersionRules Versions { get; init; }
+
     /// <summary>Whether a setting of files differs from its default. Such rules need feature level 3.</summary>
     internal bool HasFileSettings => (FileCopies, InlineBytes, SkipsCompression, QuotaFileBytes) != (0, 0, false, 0);
 

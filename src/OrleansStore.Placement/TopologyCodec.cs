@@ -36,6 +36,7 @@ namespace OrleansStore.Placement;
 ///             11  splits of keyspaces, from feature level 4 on: as SplitPlanCodec draws it
 ///             12  silos that last shared the votes on keyspaces, from feature level 5 on, each: number (2)
 ///             13  policy of the default keyspace, from feature level 5 on: the rules as in sections 4 and 8, epoch of the change (8)
+///             14  versioned directories, from feature level 5 on: see <see cref="VersionRulesCodec"/>
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -66,6 +67,7 @@ internal static class TopologyCodec
     private const ushort SplitSection = 11;
     private const ushort CountedSection = 12;
     private const ushort DefaultPolicySection = 13;
+    private const ushort VersionSection = 14;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -276,6 +278,7 @@ internal static class TopologyCodec
         [
             draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles,
             !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty, !topology.SiloTable.Counted.IsEmpty, keyspaces.Default is not null,
+            keyspaces.ListVersioned().Any(),
         ];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
@@ -333,6 +336,7 @@ internal static class TopologyCodec
         WriteSection(writer, SplitSection, !keyspaces.Splits.IsEmpty, () => SplitPlanCodec.Write(writer, keyspaces));
         WriteSection(writer, CountedSection, !topology.SiloTable.Counted.IsEmpty, () => SiloTableCodec.WriteCounted(writer, topology.SiloTable));
         WriteSection(writer, DefaultPolicySection, keyspaces.Default is not null, () => PolicyCodec.WriteDefault(writer, keyspaces.Default!.Value));
+        WriteSection(writer, VersionSection, keyspaces.ListVersioned().Any(), () => VersionRulesCodec.Write(writer, keyspaces));
     }
 
     private static void WriteSection(BinaryWriter writer, ushort kind, bool isNeeded, Action writeContent)
@@ -385,7 +389,8 @@ internal static class TopologyCodec
                 continue;
             }
 
-            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection or SplitSection or DefaultPolicySection)
+            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection or SplitSection or DefaultPolicySection
+                or VersionSection)
             {
                 keyspaces = kind switch
                 {
@@ -394,6 +399,7 @@ internal static class TopologyCodec
                     FilePolicySection => FilePolicyCodec.Read(reader, length, keyspaces),
                     SplitSection => SplitPlanCodec.Read(reader, keyspaces),
                     DefaultPolicySection => keyspaces with { Default = PolicyCodec.ReadDefault(reader) },
+                    VersionSection => VersionRulesCodec.Read(reader, keyspaces),
                     RestoreSection => RestoreCodec.Read(reader, length, keyspaces),
                     _ => FounderTableCodec.Read(reader, length, keyspaces),
                 };

@@ -11,6 +11,11 @@ internal static class TopologyPolicies
     public static Epoch LastChangeOf(this Topology topology, Keyspace? keyspace) =>
         keyspace?.Changed ?? topology.KeyspaceSet.Default?.Changed ?? Epoch.None.Next;
 
+    /// <summary>Whether a keyspace has a directory with object lock. One that an unfinished restore has created does not count.</summary>
+    public static bool HasLockedFiles(this Topology topology, string keyspace) =>
+        topology.FindKeyspace(keyspace) is { State: KeyspaceState.Active } found && topology.FindRestore(found.Id)?.Epoch != found.Changed
+        && found.Rules.Versions.All.Any(static rule => rule.IsLocked);
+
     /// <summary>Makes the topology of the next epoch with other rules for the default keyspace. The result needs feature level 5.</summary>
     public static Topology WithDefaultRules(this Topology topology, KeyspaceRules rules) =>
         topology.With(topology.KeyspaceSet with { Default = (rules, topology.Epoch.Next) });

@@ -18,7 +18,7 @@ namespace OrleansStore.Buckets.Commands;
 /// ExtendedTransaction, OrderedTransaction  as Transaction
 /// Prepare            part (PartCodec)
 /// Resolve            verdict 1 | id (PartCodec) | count of finished ones 1 (0..250) | their ids
-/// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8
+/// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8 | versioned directories, to the end
 /// SetStateless       witness 8 | held index 8 | count of unfilled replicas 2 | each 8
 /// TrimHistory        nothing
 /// Split              bucket number 4 | founding bits 1 | splits so far 1
@@ -147,7 +147,7 @@ public static class CommandCodec
         PrepareCommand prepare => PartCodec.Measure(prepare.Part),
         ResolveCommand resolve => 2 + (PartCodec.IdBytes * (1 + resolve.Finished.Length)),
         SplitCommand => SplitCommand.BodyBytes,
-        SetPolicyCommand => SetPolicyCommand.BodyBytes,
+        SetPolicyCommand policy => policy.BodyBytes,
         SetLogOnlyReplicasCommand stateless => stateless.BodyBytes,
         _ => 0,
     };

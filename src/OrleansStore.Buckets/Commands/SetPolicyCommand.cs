@@ -3,16 +3,21 @@ using OrleansStore.Buckets.Binary;
 namespace OrleansStore.Buckets.Commands;
 
 /// <summary>Puts a later policy of the keyspace in force. An earlier one changes nothing.</summary>
-internal sealed class SetPolicyCommand(WallTime stamp, Epoch epoch, TimeSpan defaultTimeToLive, TimeSpan historyAge, long historyBytes)
+internal sealed class SetPolicyCommand(
+    WallTime stamp, Epoch epoch, TimeSpan defaultTimeToLive, TimeSpan historyAge, long historyBytes, VersionRules versions = default)
     : BucketCommand(CommandKind.SetPolicy, stamp)
 {
-    public const int BodyBytes = 4 * sizeof(ulong);
+    public int BodyBytes => (4 * sizeof(ulong)) + versions.Encode().Length;
+
+    public VersionRules Versions => versions;
 
     public (Epoch Epoch, TimeSpan DefaultTimeToLive, TimeSpan HistoryAge, long HistoryBytes) Policy => (epoch, defaultTimeToLive, historyAge, historyBytes);
 
     public static SetPolicyCommand Read(ref SpanReader reader, WallTime stamp) => new(
         stamp, new Epoch(reader.ReadUInt64("epoch")), ReadTime(ref reader, "default time to live"), ReadTime(ref reader, "history age"),
-        ReadNumber(ref reader, "history bytes", long.MaxValue));
+        ReadNumber(ref reader, "history bytes", long.MaxValue),
+        VersionRules.Decode(reader.Take(reader.Remaining, "versioned directories"))
+            ?? throw new CorruptionException("A command has invalid versioned directories."));
 
     public void Write(ref SpanWriter writer)
     {
@@ -20,6 +25,7 @@ internal sealed class SetPolicyCommand(WallTime stamp, Epoch epoch, TimeSpan def
         writer.Write((ulong)defaultTimeToLive.TotalMilliseconds);
         writer.Write((ulong)historyAge.TotalMilliseconds);
         writer.Write((ulong)historyBytes);
+        writer.Write(versions.Encode());
     }
 
     private static TimeSpan ReadTime(ref SpanReader reader, string field) =>

@@ -4,7 +4,7 @@ using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Files;
 
-/// <summary>Gives a content a trash entry as its owner when its name or upload ends, so that it always has exactly one owner.</summary>
+/// <summary>Gives a content a trash entry as its owner when its name, old version or upload ends, so that it always has exactly one owner.</summary>
 internal static class TrashRule
 {
     /// <summary>Returns the key of the trash entry that the end of a record causes, which is in the same bucket; the default value for none.</summary>
@@ -20,8 +20,9 @@ internal static class TrashRule
             return default;
         }
 
-        return ended.Namespace == NamespaceId.Files
-            ? ContentKeys.TrashOfName(FileHash.BitsOf(ended.Key.Span), ended.Key.Span, ended.ModifyRevision, content)
+        var path = VersionKeys.PathOf(ended.Key.Span);
+        return ended.Namespace.HoldsFiles
+            ? ContentKeys.TrashOfName(FileHash.BitsOf(path), path, RevisionOf(ended), content)
             : ContentKeys.TrashOfUpload(content);
     }
 
@@ -33,13 +34,15 @@ internal static class TrashRule
             return null;
         }
 
-        var path = ended.Namespace == NamespaceId.Files ? ended.Key : default;
-        var entry = new TrashEntry(now, path, ended.ModifyRevision, Encoding.ASCII.GetString(ended.ContentType), FileRecordLayout.HeaderOf(ended.Value));
+        var path = ended.Namespace.HoldsFiles ? VersionKeys.PathOf(ended.Key) : default;
+        var entry = new TrashEntry(now, path, RevisionOf(ended), Encoding.ASCII.GetString(ended.ContentType), FileRecordLayout.HeaderOf(ended.Value));
         return Operation.Put(key, entry.Encode());
     }
 
+    private static Revision RevisionOf(PackedRecord ended) => VersionReader.StampOf(ended).Number.Revision;
+
     private static ContentId ContentOf(NamespaceId space, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        space == NamespaceId.Files || (space == NamespaceId.Contents && ContentKeys.KindOf(key) == ContentKind.Upload)
+        space.HoldsFiles || (space == NamespaceId.Contents && ContentKeys.KindOf(key) == ContentKind.Upload)
             ? FileRecordLayout.ContentOf(value)
             : ContentId.None;
 }

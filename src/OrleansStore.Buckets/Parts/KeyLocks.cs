@@ -95,7 +95,9 @@ internal sealed class KeyLocks
 
         // System records are locked only against removal: a lock or lease must not end while a prepared transaction depends on it.
         OperationKind.Put or OperationKind.Lock when operation.Key.Namespace == NamespaceId.System => false,
-        _ => IsLocked(operation.Key),
+
+        // A step on a version of a file may change its name.
+        _ => IsLocked(VersionKeys.NameOf(operation.Key)),
     };
 
     private bool AreLocked(KeyRange range) => _keys.Keys.Any(range.Contains) || _ranges.Exists(locked => Overlap(locked.Keys, range));

@@ -3,12 +3,12 @@ namespace OrleansStore.Buckets.Records;
 /// <summary>Counts of the records that belong to a bucket's files.</summary>
 internal struct FileRecordCounts(int records, int names, long fileBytes, int kept)
 {
-    /// <summary>All records of both namespaces of files.</summary>
+    /// <summary>All records of the namespaces of files.</summary>
     public int Records { get; private set; } = records;
 
     public int Names { get; private set; } = names;
 
-    /// <summary>The sum of the file sizes in the names.</summary>
+    /// <summary>The sum of the file sizes in the names and old versions.</summary>
     public long FileBytes { get; private set; } = fileBytes;
 
     /// <summary>The block records, trash entries and leftovers, which a keeper looks after.</summary>
@@ -20,10 +20,10 @@ internal struct FileRecordCounts(int records, int names, long fileBytes, int kep
     public void Count(PackedRecord record, int change)
     {
         var space = record.Namespace;
-        if (space == NamespaceId.Files)
+        if (space.HoldsFiles)
         {
             Records += change;
-            Names += change;
+            Names += space == NamespaceId.Files ? change : 0;
             FileBytes += change * FileRecordLayout.SizeOf(record.Value.Span);
         }
         else if (space == NamespaceId.Contents)

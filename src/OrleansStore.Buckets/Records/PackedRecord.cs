@@ -142,9 +142,10 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         reader.Require((options & ~(ExpiryOption | OwnerOption | ExtensionOption)) == 0, "options", options);
         var contentTypeLength = reader.ReadByte("content type length");
         var keyLength = reader.ReadUInt16("key length");
-        reader.Require(keyLength is > 0 and <= StoreLimits.MaxKeyBytes, "key length", keyLength);
+        reader.Require(keyLength is > 0 and <= VersionKeys.MaxBytes, "key length", keyLength);
         ParseOptional(ref reader, options);
         _ = reader.Take(NamespaceBytes + keyLength, "key");
+        reader.Require(keyLength <= new PackedRecord(bytes).Namespace.MaxKeyBytes, "key length", keyLength);
         reader.Require((options & ExtensionOption) == 0 || reader.Take(RecordExtension.Bytes, "extension").ContainsAnyExcept((byte)0), "extension", 0);
         var contentType = reader.Take(contentTypeLength, "content type");
         reader.Require(!contentType.ContainsAnyExceptInRange((byte)' ', (byte)'~'), "content type", contentTypeLength);
@@ -180,10 +181,10 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     };
 
     /// <summary>The value that lists and watches show. It leaves out the bytes of an inline file.</summary>
-    internal ReadOnlyMemory<byte> ListedValue => Namespace == NamespaceId.Files ? FileRecordLayout.HeaderOf(Value) : Value;
+    internal ReadOnlyMemory<byte> ListedValue => Namespace.HoldsFiles ? FileRecordLayout.HeaderOf(Value) : Value;
 
     /// <summary>As <see cref="ToRecord"/>, with <see cref="ListedValue"/>.</summary>
-    internal StoreRecord ToListedRecord(bool includeValue = true) => Namespace == NamespaceId.Files && ListedValue is var header
+    internal StoreRecord ToListedRecord(bool includeValue = true) => Namespace.HoldsFiles && ListedValue is var header
         ? ToRecord(includeValue: false) with { Value = includeValue ? header.ToArray() : default, ValueBytes = header.Length }
         : ToRecord(includeValue);
 

@@ -50,7 +50,8 @@ public readonly struct RecordReader
         for (ReadOnlyMemory<byte>? start = range.Start; start is { } from;)
         {
             start = null;
-            foreach (var record in Range(new KeyRange(range.Namespace, from, range.End)))
+            var rest = new KeyRange(range.Namespace, from, range.End);
+            foreach (var record in rest.Namespace == NamespaceId.Versions ? this.ListVersions(rest) : Range(rest))
             {
                 if (isHidden?.Invoke(record) == true)
                 {

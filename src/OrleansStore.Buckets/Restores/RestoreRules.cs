@@ -19,9 +19,12 @@ internal static class RestoreRules
     public static bool CanLoad(PackedRecord record, Revision revision) =>
         IsRestored(record.Namespace) && record is { IsTombstone: false, Owner: null } && record.ModifyRevision < revision && record.Version < revision.Value;
 
+    /// <summary>Whether a record is a versioned file, which its expiry or the end of its lease turns into an old version.</summary>
+    public static bool OutlivesExpiry(NamespaceId space, ReadOnlySpan<byte> value) => space == NamespaceId.Files && FileRecordLayout.StampOf(value) is not null;
+
     /// <summary>Returns the key of the upload that owns the blocks of a name until it is loaded; null for an inline file and for other records.</summary>
     public static StoreKey? UploadOf(PackedRecord record) =>
-        record.Namespace == NamespaceId.Files && FileRecordLayout.ContentOf(record.Value.Span) is var content && content != ContentId.None
+        record.Namespace.HoldsFiles && FileRecordLayout.ContentOf(record.Value.Span) is var content && content != ContentId.None
             ? ContentKeys.Of(ContentKind.Upload, content)
             : default(StoreKey?);
 

@@ -168,7 +168,7 @@ public sealed class StateDecoder
             StateSection.Records or StateSection.History => PackedRecord.MaxExtendedBytes,
             StateSection.Sessions => SessionItem.TotalBytes,
             StateSection.Parts => PartItem.MaxBytes,
-            StateSection.Settings => CommandCodec.MaxOverheadBytes + SetLogOnlyReplicasCommand.MaxBodyBytes,
+            StateSection.Settings => CommandCodec.MaxOverheadBytes + SetLogOnlyReplicasCommand.MaxBodyBytes + VersionRules.MaxBytes,
             _ => MaxAnswerItemBytes,
         };
         var length = reader.ReadLength("item length", _section == StateSection.Sessions ? max : 1, max);

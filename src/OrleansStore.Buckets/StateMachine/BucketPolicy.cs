@@ -14,5 +14,7 @@ public readonly record struct BucketPolicy(Epoch Epoch, TimeSpan DefaultTimeToLi
     /// <summary>Whether it changes nothing.</summary>
     public bool IsEmpty => this with { Epoch = default } == default;
 
-    internal SetPolicyCommand ToCommand(WallTime stamp) => new(stamp, Epoch, DefaultTimeToLive, HistoryAge, HistoryBytes);
+    internal VersionRules Versions { get; init; }
+
+    internal SetPolicyCommand ToCommand(WallTime stamp) => new(stamp, Epoch, DefaultTimeToLive, HistoryAge, HistoryBytes, Versions);
 }

@@ -105,6 +105,11 @@ internal static class KeyspacePlan
         _ => throw NotUpgraded($"The primary {primary} needs", level),
     };
 
+    private static KeyspaceRules GrantRules(KeyspaceRules present, KeyspaceWish spec, ushort level) =>
+        (spec.ChangeVersions?.Invoke(present.Versions) ?? present.Versions) is var versions && (versions == present.Versions || level >= FeatureLevels.Growth)
+            ? PolicyPlan.Apply(present, spec.Policy) with { Versions = versions }
+            : throw NotUpgraded("Versions of files need", level, FeatureLevels.Growth);
+
     private static Topology GrantDefault(Topology topology, KeyspaceWish spec, ushort level)
     {
         if (spec.Primary is not null || PolicyPlan.Apply(topology, KeyspaceLayout.Ring, spec.Policy) != KeyspaceLayout.Ring)
@@ -115,7 +120,7 @@ internal static class KeyspacePlan
         }
 
         var present = topology.RulesOf(keyspace: null);
-        return PolicyPlan.Apply(present, spec.Policy) is var rules && rules == present ? topology
+        return GrantRules(present, spec, level) is var rules && rules == present ? topology
             : level >= FeatureLevels.Growth ? topology.WithDefaultRules(rules)
             : throw NotUpgraded($"A policy of the keyspace {Keyspace.DefaultName} needs", level, FeatureLevels.Growth);
     }
@@ -123,7 +128,7 @@ internal static class KeyspacePlan
     private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
     {
         var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, spec.Policy);
-        var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, spec.Policy);
+        var rules = GrantRules(found?.Rules ?? KeyspaceRules.None, spec, level);
         rules = spec.Primary is null || spec.KeepsFollowing ? rules : rules with { FollowsCallers = spec.Primary == KeyspaceWish.FollowCallers };
         rules = rules with { HasAutomaticLeaders = HasAutomaticLeaders(topology, found, spec.Primary, level) };
         if (rules.ReadsLocally && level < FeatureLevels.Trimming)

@@ -26,11 +26,13 @@ public readonly record struct KeyHash(ulong Value)
     public static KeyHash Of(NamespaceId space, ReadOnlySpan<byte> key) =>
         space == NamespaceId.System && LockToken.TryGetName(key, out var name) ? Of(NamespaceId.Default, name)
         : space == NamespaceId.Contents ? FileHash.Expand(FileHash.BitsIn(key))
+        : space == NamespaceId.Versions ? Of(NamespaceId.Files, VersionKeys.PathOf(key))
         : new(KeyPlacement.Hash(space == NamespaceId.Files ? NamespaceId.Default : space, key));
 
     /// <summary>Whether all keys with a prefix have the hash of that prefix, so that they share a bucket.</summary>
     internal static bool IsFixedBy(NamespaceId space, ReadOnlySpan<byte> prefix) =>
-        space == NamespaceId.Contents ? prefix.Length >= ContentKeys.HeadBytes : PartitionKey.IsNamedBy(prefix);
+        space == NamespaceId.Contents ? prefix.Length >= ContentKeys.HeadBytes
+        : (space == NamespaceId.Versions && prefix.Contains((byte)0)) || PartitionKey.IsNamedBy(prefix);
 
     /// <summary>The bucket that holds this hash: its top log2(<paramref name="count"/>) bits.</summary>
     public BucketId BucketOf(BucketCount count)

@@ -22,6 +22,10 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
     /// <summary>The rules of the default keyspace, and the epoch that last changed them. It is null if they were never changed.</summary>
     public (KeyspaceRules Rules, Epoch Changed)? Default { get; init; }
 
+    /// <summary>Lists the keyspaces that have versioned directories, by ascending number.</summary>
+    public IEnumerable<(KeyspaceId Keyspace, VersionRules Rules)> ListVersioned() => All.Select(static each => (each.Id, each.Rules.Versions))
+        .Prepend((Id: KeyspaceId.Default, Versions: Default?.Rules.Versions ?? default)).Where(static each => each.Versions.Count > 0);
+
     public KeyspaceSet WithPlan(KeyspaceId keyspace, SplitPlan plan) =>
         this with { Splits = plan == default ? Splits.Remove(keyspace) : Splits.SetItem(keyspace, plan) };
 
@@ -46,6 +50,9 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
             $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
 
         errors.Require(Default?.Rules.IsValid != false, $"Keyspace {Keyspace.DefaultName}: a limit is negative, or a time is not whole milliseconds.");
+        errors.Require(
+            ListVersioned().Sum(static each => each.Rules.Count) <= VersionRules.MaxCount,
+            $"A store can have at most {VersionRules.MaxCount} buckets with versioning.");
         var founders = All.Sum(static keyspace => (long)keyspace.Founders.Length);
         errors.Require(founders <= MaxFounders, $"The keyspaces have {founders} founders in total, but at most {MaxFounders} are allowed.");
         errors.Require(Last.Value <= KeyspaceId.MaxValue, $"The keyspace number {Last} is above the maximum, {KeyspaceId.MaxValue}.");

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Placement;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -53,12 +54,29 @@ internal sealed class DeleteKeyspaceRequest(string name, bool abandons) : StoreR
 
     public override string OperationName => "delete-keyspace";
 
-    public override string ChangeDescription => $"keyspace {Name}: {(abandons ? "abandon" : "delete")}";
+    /// <summary>Whether it may have directories with object lock. That needs the right admin.</summary>
+    public bool DestroysLockedFiles { get; init; }
 
-    public override void RequireAccess(AccessCheck access) => access.Operate();
+    public override string ChangeDescription => $"keyspace {Name}: {(abandons ? "abandon" : "delete")}{(DestroysLockedFiles ? ", with locked files" : "")}";
+
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.Operate();
+        if (DestroysLockedFiles)
+        {
+            access.Admin();
+        }
+    }
 
     public override async ValueTask<bool> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
+        if (!DestroysLockedFiles && router.Map.Topology.HasLockedFiles(Name))
+        {
+            throw new StoreException(
+                ErrorCode.PreconditionFailed,
+                $"The keyspace {Name} has S3 buckets with object lock. An administrator can delete it with --destroy-locked-files. Nothing was deleted.");
+        }
+
         await (abandons ? router.Status.DeleteKeyspaceAsync(Name, cancellationToken) : router.Directory.DeleteAsync(Name, cancellationToken));
         return true;
     }

@@ -28,6 +28,8 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
     /// <summary>The number of buckets that it has after the running split; null if none is running.</summary>
     internal int? SplittingTo { get; init; }
 
+    internal VersionRules Versions { get; init; }
+
     /// <summary>Describes a keyspace of a topology.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="keyspace">One of its keyspaces; null for the default one.</param>
@@ -48,6 +50,7 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
             };
         return status with
         {
+            Versions = topology.RulesOf(keyspace).Versions,
             RestoringFrom = topology.FindRestore(id)?.Backup,
             SplittingTo = plan.IsOpen ? buckets << (plan.Wanted - plan.Done) : null,
             Policy = status.Policy with

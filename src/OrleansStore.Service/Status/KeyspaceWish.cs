@@ -36,4 +36,7 @@ public sealed record KeyspaceWish(string Name)
 
     /// <summary>The policy settings to change.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
+
+    /// <summary>Changes the versioned directories. It may be called several times.</summary>
+    internal Func<VersionRules, VersionRules>? ChangeVersions { get; init; }
 }

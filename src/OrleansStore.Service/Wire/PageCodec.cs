@@ -84,7 +84,7 @@ internal static class PageCodec
         }
 
         var records = ReadRecords(ref reader);
-        var bytes = reader.Counted("next", 0, StoreLimits.MaxKeyBytes + 1);
+        var bytes = reader.Counted("next", 0, VersionKeys.MaxBytes + 1);
 
         // Without the explicit type, null would convert to an array and then to an empty memory.
         var next = bytes.IsEmpty ? default(ReadOnlyMemory<byte>?) : bytes;

@@ -33,7 +33,7 @@ internal static class RecordCodec
     public static StoreKey ReadKey(ref WireReader reader)
     {
         var space = ReadNamespace(ref reader);
-        return new StoreKey(space, reader.Counted("key", 1, StoreLimits.MaxKeyBytes));
+        return new StoreKey(space, reader.Counted("key", 1, space.MaxKeyBytes));
     }
 
     public static NamespaceId ReadNamespace(ref WireReader reader) => new((uint)reader.Varint("namespace", 0, uint.MaxValue));

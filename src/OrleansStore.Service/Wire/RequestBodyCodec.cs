@@ -268,9 +268,9 @@ internal static class RequestBodyCodec
         var space = RecordCodec.ReadNamespace(ref reader);
         var limit = reader.Count("limit", 1, ScanRequest.MaxLimit);
         var maxBytes = reader.Count("page bytes", 1, WireLimits.MaxPageBytes);
-        var prefix = reader.Counted("prefix", 0, StoreLimits.MaxKeyBytes);
-        var start = reader.Counted("start", 0, StoreLimits.MaxKeyBytes + 1);
-        var end = reader.Counted("end", 0, StoreLimits.MaxKeyBytes + 1);
+        var prefix = reader.Counted("prefix", 0, space.MaxKeyBytes);
+        var start = reader.Counted("start", 0, space.MaxKeyBytes + 1);
+        var end = reader.Counted("end", 0, space.MaxKeyBytes + 1);
         var scan = new ScanRequest(space, prefix, start, end, limit, maxBytes, includeValues, consistency)
         {
             Moment = ReadMomentOf(ref reader, (options >> MomentShift) & DeletedSince),

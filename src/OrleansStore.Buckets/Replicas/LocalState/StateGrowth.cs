@@ -44,7 +44,8 @@ internal static class StateGrowth
 
     /// <summary>An increment counts only if it creates a record. The few digits that it may add are ignored.</summary>
     public static bool Grows(BucketState state, Operation operation) =>
-        Stores(state, operation) && !(state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length);
+        Stores(state, operation)
+        && (FileGrowth.AddsVersion(operation) || !(state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length));
 
     public static bool OnlyDeletes(BucketState state, Transaction transaction)
     {

@@ -40,7 +40,7 @@ internal sealed class StateReader(
 
     private static bool IsCached(BucketState state, BucketRequest request) => request switch
     {
-        ReadRequest read => state.Records.IsCached(read.Key),
+        ReadRequest read => read.Key.Namespace != NamespaceId.Versions && state.Records.IsCached(read.Key),
         QueryRequest query => Rehearsal.IsCached(state.Records, query.Transaction),
         _ => ((PageRequest)request).Scan is { Moment.IsNow: true } scan && scan.Namespace == NamespaceId.System,
     };
@@ -56,7 +56,9 @@ internal sealed class StateReader(
 
     private static ReadResult ReadRecord(ReadRequest read, BucketState state, LogIndex index)
     {
-        var found = state.Records.TryGet(read.Key, out var record);
+        var found = read.Key.Namespace == NamespaceId.Versions
+            ? state.Records.TryReadVersion(read.Key, out var record)
+            : state.Records.TryGet(read.Key, out record);
         return new ReadResult(found ? ReadStatus.Found : ReadStatus.NotFound, found ? record.ToRecord() : null, state.Revision, index);
     }
 

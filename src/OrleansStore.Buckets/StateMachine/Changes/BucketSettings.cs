@@ -31,8 +31,8 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
             case RaiseFeatureLevelCommand raise:
                 FeatureLevel = Math.Max(FeatureLevel, raise.Level);
                 break;
-            case SetPolicyCommand { Policy: var policy } when policy.Epoch > Policy.Epoch:
-                Policy = new BucketPolicy(policy.Epoch, policy.DefaultTimeToLive, policy.HistoryAge, policy.HistoryBytes);
+            case SetPolicyCommand { Policy: var policy, Versions: var versions } when policy.Epoch > Policy.Epoch:
+                Policy = new BucketPolicy(policy.Epoch, policy.DefaultTimeToLive, policy.HistoryAge, policy.HistoryBytes) { Versions = versions };
                 break;
             case SetLogOnlyReplicasCommand { Members: var (witness, held, unfilled) }:
                 var members = new StatelessMembers(witness, held, unfilled);

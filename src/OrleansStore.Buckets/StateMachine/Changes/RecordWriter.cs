@@ -21,7 +21,13 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     // Every read tests every sweep, so a selection with less than this share of a command's removals does not become one.
     private const int MinSweepDivisor = 64;
 
-    public OperationOutcome Put(Operation put, RecordExtension extension = default)
+    private VersionWriter Versions => field ??= new VersionWriter(settings, journal, records, this);
+
+    public OperationOutcome Put(Operation put, RecordExtension extension = default) =>
+        HasFileRules(put.Key.Namespace) ? Versions.Put(put) : PutOne(put, extension);
+
+    /// <summary>Puts a record, without regard to the versions of files.</summary>
+    public OperationOutcome PutOne(Operation put, RecordExtension extension = default)
     {
         var replaces = records.Reader.TryGet(put.Key, out var previous);
         var isSilent = IsSilent(put.Key, put.Value.Span);
@@ -56,6 +62,11 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
 
     public OperationOutcome Delete(StoreKey key, Operation? step = null)
     {
+        if (HasFileRules(key.Namespace))
+        {
+            return Versions.Delete(key, step);
+        }
+
         if (!records.Reader.TryGet(key, out var record))
         {
             return OperationOutcome.Missing;
@@ -66,6 +77,19 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     }
 
     public void Remove(PackedRecord record, ChangeKind kind, Operation? step = null)
+    {
+        if (HasFileRules(record.Namespace))
+        {
+            Versions.Remove(record, kind, step);
+        }
+        else
+        {
+            RemoveOne(record, kind, step);
+        }
+    }
+
+    /// <summary>Removes a record, without regard to the versions of files.</summary>
+    public void RemoveOne(PackedRecord record, ChangeKind kind, Operation? step = null)
     {
         var mapKey = ByKey.Of(record.Item);
         var source = records.SourceOf(record);
@@ -92,6 +116,8 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
             Remove(due, ChangeKind.Expired);
         }
     }
+
+    private bool HasFileRules(NamespaceId space) => space.HoldsFiles && settings.FeatureLevel >= FeatureLevels.Growth;
 
     // A record needs a revision of at least 1, so the first change of a bucket is never silent.
     private bool IsSilent(StoreKey key, ReadOnlySpan<byte> value) =>

@@ -16,16 +16,17 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
 
     /// <summary>Whether a prepared part writes the key, so that the stored record may already be stale.</summary>
     public bool IsBeingChanged(StoreKey key) =>
-        !parts.Locks.IsEmpty && (key.Namespace == NamespaceId.Contents ? IsBeingChanged(KeyRange.Of(key)) : parts.Locks.IsWritten(key));
+        !parts.Locks.IsEmpty && (key.Namespace == NamespaceId.Contents ? IsBeingChanged(KeyRange.Of(key)) : parts.Locks.IsWritten(VersionKeys.NameOf(key)));
 
     /// <inheritdoc cref="IsBeingChanged(StoreKey)"/>
     public bool IsBeingChanged(KeyRange range) =>
-        !parts.Locks.IsEmpty && (range.Namespace == NamespaceId.Contents ? !FindChanges(range).IsEmpty : parts.Locks.AreWritten(range));
+        !parts.Locks.IsEmpty && (range.Namespace == NamespaceId.Contents ? !FindChanges(range).IsEmpty : parts.Locks.AreWritten(VersionKeys.NamesOf(range)));
 
     /// <summary>Returns the prepared parts that change a key in a range, directly or through the trash entries that they will cause.</summary>
     public ImmutableArray<PartId> FindChanges(KeyRange range) =>
         [.. parts.Prepared
-            .Where(prepared => prepared.Part.Transaction.AllOperations.Any(operation => !operation.IsRead && (KeyLocks.Overlap(range, operation.Keys)
+            .Where(prepared => prepared.Part.Transaction.AllOperations.Any(operation => !operation.IsRead
+                && (KeyLocks.Overlap(VersionKeys.NamesOf(range), operation.Keys)
                 || (range.Namespace.BelongsToFiles && records.Reader.TryGet(operation.Key, out var ended)
                     && range.Contains(TrashRule.KeyOf(ended, operation))))))
             .Select(static prepared => prepared.Part.Id)];

@@ -32,14 +32,18 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
             { Action: RestoreAction.Begin, Argument.Length: sizeof(ulong) } =>
                 CloseForRestore(step.Epoch, BinaryPrimitives.ReadUInt64LittleEndian(step.Argument.Span)),
             { Action: RestoreAction.Load } => Load(RecordBatch.TryRead(step.Argument.Span)),
-            { Action: RestoreAction.FindFile, Argument.Length: > 0 and <= StoreLimits.MaxKeyBytes } =>
-                records.Reader.TryGet(new StoreKey(NamespaceId.Files, step.Argument), out _) ? RestoreOutcome.Done : RestoreOutcome.FileMissing,
+            { Action: RestoreAction.FindFile, Argument.Length: > 0 and <= VersionKeys.MaxBytes } =>
+                HasFile(step.Argument) ? RestoreOutcome.Done : RestoreOutcome.FileMissing,
             { Action: RestoreAction.Finish } => SetRestore(LastRestore with { Phase = RestorePhase.Complete }),
             { Action: RestoreAction.Abort } => AbortRestore(step.Epoch),
             _ => RestoreOutcome.Invalid,
         };
         return RestoreStep.ToResult(outcome, journal.Revision);
     }
+
+    // Only the key of a version has the byte 0.
+    private bool HasFile(ReadOnlyMemory<byte> key) => (key.Span.Contains((byte)0) ? NamespaceId.Versions : NamespaceId.Files) is var space
+        && key.Length <= space.MaxKeyBytes && records.Reader.TryGet(new StoreKey(space, key), out _);
 
     private RestoreOutcome CloseForRestore(Epoch epoch, ulong highest)
     {
@@ -49,7 +53,7 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         }
 
         // A prepared transaction would commit its records later.
-        if (records.UserRecords != 0 || records.Files.Names != 0 || parts.Prepared.Count > 0)
+        if (records.UserRecords != 0 || records.Files.Names != 0 || parts.Prepared.Count > 0 || records.Reader.Range(new KeyRange(NamespaceId.Versions)).Any())
         {
             return RestoreOutcome.NotEmpty;
         }
@@ -68,7 +72,8 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
 
         // A repeated record replaces itself, but a repeated file has other blocks. If it is skipped here, its upload expires and they are collected.
         batch.RemoveAll(record =>
-            record.ExpiresAt <= journal.Time || (record.Namespace == NamespaceId.Files && records.Find(ByKey.Of(record.Item)) is not null));
+            (record.ExpiresAt <= journal.Time && !RestoreRules.OutlivesExpiry(record.Namespace, record.Value.Span))
+            || (record.Namespace.HoldsFiles && records.Find(ByKey.Of(record.Item)) is not null));
         var uploads = batch.Select(RestoreRules.UploadOf).OfType<StoreKey>().ToList();
         if (!uploads.TrueForAll(upload => records.Reader.TryGet(upload, out _)))
         {
@@ -94,7 +99,7 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         var loaded = epoch == LastRestore.Epoch ? records.FreezeReader().After(null) : [];
         foreach (var record in loaded.Where(static record => RestoreRules.IsRestored(record.Namespace)).Take(MaxRemovalsPerAbort))
         {
-            writer.Remove(record, ChangeKind.Delete);
+            writer.RemoveOne(record, ChangeKind.Delete);
             removed++;
         }
 

@@ -30,6 +30,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     {
         replica.AdaptTimers(cluster.RoundTrip);
         ApplyRecency(replica);
+        ApplyPolicy(replica);
         if (IsCurrent(replica))
         {
             return false;
@@ -60,13 +61,13 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     public void ApplyRecency(BucketReplica replica) =>
         replica.Conditions.StaysAwake = cluster.KeepsBucketsAwake && cluster.Recent.Admit(bucket, replica.LastUsed);
 
-    /// <summary>Called before each request rather than on the next tick, because a caller may write immediately after changing the policy.</summary>
+    /// <summary>Called before each request too, because a caller may write immediately after changing the policy.</summary>
     public void ApplyPolicy(BucketReplica replica)
     {
         var placement = topology.Placement;
         if (!ReferenceEquals(placement, _placement) && FindPolicy(_placement = placement) is var (rules, changed))
         {
-            replica.Policy = new BucketPolicy(changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes);
+            replica.Policy = new BucketPolicy(changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes) { Versions = rules.Versions };
             replica.AwaitsAllVoters = rules.AwaitsAllVoters;
         }
     }

@@ -42,7 +42,7 @@ internal sealed class ScanSelection
     public bool NeedsValues => _request.IncludeValues && !SelectsValues;
 
     // The listed values of names are short, so they do not justify a second round. That round also cannot tell groups.
-    private bool SelectsValues => _request.IncludeValues && (SavesRounds || _request.Namespace == NamespaceId.Files || !_request.Delimiter.IsEmpty);
+    private bool SelectsValues => _request.IncludeValues && (SavesRounds || _request.Namespace.HoldsFiles || !_request.Delimiter.IsEmpty);
 
     /// <summary>Returns the next read. The caller passes the resulting page to <see cref="Add"/> and then calls this again.</summary>
     /// <param name="bucket">The bucket to ask.</param>

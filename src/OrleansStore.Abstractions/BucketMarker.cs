@@ -1,0 +1,23 @@
+namespace OrleansStore;
+
+/// <summary>The file <c>NAME/</c> at the top level. Its stored headers are the settings of the S3 bucket with that name.</summary>
+internal static class BucketMarker
+{
+    /// <summary>The maximum length of the names and values of all settings, in bytes of UTF-8.</summary>
+    public const int MaxSettingBytes = 48 * 1024;
+
+    /// <summary>The setting with the lifecycle rules.</summary>
+    public const string Lifecycle = "lifecycle";
+
+    /// <summary>The setting that a restore adds to lifecycle rules. They delete nothing while it exists.</summary>
+    public const string LifecyclePaused = "lifecycle-paused";
+
+    public static bool IsPath(ReadOnlySpan<byte> path) => path.Length > 1 && path.IndexOf((byte)'/') == path.Length - 1;
+
+    public static bool IsPath(string path) => path.Length > 1 && path.IndexOf('/', StringComparison.Ordinal) == path.Length - 1;
+
+    public static bool IsKey(StoreKey key) => key.Namespace == NamespaceId.Files && IsPath(key.Bytes.Span);
+
+    /// <summary>Returns a file as a copy or a move takes it: without the settings, if it is a marker.</summary>
+    public static StoreFileInfo WithoutSettings(StoreFileInfo file) => IsPath(file.Path) ? file with { Attributes = ProtocolAttributes.None } : file;
+}

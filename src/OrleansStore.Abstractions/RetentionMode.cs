@@ -1,0 +1,14 @@
+namespace OrleansStore;
+
+/// <summary>Who can delete a version of a file before its retention ends. The numbers are stored.</summary>
+internal enum RetentionMode : byte
+{
+    /// <summary>Every writer can, because there is no retention.</summary>
+    None = 0,
+
+    /// <summary>Only an operator can.</summary>
+    Governance = 1,
+
+    /// <summary>Nobody can.</summary>
+    Compliance = 2,
+}
