@@ -4,6 +4,7 @@ using OrleansStore.Files.Copies;
 using OrleansStore.Files.Quotas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Files;
 
@@ -22,6 +23,9 @@ internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileR
 
     /// <summary>The collection and repair of this process; null if it has none.</summary>
     public IKeeping? Keeping { get; init; }
+
+    /// <summary>Limits the changes of versioned directories.</summary>
+    public RateLimiter RuleChanges { get; } = RateLimiter.PerSecond(rate: 5, burst: 20);
 
     /// <summary>The memory that the process may use.</summary>
     public long MemoryBytes { get; init; } = long.MaxValue;

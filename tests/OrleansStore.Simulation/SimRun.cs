@@ -77,6 +77,7 @@ internal sealed class SimRun : IDisposable
             .. For(SimFeatures.Abandonment, () => new SimAbandonment(cluster)),
             .. For(SimFeatures.Http, () => new SimHttpClients(cluster)),
             .. For(SimFeatures.Backup, () => new SimBackups(cluster)),
+            .. For(SimFeatures.Files, () => new SimVersions(cluster)),
             .. For(SimFeatures.Files, () => new SimFiles(cluster)),
             .. For(SimFeatures.Access, () => new SimAccess(cluster)),
             new SimEncryption(cluster),

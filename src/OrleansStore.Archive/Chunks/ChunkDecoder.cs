@@ -44,7 +44,7 @@ internal sealed class ChunkDecoder
     private BackupRecord ReadRecord()
     {
         var namespaceId = new NamespaceId((uint)ReadNumber(uint.MaxValue));
-        var key = ReadBytes(StoreLimits.MaxKeyBytes);
+        var key = ReadBytes(namespaceId.MaxKeyBytes);
         var contentType = ReadContentType();
         var (created, modified, version) = (ReadNumber(), ReadNumber(), ReadNumber());
         var expiry = (long)ReadNumber(WallTime.MaxUnixMilliseconds + 1);

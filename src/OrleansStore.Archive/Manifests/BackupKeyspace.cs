@@ -11,6 +11,9 @@ internal sealed record BackupKeyspace(uint Id, string Name, int BucketCount)
 
     public KeyspacePolicy Policy { get; init; } = new();
 
+    /// <summary>Its versioned directories; null if it has none.</summary>
+    public IReadOnlyList<VersionRule>? Versioning { get; init; }
+
     /// <summary>All its buckets, by number.</summary>
     public IReadOnlyList<BackupBucket> Buckets { get; init; } = [];
 }

@@ -9,7 +9,7 @@ namespace OrleansStore.Archive.Objects;
 /// <remarks>
 /// <code>
 /// offset  0   4 bytes  "OSBM"
-///         4   4        version of the format, 1
+///         4   4        version of the format: 2 if a keyspace has versioned directories, and otherwise 1
 ///         8   4        s: length of the summary
 ///        12   4        length of the manifest's JSON
 ///        16   4        CRC-32C of the 16 bytes before
@@ -27,6 +27,7 @@ internal static class ManifestFormat
     public const int MaxBytes = 512 * 1024 * 1024;
 
     private const int Version = 1;
+    private const int VersioningVersion = 2;
     private const int PrefixBytes = 20;
     private const int HeadBytes = 24;
     private const int MaxSummaryBytes = 4 * 1024 * 1024;
@@ -44,7 +45,8 @@ internal static class ManifestFormat
 
         Span<byte> prefix = stackalloc byte[PrefixBytes];
         Magic.CopyTo(prefix);
-        BinaryPrimitives.WriteInt32LittleEndian(prefix[4..], Version);
+        BinaryPrimitives.WriteInt32LittleEndian(
+            prefix[4..], manifest.Keyspaces.Any(static each => each?.Versioning is not null) ? VersioningVersion : Version);
         BinaryPrimitives.WriteInt32LittleEndian(prefix[8..], summary.Length);
         BinaryPrimitives.WriteInt32LittleEndian(prefix[12..], json.Length);
         Seal(prefix);
@@ -66,9 +68,9 @@ internal static class ManifestFormat
     public static int SummaryEnd(ReadOnlySpan<byte> start)
     {
         Require(start.Length >= HeadBytes && start.StartsWith(Magic) && IsSealed(start[..PrefixBytes]), "its header is not valid");
-        if (NumberAt(start, 4) is var version and not Version)
+        if (NumberAt(start, 4) is var version and not (Version or VersioningVersion))
         {
-            throw new NotSupportedException($"it has format version {version}, and this release reads version {Version}");
+            throw new NotSupportedException($"it has format version {version}, and this release reads up to version {VersioningVersion}");
         }
 
         Require(NumberAt(start, 8) is > 0 and <= MaxSummaryBytes && NumberAt(start, 12) is > 0 and <= MaxBytes, "its header has an invalid length");
@@ -117,10 +119,12 @@ internal static class ManifestFormat
     private static bool IsValid(BackupKeyspace? keyspace) =>
         keyspace is { Policy: not null, Buckets: { } buckets } && buckets.Count == keyspace.BucketCount
         && HasNoNull(keyspace.Policy.Synchronous) && HasNoNull(keyspace.Policy.Asynchronous)
+        && (keyspace.Versioning ?? []).All(static rule => rule?.IsValid() == true)
         && buckets.Index().All(each => each.Item is { Chunks: { } chunks } && each.Item.Number == each.Index && chunks.All(IsValid));
 
     private static bool IsValid(ChunkReference? chunk) =>
-        chunk is { Records: > 0, FirstKey.Length: > 0 and <= StoreLimits.MaxKeyBytes } && chunk.Object.IsValid() && chunk.Blobs.IsValid();
+        chunk is { Records: > 0, FirstKey.Length: > 0 } && chunk.FirstKey.Length <= new NamespaceId(chunk.FirstNamespace).MaxKeyBytes
+        && chunk.Object.IsValid() && chunk.Blobs.IsValid();
 
     // The serializer does not check the items of a list for null.
     private static bool HasNoNull(IEnumerable<string?>? texts) => texts is null || texts.All(text => text is not null);

@@ -20,7 +20,7 @@ internal sealed class BucketWriter : IDisposable
     private readonly ChunkBuilder _builder;
     private readonly List<ChunkReference> _chunks = [];
     private readonly Queue<(Task Stored, int Bytes)> _uploads = new();
-    private readonly byte[] _lastKeyBytes = new byte[StoreLimits.MaxKeyBytes];
+    private readonly byte[] _lastKeyBytes = new byte[VersionKeys.MaxBytes];
     private StoreKey _lastKey;
 
     public BucketWriter(

@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Restores;
 using OrleansStore.Service.Access.Tables;
 
 namespace OrleansStore.Backup.Cuts;
@@ -25,4 +26,10 @@ internal static class BackupContents
 
         return record.Key.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout;
     }
+
+    /// <summary>Gives a versioned file an expiry in place of its lease, so that a restore keeps it as an old version.</summary>
+    public static StoreRecord KeepVersion(StoreRecord record) =>
+        record.Owner is not null && RestoreRules.OutlivesExpiry(record.Key.Namespace, record.Value.Span)
+            ? record with { Owner = null, ExpiresAt = new WallTime(FileRecordLayout.Decode(record).Modified.ToUnixTimeMilliseconds()) }
+            : record;
 }

@@ -57,6 +57,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         new(keyspace.Id.Value, keyspace.Name, buckets)
         {
             Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,
+            Versioning = keyspace.Versions.Count > 0 ? [.. keyspace.Versions.All] : null,
 
             // The status does not tell the usual size from none. A new keyspace splits by itself, and the default one does not.
             Policy = topology.SplitPlanOf(keyspace.Id).SplitBytes is var bytes && buckets > 1 && (bytes > 0) == (keyspace.Id == KeyspaceId.Default)
@@ -149,14 +150,15 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
             var first = new StoreKey(NamespaceId.Files, new byte[1]);
             await foreach (var name in reader.ListAsync(await reader.DecideAsync(id, stop), first, stop))
             {
-                if (name.Key.Namespace != NamespaceId.Files)
+                if (!name.Key.Namespace.BelongsToFiles)
                 {
                     break;
                 }
 
-                if (name.Owner is null && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var error))
+                if (name.Key.Namespace.HoldsFiles && BackupContents.KeepVersion(name).Owner is null
+                    && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var error))
                 {
-                    var file = $"the file '{name.Key.GetText()}' of the keyspace {keyspace.Name}";
+                    var file = $"the file '{VersionKeys.NameOf(name.Key).GetText()}' of the keyspace {keyspace.Name}";
                     writer.AddOmission(error == ErrorCode.FileDamaged
                         ? $"The backup lacks {file}, because no intact copy of one of its blocks could be read."
                         : throw new CutLostException($"the blocks of {file} were removed before they were copied"));

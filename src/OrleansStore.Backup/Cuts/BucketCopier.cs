@@ -22,7 +22,7 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
         var released = new ReleasedRecords(records);
         await foreach (var listed in records(null))
         {
-            var record = await released.AfterExpiryAsync(listed);
+            var record = await released.AfterExpiryAsync(BackupContents.KeepVersion(listed));
             if (record.Key.Namespace == NamespaceId.Files)
             {
                 unused.Observe(record);

@@ -23,9 +23,9 @@ internal sealed class FileJoin(IReadOnlyList<BackupBucket> buckets, ChunkSource 
     /// <summary>Whether a record describes a file that has blocks, and so is not loaded like other records.</summary>
     public static bool Takes(StoreRecord record) => record.Key.Namespace == NamespaceId.Contents || IsName(record);
 
-    /// <summary>Whether a record is the name of a file that has blocks.</summary>
+    /// <summary>Whether a record is the name or an old version of a file that has blocks.</summary>
     public static bool IsName(StoreRecord record) =>
-        record.Key.Namespace == NamespaceId.Files && FileRecordLayout.ContentOf(record.Value.Span) != ContentId.None;
+        record.Key.Namespace.HoldsFiles && FileRecordLayout.ContentOf(record.Value.Span) != ContentId.None;
 
     /// <summary>Finds the bytes of each name, always in the same order. The file is null if its layout or one of its blocks is missing.</summary>
     /// <exception cref="InvalidDataException">A name or a layout is malformed.</exception>
@@ -33,7 +33,7 @@ internal sealed class FileJoin(IReadOnlyList<BackupBucket> buckets, ChunkSource 
         IAsyncEnumerable<StoreRecord> names, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // The bytes are copied, so that their chunks can be freed.
-        var copies = names.Select(static name => name with { Key = new StoreKey(NamespaceId.Files, name.Key.Bytes.ToArray()), Value = name.Value.ToArray() });
+        var copies = names.Select(static name => name with { Key = new(name.Key.Namespace, name.Key.Bytes.ToArray()), Value = name.Value.ToArray() });
         await foreach (var batch in copies.InBatchesAsync(batchBytes, static name => name.Key.Bytes.Length + name.Value.Length + NameOverheadBytes))
         {
             foreach (var name in batch.OrderBy(static name => FileRecordLayout.ContentOf(name.Value.Span).Value))

@@ -107,7 +107,7 @@ internal sealed class KeyspaceLoader(BackupReader reader, RestoreChannel channel
 
     private bool SkipIfExpired(StoreRecord record, WallTime now)
     {
-        if (record.ExpiresAt <= now)
+        if (record.ExpiresAt <= now && !RestoreRules.OutlivesExpiry(record.Key.Namespace, record.Value.Span))
         {
             Interlocked.Increment(ref _expired);
             count(1);

@@ -1,4 +1,5 @@
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Status;
 
@@ -65,6 +66,27 @@ internal static class RestorePlan
                 $"The backup {spec.Backup} has no keyspace '{spec.Keyspace}'. It has: {string.Join(", ", manifest.Summary.Keyspaces)}.");
     }
 
+    /// <summary>Refuses plans that would destroy locked files, or whose versioned directories the store cannot take.</summary>
+    public static void CheckVersions(List<KeyspaceRestore> plans, Topology topology, ushort level)
+    {
+        if (plans.Find(plan => plan.Replaces && topology.HasLockedFiles(plan.Spec.Name)) is { Spec.Name: var name })
+        {
+            throw Refuse($"The keyspace {name} has object lock. Restore beside it with --as, or delete it first with --destroy-locked-files.");
+        }
+
+        var added = plans.Where(static plan => !plan.IsResumed).Sum(static plan => plan.Source.Versioning?.Count ?? 0);
+        var replaced = plans.Where(static plan => plan.Replaces).Sum(plan => topology.FindKeyspace(plan.Spec.Name)?.Rules.Versions.Count ?? 0);
+        if (added > 0 && level < FeatureLevels.Growth)
+        {
+            throw Refuse($"The backup has versions of files, which need feature level {FeatureLevels.Growth}. Finalize the upgrade first.");
+        }
+
+        if (topology.KeyspaceSet.ListVersioned().Sum(static each => each.Rules.Count) - replaced + added > VersionRules.MaxCount)
+        {
+            throw Refuse($"The store would have more than {VersionRules.MaxCount} buckets with versioning.");
+        }
+    }
+
     public static StoreException DefaultIsNotEmpty() => Refuse(
         $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
         $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");
@@ -85,7 +107,10 @@ internal static class RestorePlan
             throw Refuse($"The keyspace {name} is being split. Try again when the split has ended.");
         }
 
-        var keyspace = SpecOf(name, source, spec.UsesDefaultPlacement);
+        var keyspace = SpecOf(name, source, spec.UsesDefaultPlacement) with
+        {
+            ChangeVersions = source.Versioning is { } rules ? present => rules.Aggregate(present, static (all, rule) => all.With(rule)) : null,
+        };
         var splitting = filled is { } existing && topology.CountOf(existing).Value == 1 ? null : source.Policy;
         keyspace = keyspace with { Policy = keyspace.Policy with { SplitBytes = splitting?.SplitBytes, MaxBuckets = splitting?.MaxBuckets } };
         return !replaces || spec.Replaces ? new KeyspaceRestore(source, keyspace, isResumed, replaces)

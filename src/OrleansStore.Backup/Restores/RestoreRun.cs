@@ -26,6 +26,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, reader.Manifest, router.Map.Topology, router.Wall);
+        RestorePlan.CheckVersions(plans, router.Map.Topology, router.Environment.Client.FeatureFloor);
         foreach (var plan in plans.Where(static plan => plan.FillsExisting))
         {
             var existing = await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken);
@@ -146,9 +147,11 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
             var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, Reads = null, FileCopies = null };
             policy = plan.IsDefault ? plan.Spec.Policy : policy;
-            if (plan.Spec != plan.LoadingSpec || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
+            if (plan.Spec != plan.LoadingSpec || plan.Spec.ChangeVersions is not null
+                || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
             {
-                await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = policy }, token);
+                await router.Status.PutKeyspaceAsync(
+                    new(plan.Spec.Name) { MustExist = true, Policy = policy, ChangeVersions = plan.Spec.ChangeVersions }, token);
             }
         }
 
@@ -218,6 +221,13 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         if (contents.FurtherIncompleteFiles > 0)
         {
             notes.Add($"Keyspace {name}: {contents.FurtherIncompleteFiles} more files are left out, because they lack intact blocks.");
+        }
+
+        if (contents.PausedBuckets > 0)
+        {
+            notes.Add(
+                $"Keyspace {name}: the lifecycle rules of {contents.PausedBuckets} S3 buckets are paused, so that they do not delete restored files. " +
+                "To resume them, put the lifecycle configuration of each bucket again.");
         }
 
         if (plan.FillsExisting)

@@ -32,6 +32,9 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     /// <summary>The number of records and files that will be loaded, including those that have expired.</summary>
     public long Records { get; private set; }
 
+    /// <summary>The number of S3 buckets whose lifecycle rules the restore pauses.</summary>
+    public int PausedBuckets { get; private set; }
+
     /// <summary>The users, roles and credentials.</summary>
     public IReadOnlyList<StoreRecord> SystemRecords => _systemRecords;
 
@@ -97,7 +100,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
         + (index + 1 < bucket.Chunks.Count ? $"to before '{bucket.Chunks[index + 1].GetFirstKey()}'," : "to its end,");
 
     private async Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, CancellationToken cancellationToken) =>
-        (await reader.ReadChunkAsync(bucket, index, cancellationToken)).FindAll(each => spec.Selects(each.Record.Key));
+        (await reader.ReadChunkAsync(bucket, index, cancellationToken)).FindAll(each => spec.Selects(each.Record.Key)).ConvertAll(LifecyclePause.Apply);
 
     // Chunks never change, so every call gives the same batches.
     private IAsyncEnumerable<List<(StoreKey Name, BackupFile? File)>> JoinFilesAsync(CancellationToken cancellationToken)
@@ -132,7 +135,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
         var mayLackFiles = spec.SkipsDamaged || (reader.Manifest.Summary.IsPartial ? !spec.Replaces : !reader.Manifest.Summary.HasCut);
         if (!mayLackFiles)
         {
-            throw Refuse($"the file '{name.GetText()}' lacks blocks. {Advice}");
+            throw Refuse($"the file '{VersionKeys.NameOf(name).GetText()}' lacks blocks. {Advice}");
         }
 
         skip();
@@ -187,6 +190,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
             foreach (var (record, _) in chunk)
             {
                 Highest = new Revision(Math.Max(Highest.Value, Math.Max(record.ModifyRevision.Value, record.Version)));
+                PausedBuckets += LifecyclePause.HasRules(record) ? 1 : 0;
                 if (record.Key.Namespace == NamespaceId.System)
                 {
                     _systemRecords.Add(record);
@@ -212,7 +216,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
             _skippedFiles.Add(batch, position);
             if (_incompleteFiles.Count < MaxNamedFiles)
             {
-                _incompleteFiles.Add(name);
+                _incompleteFiles.Add(VersionKeys.NameOf(name));
             }
         }
     }

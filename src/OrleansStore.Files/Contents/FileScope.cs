@@ -30,6 +30,23 @@ internal sealed partial class FileScope(KeyspaceRouter router, RequestContext co
     /// <summary>The size of the largest file that is stored in its name. Names are held in memory, so it is 0 while that is short.</summary>
     public int InlineBytes => router.Status.IsMemoryShort ? 0 : router.Rules.InlineBytes is > 0 and var bytes ? bytes : KeyspacePolicy.DefaultInlineBytes;
 
+    /// <summary>Returns the rule of the directory that keeps the versions of a file; null if there is none.</summary>
+    public VersionRule? RuleOf(StoreKey name) => router.Rules.Versions.OfFile(name.Bytes.Span);
+
+    /// <summary>Returns a new file with the stamp that its directory asks for. The bucket adds the number.</summary>
+    public StoreFileInfo Stamp(StoreFileInfo file) => router.Rules.Versions.Count > 0 && RuleOf(FileLimits.KeyOf(file.Path)) is { } rule
+        ? file with { Stamp = rule.Stamp(file.Stamp, router.Wall) }
+        : file;
+
+    /// <summary>Refuses a change after which an old version and another file would share their blocks.</summary>
+    public void RequireUnversioned(StoreRecord? name, string change)
+    {
+        if (name is not null && (RuleOf(name.Key) is not null || FileRecordLayout.StampOf(name.Value.Span) is not null))
+        {
+            throw new StoreException(ErrorCode.FileChanged, $"A file with versions cannot be {change}. Write or copy it instead. Nothing changed.");
+        }
+    }
+
     /// <summary>Begins an empty reservation of the file quota, for a file or for a part of an upload to it.</summary>
     public QuotaReservation Reserve(string path, StoreKey? part = null) => new(Runtime.LedgerOf(router), Records, path, part);
 

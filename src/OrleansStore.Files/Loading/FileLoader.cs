@@ -28,7 +28,7 @@ internal sealed class FileLoader
     {
         (_channel, _name) = (channel, name);
         _scope = new FileScope(channel.Router, new RequestContext(StepTimeout, InternalPrincipal.Store));
-        var content = ContentId.Create(FileHash.BitsOf(name.Key.Bytes.Span), _scope.Runtime.Random);
+        var content = ContentId.Create(FileHash.BitsOf(VersionKeys.PathOf(name.Key.Bytes.Span)), _scope.Runtime.Random);
 
         // A derived entity tag depends on the content id, so the original one is stored.
         var original = FileRecordLayout.Decode(name);

@@ -46,6 +46,7 @@ internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? off
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, StoreRecord? name, BodyReader body, CancellationToken cancellationToken)
     {
+        scope.RequireUnversioned(name, "appended to");
         var former = name is null ? empty : FileRecordLayout.Decode(name);
         Check(former, body.Length);
         await _quota.AppendAsync(body.Length, cancellationToken);

@@ -16,6 +16,9 @@ internal sealed record FileDescription
     /// <summary>The attributes, unless the body or the commit supplies them.</summary>
     public ProtocolAttributes Attributes { get; init; } = ProtocolAttributes.None;
 
+    /// <summary>The retention and the legal hold. With null, a new file gets the default of its directory, and an existing one keeps its own.</summary>
+    public VersionStamp? Protection { get; init; }
+
     public static FileDescription Of(StoreFileInfo file) => new() { ContentType = file.ContentType, Metadata = file.Metadata, Attributes = file.Attributes };
 
     /// <summary>Returns the bytes that count towards <see cref="FileLimits.MaxAttributeBytes"/>.</summary>
@@ -23,16 +26,16 @@ internal sealed record FileDescription
     {
         var utf8 = Encoding.UTF8;
         return utf8.GetByteCount(attributes.EntityTag) + utf8.GetByteCount(attributes.Checksum)
-            + attributes.Headers.Sum(header => utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
+            + attributes.Headers.Sum(header => header.Key == Arrival.Header ? 0 : utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
     }
 
     /// <exception cref="StoreException">The attributes are too long.</exception>
-    public static ProtocolAttributes Checked(ProtocolAttributes attributes)
+    public static ProtocolAttributes Checked(ProtocolAttributes attributes, int maxBytes = FileLimits.MaxAttributeBytes)
     {
         var length = LengthOf(attributes);
-        return length <= FileLimits.MaxAttributeBytes
+        return length <= maxBytes
             ? attributes
-            : throw new StoreException(ErrorCode.BadRequest, $"The stored headers have {length} bytes; at most {FileLimits.MaxAttributeBytes} are allowed.");
+            : throw new StoreException(ErrorCode.BadRequest, $"The stored headers have {length} bytes; at most {maxBytes} are allowed.");
     }
 
     /// <summary>Returns this description with one stored header replaced, or removed if the value is null.</summary>
@@ -47,7 +50,8 @@ internal sealed record FileDescription
     public StoreFileInfo ApplyTo(StoreFileInfo file)
     {
         FileLimits.CheckDescription(ContentType, Metadata);
-        return file with { ContentType = ContentType, Metadata = Metadata, Attributes = Checked(Attributes) };
+        var attributes = Checked(Attributes, BucketMarker.IsPath(file.Path) ? BucketMarker.MaxSettingBytes : FileLimits.MaxAttributeBytes);
+        return file with { ContentType = ContentType, Metadata = Metadata, Attributes = attributes, Stamp = Protection ?? file.Stamp };
     }
 
     /// <summary>Returns an empty file with this description.</summary>

@@ -9,6 +9,18 @@ namespace OrleansStore.Files.Names;
 /// <param name="delimiter">Ends the name of a subdirectory; empty to list all files.</param>
 internal sealed class FileLister(byte[] prefix, byte[] delimiter)
 {
+    private NamespaceId _space;
+
+    /// <summary>Whether the old versions and the delete markers are listed too.</summary>
+    public bool HasVersions { get; init; }
+
+    /// <summary>Returns the position in a list of versions after one of them, which need not exist any more.</summary>
+    public static string PositionOf(string path, VersionId number) => $"{path}\0{number}";
+
+    /// <summary>Returns the path in a position, and the number if it has one.</summary>
+    public static (string Path, VersionId? Number) Split(string position) =>
+        position.Split('\0', 2) is [var path, var number] ? (path, VersionId.Parse(number)) : (position, null);
+
     /// <summary>Returns a page. It has a next position only if another file or prefix follows.</summary>
     /// <param name="records">The keyspace.</param>
     /// <param name="after">The page begins after this text, and after the whole subdirectory in which it lies; empty for the first page.</param>
@@ -19,12 +31,13 @@ internal sealed class FileLister(byte[] prefix, byte[] delimiter)
     public async ValueTask<FilePage> ReadAsync(
         FileRecords records, string after, int limit, ReadConsistency consistency, ReadMoment moment, CancellationToken cancellationToken)
     {
+        _space = HasVersions && records.SupportsVersions ? NamespaceId.Versions : NamespaceId.Files;
         var (items, prefixes) = (ImmutableArray.CreateBuilder<StoreFileInfo>(), ImmutableArray.CreateBuilder<string>());
-        var (start, last) = (after.Length == 0 ? [] : StartAfter(Encoding.UTF8.GetBytes(after)), after);
+        var (start, last) = (after.Length == 0 ? [] : StartAfter(Encoding.UTF8.GetBytes(Split(after).Path), Split(after).Number), after);
         while (true)
         {
             var missing = Math.Min(limit - items.Count - prefixes.Count + 1, ScanRequest.MaxLimit);
-            var scan = new ScanRequest(NamespaceId.Files, prefix, start, limit: missing, consistency: consistency)
+            var scan = new ScanRequest(_space, prefix, start, limit: missing, consistency: consistency)
             {
                 Delimiter = moment.IsNow ? delimiter : default,
                 Moment = moment,
@@ -37,17 +50,18 @@ internal sealed class FileLister(byte[] prefix, byte[] delimiter)
                     return new FilePage(items.DrainToImmutable(), prefixes.DrainToImmutable(), last);
                 }
 
-                if (DirectoryLengthOf(record.Key.Bytes.Span) is > 0 and var length)
+                var (path, number) = (VersionKeys.PathOf(record.Key.Bytes), VersionKeys.IdOf(record.Key.Bytes.Span));
+                if (DirectoryLengthOf(path.Span) is > 0 and var length)
                 {
                     prefixes.Add(last = Encoding.UTF8.GetString(record.Key.Bytes.Span[..length]));
                 }
                 else
                 {
-                    items.Add(FileRecordLayout.Decode(record));
-                    last = items[^1].Path;
+                    items.Add(HasVersions ? AsVersion(FileRecordLayout.Decode(record)) : FileRecordLayout.Decode(record));
+                    last = HasVersions ? PositionOf(items[^1].Path, items[^1].Version.Number) : items[^1].Path;
                 }
 
-                start = StartAfter(record.Key.Bytes.Span);
+                start = StartAfter(path.Span, number);
             }
 
             if (page.Next is not { } next)
@@ -59,18 +73,32 @@ internal sealed class FileLister(byte[] prefix, byte[] delimiter)
         }
     }
 
+    private static StoreFileInfo AsVersion(StoreFileInfo file) => file with
+    {
+        Revision = file.Version.Number.Revision,
+        Versioning = new()
+        {
+            IsLatest = file.Stamp?.IsLatest ?? true,
+            IsDeleteMarker = file.Version.Number.IsMarker,
+            RetainUntil = file.Version.Mode == RetentionMode.None ? null : DateTimeOffset.FromUnixTimeMilliseconds(file.Version.RetainUntil.UnixMilliseconds),
+            HasLegalHold = file.Version.HasLegalHold,
+        },
+    };
+
     /// <summary>Returns the length of the subdirectory in which a path lies, with its delimiter; 0 if it lies in none.</summary>
     private int DirectoryLengthOf(ReadOnlySpan<byte> path) =>
         delimiter.Length > 0 && path.StartsWith(prefix) && path[prefix.Length..].IndexOf(delimiter) is >= 0 and var index
             ? prefix.Length + index + delimiter.Length
             : 0;
 
-    private byte[] StartAfter(ReadOnlySpan<byte> path)
+    private byte[] StartAfter(ReadOnlySpan<byte> path, VersionId? number)
     {
         // No path is longer than this, so the rest of a longer text decides nothing.
         path = path[..Math.Min(path.Length, FileLimits.MaxPathBytes)];
 
         // UTF-8 has no byte 255, so the increment cannot overflow.
-        return DirectoryLengthOf(path) is > 0 and var length ? [.. path[..(length - 1)], (byte)(path[length - 1] + 1)] : [.. path, 0];
+        return DirectoryLengthOf(path) is > 0 and var length ? [.. path[..(length - 1)], (byte)(path[length - 1] + 1)]
+            : _space == NamespaceId.Versions ? [.. VersionKeys.Of(path.ToArray(), number ?? VersionId.Null).Bytes.Span, 0]
+            : [.. path, 0];
     }
 }

@@ -30,8 +30,10 @@ internal static class FileMove
             throw SourceChanged();
         }
 
+        scope.RequireUnversioned(name, "moved");
         plan.DependOn(source, name);
         plan.Add(Operation.Delete(source).HandingOver());
-        return NameChange.Continue(name, FileRecordLayout.Decode(name) with { Path = target }, FileRecordLayout.TailOf(name.Value).Span, terms);
+        var moved = Arrival.Note(BucketMarker.WithoutSettings(FileRecordLayout.Decode(name)) with { Path = target }, scope.Now);
+        return NameChange.Continue(name, moved, FileRecordLayout.TailOf(name.Value).Span, terms);
     }
 }

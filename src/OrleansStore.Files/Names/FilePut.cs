@@ -16,6 +16,22 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
 
     private StoreKey Upload => ContentKeys.Of(ContentKind.Upload, _content);
 
+    // The end of a lease turns all its files into old versions in one command, which holds their inline bytes.
+    private int InlineBytes =>
+        terms.Lease is null || scope.RuleOf(_name) is null ? scope.InlineBytes : Math.Min(scope.InlineBytes, KeyspacePolicy.DefaultInlineBytes);
+
+    /// <summary>Writes a new file with the bytes of an opened one, and with its description unless another is given.</summary>
+    public static async ValueTask<FileWriteResult> CopyAsync(
+        FileScope scope, OpenedFile source, string target, FileDescription? description, FileTerms terms, string request, CancellationToken cancellationToken)
+    {
+        // The entity tag and the checksum of a file that was written in parts describe these parts, which the copy does not have.
+        var from = BucketMarker.WithoutSettings(source.Info);
+        var attributes = from.HasLayout ? new ProtocolAttributes { Headers = from.Attributes.Headers } : from.Attributes;
+        var copy = (description ?? FileDescription.Of(from) with { Attributes = attributes }).ApplyTo(target);
+        await using var bytes = source.OpenStream(0, from.Size, cancellationToken);
+        return await new FilePut(scope, copy, terms).RunAsync(new FileBody(bytes) { Length = from.Size, Crc32C = from.Crc32C }, request, cancellationToken);
+    }
+
     /// <param name="body">The bytes.</param>
     /// <param name="request">Describes the request for its receipt; null to describe it by the bytes.</param>
     /// <param name="cancellationToken">Ends the request.</param>
@@ -31,7 +47,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
         }
 
         var commit = new NameCommit(scope, _name, terms);
-        if (await reader.ReadIfShortAsync(scope.InlineBytes, cancellationToken) is { } bytes)
+        if (await reader.ReadIfShortAsync(InlineBytes, cancellationToken) is { } bytes)
         {
             var inline = NameChange.Put(await CompleteAsync(body, reader, cancellationToken), bytes.Span, terms.Expiry, terms.Lease);
             return await commit.RunAsync(request ?? Describe(inline.File), _ => new(inline), cancellationToken);
@@ -73,7 +89,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
         return change with { Durability = writer.Durability };
     }
 
-    private async ValueTask<StoreFileInfo> CompleteAsync(FileBody body, BodyReader reader, CancellationToken cancellationToken) => file with
+    private async ValueTask<StoreFileInfo> CompleteAsync(FileBody body, BodyReader reader, CancellationToken cancellationToken) => scope.Stamp(file) with
     {
         Attributes = body.Complete is null ? file.Attributes : FileDescription.Checked(await reader.CompleteAsync(cancellationToken)),
         Size = reader.Length,

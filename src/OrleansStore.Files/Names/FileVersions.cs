@@ -4,7 +4,7 @@ using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Files.Names;
 
-/// <summary>Finds the versions of a path. An ended version with blocks is in the trash, and any other one is in the history of the bucket.</summary>
+/// <summary>Finds the versions of a path. Unless its directory keeps it, an ended version is in the trash, or in the history if it has no blocks.</summary>
 internal sealed class FileVersions(FileScope scope, StoreKey name)
 {
     // The most replacements of a name that are followed backwards through the history.
@@ -24,6 +24,11 @@ internal sealed class FileVersions(FileScope scope, StoreKey name)
         if (present?.ModifyRevision == version)
         {
             return Open(present);
+        }
+
+        if (await new KeptVersions(scope, name).OpenAsync(VersionId.OfFile(version), cancellationToken) is { } kept)
+        {
+            return kept;
         }
 
         if (await FindInTrashAsync(version, cancellationToken) is var (record, entry))

@@ -31,7 +31,7 @@ internal sealed class NameCommit(FileScope scope, StoreKey name, FileTerms terms
         try
         {
             result = await FilePlan.RunAsync(scope, PlanAsync, cancellationToken);
-            if (result.Operations[planned.Index] == OperationOutcome.Missing)
+            if (result.Operations[planned.Index] == OperationOutcome.Missing && planned.Change!.File.Stamp is null)
             {
                 throw NotFound();
             }
@@ -84,6 +84,11 @@ internal sealed class NameCommit(FileScope scope, StoreKey name, FileTerms terms
     private async ValueTask<Revision> FindRevisionAsync(Operation put, CancellationToken cancellationToken)
     {
         var read = (await scope.Router.Service.ReadAsync(name, ReadConsistency.Linearizable, scope.Records.Context, cancellationToken)).Result;
-        return read.Record is { } record && record.Value.Span.SequenceEqual(put.Value.Span) ? record.ModifyRevision : Revision.None;
+
+        // The bucket may have added a stamp.
+        return read.Record is { } record
+            && FileRecordLayout.WithStamp(record.Value.Span, default).AsSpan().SequenceEqual(FileRecordLayout.WithStamp(put.Value.Span, default))
+                ? record.ModifyRevision
+                : Revision.None;
     }
 }

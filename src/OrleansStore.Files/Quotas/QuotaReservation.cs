@@ -66,7 +66,8 @@ internal sealed class QuotaReservation(QuotaLedger? ledger, FileRecords records,
         _replacedBytes = 0;
         if (!shared.TryReserve(this, bytes, replacedBytes: 0, quota, out _))
         {
-            var present = replaces ? await records.GetAsync(FileLimits.KeyOf(path), cancellationToken) : null;
+            var name = FileLimits.KeyOf(path);
+            var present = replaces && records.Rules.Versions.OfFile(name.Bytes.Span) is null ? await records.GetAsync(name, cancellationToken) : null;
             _replacedBytes = present is null ? 0 : FileRecordLayout.SizeOf(present.Value.Span);
             if (!shared.TryReserve(this, bytes, _replacedBytes.Value, quota, out var used))
             {

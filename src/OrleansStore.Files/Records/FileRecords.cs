@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing.Access;
@@ -25,6 +26,9 @@ internal sealed class FileRecords(KeyspaceRouter router, RequestContext context)
     public KeyspaceId Keyspace => router.Map.Keyspace;
 
     public KeyspaceRules Rules => router.Rules;
+
+    /// <summary>Whether all silos know <see cref="NamespaceId.Versions"/>.</summary>
+    public bool SupportsVersions => router.Environment.Client.FeatureFloor >= FeatureLevels.Growth || router.Rules.Versions.Count > 0;
 
     /// <summary>Reads a record linearizably; null if there is none.</summary>
     public ValueTask<StoreRecord?> GetAsync(StoreKey key, CancellationToken cancellationToken) =>

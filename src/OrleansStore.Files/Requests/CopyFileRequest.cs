@@ -42,11 +42,6 @@ internal sealed class CopyFileRequest(string source, string target, Revision? so
                 request, _ => throw (opened is null ? FileMove.SourceMissing() : FileMove.SourceChanged()), cancellationToken);
         }
 
-        // The entity tag and the checksum of a file that was written in parts describe these parts, which the copy does not have.
-        var from = opened.Info;
-        var attributes = from.HasLayout ? new ProtocolAttributes { Headers = from.Attributes.Headers } : from.Attributes;
-        var file = (description ?? new FileDescription { ContentType = from.ContentType, Metadata = from.Metadata, Attributes = attributes }).ApplyTo(target);
-        await using var bytes = opened.OpenStream(0, from.Size, cancellationToken);
-        return await new FilePut(scope, file, Terms).RunAsync(new FileBody(bytes) { Length = from.Size, Crc32C = from.Crc32C }, request, cancellationToken);
+        return await FilePut.CopyAsync(scope, opened, target, description, Terms, request, cancellationToken);
     }
 }

@@ -11,6 +11,9 @@ internal sealed class DeleteFileRequest(string path, FileTerms terms) : NameRequ
     /// <summary>Whether the answer waits until no datacenter can take the file for one of the <see cref="RecentMarkers"/>.</summary>
     public bool AwaitsRecentMarkers { get; init; }
 
+    /// <summary>Whether a versioned directory gets a delete marker even if there is no file. The result has a stamp if a marker was added.</summary>
+    public bool AlwaysMarks { get; init; }
+
     protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) => new(path);
 
     protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
@@ -31,12 +34,14 @@ internal sealed class DeleteFileRequest(string path, FileTerms terms) : NameRequ
 
     private NameChange Plan(FilePlan plan, FileScope scope)
     {
-        if (Terms is { IdempotencyKey: not null, MustExist: false, RevisionIn: null })
+        var rule = scope.RuleOf(Name);
+        if (Terms is { MustExist: false, RevisionIn: null } && (Terms.IdempotencyKey is not null || (rule is not null && !AlwaysMarks)))
         {
-            // Otherwise the receipt would record a success.
+            // Otherwise the receipt would record a success, and a failed request would add a delete marker.
             plan.Require(Guard.Exists(Name), NameCommit.NotFound);
         }
 
-        return new NameChange(Operation.Delete(Name), new StoreFileInfo { Path = path, Size = 0, Modified = scope.Now });
+        VersionStamp? marker = rule is null ? null : new() { IsNull = rule.IsSuspended };
+        return new NameChange(Operation.Delete(Name), new StoreFileInfo { Path = path, Size = 0, Modified = scope.Now, Stamp = marker });
     }
 }

@@ -23,6 +23,9 @@ internal sealed class ListFilesRequest(string prefix) : PublishableRequest<FileP
     /// <summary>Whether to list the files that were deleted or moved away, as far as the history reaches, instead of the present ones.</summary>
     public bool IsDeleted { get; init; }
 
+    /// <summary>Whether to list all versions and delete markers. A position is then a path, or the result of <see cref="FileLister.PositionOf"/>.</summary>
+    public bool HasVersions { get; init; }
+
     public override string OperationName => "file-list";
 
     protected override void RequireRead(AccessCheck access) => access.At(Consistency).Files(StoreAction.Scan, _prefix);
@@ -30,12 +33,17 @@ internal sealed class ListFilesRequest(string prefix) : PublishableRequest<FileP
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
         _prefix = FileLimits.Encode(prefix, "prefix");
+        if (HasVersions && IsDeleted)
+        {
+            throw new StoreException(ErrorCode.BadRequest, "A list can show either the versions or the deleted files, but not both.");
+        }
+
         return Limit is >= 1 and <= FileLimits.MaxPageItems
             ? default
             : throw new StoreException(ErrorCode.BadRequest, $"The limit must be from 1 to {FileLimits.MaxPageItems}, not {Limit}.");
     }
 
     protected override ValueTask<FilePage> RunAsync(FileScope scope, CancellationToken cancellationToken) =>
-        new FileLister(_prefix, FileLimits.Encode(Delimiter, "delimiter"))
+        new FileLister(_prefix, FileLimits.Encode(Delimiter, "delimiter")) { HasVersions = HasVersions }
             .ReadAsync(scope.Records, After, Limit, Consistency, IsDeleted ? ReadMoment.KnownDeletedSince(WallTime.Zero) : default, cancellationToken);
 }

@@ -16,6 +16,9 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
     /// <summary>The bucket of the name. It is set by the validation.</summary>
     public BucketId Bucket { get; private set; }
 
+    /// <summary>The kept version to open, which may be a delete marker.</summary>
+    public VersionId? Kept { get; init; }
+
     public override string OperationName => "file-read";
 
     protected override void RequireRead(AccessCheck access) => access.At(consistency).File(StoreAction.Read, _name);
@@ -32,6 +35,8 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
     protected override async ValueTask<OpenedFile?> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
         var versions = new FileVersions(scope, _name);
-        return version is { } exact ? await versions.OpenAsync(exact, cancellationToken) : await versions.OpenAsync(consistency, cancellationToken);
+        return Kept is { } id ? await new KeptVersions(scope, _name).OpenAsync(id, cancellationToken)
+            : version is { } exact ? await versions.OpenAsync(exact, cancellationToken)
+            : await versions.OpenAsync(consistency, cancellationToken);
     }
 }

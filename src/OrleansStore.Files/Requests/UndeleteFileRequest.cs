@@ -11,14 +11,22 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
 {
     public override string OperationName => "file-undelete";
 
+    public override bool MayWaitLong => true;
+
     protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) =>
         version == Revision.None ? throw FileVersions.Gone() : new(path);
 
     protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
+        var request = $"undelete|{version}";
+        if (scope.RuleOf(Name) is not null && await new VersionRecovery(scope, Name, Terms, request).TryAsync(version, cancellationToken) is { } kept)
+        {
+            return kept;
+        }
+
         var commit = new NameCommit(scope, Name, Terms);
         using var quota = scope.Reserve(path);
-        return await commit.RunAsync($"undelete|{version}", PlanWithinQuotaAsync, cancellationToken);
+        return await commit.RunAsync(request, PlanWithinQuotaAsync, cancellationToken);
 
         async ValueTask<NameChange> PlanWithinQuotaAsync(FilePlan plan)
         {
@@ -27,6 +35,8 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
             return change;
         }
     }
+
+    private static StoreFileInfo Renew(StoreFileInfo file, FileScope scope) => Arrival.Note(file with { Stamp = null }, scope.Now);
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreRecord? present, CancellationToken cancellationToken)
     {
@@ -43,12 +53,12 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
         {
             plan.DependOn(record.Key, record);
             plan.Add(Operation.Delete(record.Key));
-            return NameChange.Put(entry.ToFile(), [], Terms.Expiry, Terms.Lease);
+            return NameChange.Put(Renew(entry.ToFile(), scope), [], Terms.Expiry, Terms.Lease);
         }
 
         // A content that is not in the trash has another owner or is gone.
         return past is not null && FileRecordLayout.ContentOf(past.Value.Span) == ContentId.None
-            ? NameChange.Put(FileRecordLayout.Decode(past), FileRecordLayout.TailOf(past.Value).Span, Terms.Expiry, Terms.Lease)
+            ? NameChange.Put(Renew(FileRecordLayout.Decode(past), scope), FileRecordLayout.TailOf(past.Value).Span, Terms.Expiry, Terms.Lease)
             : throw (version is null ? new StoreException(ErrorCode.NotFound, "The trash has no file of that path.") : FileVersions.Gone());
     }
 }

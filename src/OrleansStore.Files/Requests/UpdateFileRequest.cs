@@ -13,12 +13,24 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
     /// <summary>Whether the file keeps its time of modification.</summary>
     public bool KeepsTime { get; init; }
 
+    /// <summary>The kept version to change; null for the current file.</summary>
+    public VersionId? Kept { get; init; }
+
+    /// <summary>Whether it may lift a legal hold or weaken a retention in the governance mode. That needs the right operate.</summary>
+    public bool Overrides { get; init; }
+
     public override string OperationName => "file-update";
+
+    public override string? ChangeDescription => Overrides ? $"file '{path}', version {Kept?.ToString() ?? "current"}: weaken the object lock" : null;
 
     public override void RequireAccess(AccessCheck access)
     {
         base.RequireAccess(access);
         access.File(StoreAction.Read, Name);
+        if (Overrides)
+        {
+            access.Operate();
+        }
     }
 
     protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) => new(path);
@@ -30,10 +42,29 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
 
         async ValueTask<NameChange> PlanAsync(FilePlan plan)
         {
-            var name = await commit.ReadAsync(plan, cancellationToken) ?? throw NameCommit.NotFound();
-            var former = FileRecordLayout.Decode(name);
-            var file = describe(former).ApplyTo(former) with { Modified = KeepsTime ? former.Modified : scope.Now };
-            return NameChange.Continue(name, file, FileRecordLayout.TailOf(name.Value).Span, Terms).KeepingContent();
+            var stored = Kept is { } id
+                ? await new KeptVersions(scope, Name).RequireAsync(plan, id, cancellationToken)
+                : await commit.ReadAsync(plan, cancellationToken) ?? throw NameCommit.NotFound();
+            var file = Change(FileRecordLayout.Decode(stored), scope);
+            var bytes = FileRecordLayout.TailOf(stored.Value).Span;
+            var change = stored.Key == Name
+                ? NameChange.Continue(stored, file, bytes, Terms)
+                : new NameChange(Operation.Put(stored.Key, FileRecordLayout.Encode(file, bytes), file.ContentType, Expiry.Permanent), file);
+            return change.KeepingContent();
         }
+    }
+
+    private StoreFileInfo Change(StoreFileInfo former, FileScope scope)
+    {
+        var file = describe(former).ApplyTo(former) with { Modified = KeepsTime ? former.Modified : scope.Now };
+        var (before, after) = (former.Version, file.Version with { IsLatest = false });
+        if (before.IsWeakenedBy(after, scope.Router.Wall, Overrides) || (before.HasLegalHold && !after.HasLegalHold && !Overrides))
+        {
+            throw KeptVersions.Protected(before);
+        }
+
+        // A read of versions shows a stamp even for a file that has none. Storing it would begin to keep the versions of that file.
+        var isPlain = before.IsLatest && after is { IsNull: true, Mode: RetentionMode.None, HasLegalHold: false } && scope.RuleOf(Name) is null;
+        return file with { Stamp = file.Stamp is null || isPlain ? null : after };
     }
 }

@@ -32,7 +32,7 @@ internal sealed record UploadCommit(UploadName Upload)
         // The keeper removes the parts of an upload that has ended, which must not be reported as missing parts.
         _ = await scope.Records.GetAsync(key, cancellationToken) ?? throw FilePlan.UploadGone();
         var parts = Choose(present);
-        var file = upload with
+        var file = scope.Stamp(upload) with
         {
             Size = parts.Sum(part => part.Size),
             Crc32C = parts.Aggregate(0U, (checksum, part) => ChecksumArithmetic.Concatenate(checksum, part.Crc32C, part.Size)),

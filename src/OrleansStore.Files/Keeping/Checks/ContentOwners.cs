@@ -12,7 +12,7 @@ namespace OrleansStore.Files.Keeping.Checks;
 /// <param name="HasLayout">Whether a layout lists its parts.</param>
 internal readonly record struct ContentOwner(StoreKey Key, Revision Revision, ContentId Content, long? Size, bool HasLayout)
 {
-    public bool IsName => Key.Namespace == NamespaceId.Files;
+    public bool IsName => Key.Namespace.HoldsFiles;
 
     public bool IsUpload => !IsName && ContentKeys.KindOf(Key.Bytes.Span) == ContentKind.Upload;
 
@@ -22,18 +22,19 @@ internal readonly record struct ContentOwner(StoreKey Key, Revision Revision, Co
 /// <summary>Reads the owners of contents.</summary>
 internal static class ContentOwners
 {
-    /// <summary>Lists the uploads, the names and the trash entries. A content usually passes through them in this order, so it is seldom missed.</summary>
+    /// <summary>Lists the uploads, the names, the old versions and the trash entries. A content usually passes through them in this order.</summary>
     public static async IAsyncEnumerable<ContentOwner> ListOwnersAsync(this FileRecords records, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ScanRequest[] scans =
         [
             new(NamespaceId.Contents, new[] { (byte)ContentKind.Upload }, limit: ScanRequest.MaxLimit),
             new(NamespaceId.Files, limit: ScanRequest.MaxLimit),
+            new(NamespaceId.Versions, limit: ScanRequest.MaxLimit),
             new(NamespaceId.Contents, new[] { (byte)ContentKind.Trash }, limit: ScanRequest.MaxLimit),
         ];
-        foreach (var scan in scans)
+        foreach (var scan in scans.Where(each => each.Namespace != NamespaceId.Versions || records.SupportsVersions))
         {
-            await foreach (var record in records.ScanAsync(scan, cancellationToken))
+            await foreach (var record in records.ScanAsync(scan, cancellationToken).Where(static each => !IsNameOrMarker(each)))
             {
                 yield return OwnerOf(record);
             }
@@ -43,15 +44,19 @@ internal static class ContentOwners
     /// <summary>Returns the path of an owner's record; null for the trash entry of an upload.</summary>
     public static string? PathOf(StoreRecord owner)
     {
-        var path = owner.Key.Namespace == NamespaceId.Files ? owner.Key.Bytes
+        var path = owner.Key.Namespace.HoldsFiles ? VersionKeys.PathOf(owner.Key.Bytes)
             : ContentKeys.KindOf(owner.Key.Bytes.Span) == ContentKind.Upload ? FileRecordLayout.TailOf(owner.Value)
             : TrashEntry.Decode(owner.Value).Path;
         return path.IsEmpty ? null : Encoding.UTF8.GetString(path.Span);
     }
 
+    // The list of versions repeats the names, and a delete marker owns nothing.
+    private static bool IsNameOrMarker(StoreRecord record) =>
+        record.Key.Namespace == NamespaceId.Versions && FileRecordLayout.StampOf(record.Value.Span) is { IsLatest: true } or { Number.IsMarker: true };
+
     private static ContentOwner OwnerOf(StoreRecord record)
     {
-        var isName = record.Key.Namespace == NamespaceId.Files;
+        var isName = record.Key.Namespace.HoldsFiles;
         var file = isName ? FileRecordLayout.Decode(record)
             : ContentKeys.KindOf(record.Key.Bytes.Span) == ContentKind.Trash && TrashEntry.Decode(record.Value) is { WasUpload: false, IsDropping: false } entry
                 ? entry.ToFile()

@@ -1,0 +1,45 @@
+using OrleansStore.Files.Contents;
+
+namespace OrleansStore.Files.Names;
+
+/// <summary>Reads the versions that a directory keeps of one path. The current file is one of them.</summary>
+internal sealed class KeptVersions(FileScope scope, StoreKey name)
+{
+    public static StoreException Protected(VersionStamp stamp) => new(
+        ErrorCode.Forbidden,
+        stamp.HasLegalHold
+            ? "The version has a legal hold. Nothing changed."
+            : $"Object lock retains the version in the mode {stamp.Mode} until {stamp.RetainUntil}. Nothing changed.");
+
+    /// <summary>Opens a version, which may be a delete marker; null if there is none.</summary>
+    public async ValueTask<OpenedFile?> OpenAsync(VersionId id, CancellationToken cancellationToken) =>
+        await FindAsync(id, cancellationToken) is { } found && FileRecordLayout.Decode(found) is var file
+            ? new OpenedFile(scope, file with { Revision = file.Version.Number.Revision }, FileRecordLayout.TailOf(found.Value))
+            : null;
+
+    /// <summary>Reads a version for a plan that depends on it.</summary>
+    public async ValueTask<StoreRecord> RequireAsync(FilePlan plan, VersionId id, CancellationToken cancellationToken)
+    {
+        var found = await FindAsync(id, cancellationToken) ?? throw new StoreException(ErrorCode.NotFound, "The path has no such version.");
+        plan.DependOn(found.Key, found);
+        return found;
+    }
+
+    /// <summary>Lists the headers of all versions, the newest first.</summary>
+    public IAsyncEnumerable<StoreRecord> ListAsync(CancellationToken cancellationToken) =>
+        scope.Records.ScanAsync(new ScanRequest(NamespaceId.Versions, (byte[])[.. name.Bytes.Span, 0]), cancellationToken);
+
+    /// <summary>Returns a version with the key under which it is stored; null if there is none.</summary>
+    private async ValueTask<StoreRecord?> FindAsync(VersionId id, CancellationToken cancellationToken)
+    {
+        if (!scope.Records.SupportsVersions)
+        {
+            return id == VersionId.Null || id == VersionId.Newest ? await scope.Records.GetAsync(name, cancellationToken) : null;
+        }
+
+        var found = await scope.Records.GetAsync(VersionKeys.Of(name.Bytes, id), cancellationToken);
+        return found is not null && FileRecordLayout.StampOf(found.Value.Span) is { } stamp
+            ? found with { Key = stamp is { IsLatest: true, Number.IsMarker: false } ? name : VersionKeys.Of(name.Bytes, stamp.Number) }
+            : null;
+    }
+}

@@ -1,0 +1,167 @@
+using OrleansStore.Files.Names;
+using OrleansStore.Files.Requests;
+using OrleansStore.Service.Requests;
+using static OrleansStore.Files.Tests.Requests.FileCalls;
+
+namespace OrleansStore.Files.Tests.Requests;
+
+public sealed class VersionTests : IDisposable
+{
+    private const string Directory = "docs/";
+    private const string Path = Directory + "a";
+
+    private readonly FileCalls _store = new();
+
+    public void Dispose() => _store.Dispose();
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, FileLimits.MaxPathBytes - 5)]
+    public void RandomChanges_AgreeWithAStack_AndLeaveNoBlocks(int seed, int keyLength)
+    {
+        var (random, path, isSuspended) = (new Random(seed), Directory + new string('k', keyLength), false);
+
+        // The newest version comes first. A delete marker has the size 0.
+        List<(VersionId Id, long Size)> stack = [(VersionId.Null, _store.Put(path, Bytes(Block)).File.Size)];
+        SetRule(new(Directory));
+        for (var step = 1; step <= 150; step++)
+        {
+            switch (random.Next(8))
+            {
+                case 0:
+                    SetRule(new(Directory, isSuspended = !isSuspended));
+                    break;
+                case 1:
+                    Push(VersionId.OfMarker(_store.Run(new DeleteFileRequest(path, FileTerms.None) { AlwaysMarks = true }).File.Revision), size: 0);
+                    break;
+                case 2 or 3 when stack.Count > 0 && stack[random.Next(stack.Count)] is var chosen:
+                    _store.Run(new DeleteVersionRequest(path, chosen.Id), through: 2);
+                    stack.Remove(chosen);
+                    break;
+                default:
+                    var file = _store.Put(path, Bytes(step + (random.Next(2) * Block / 2))).File;
+                    Push(VersionId.OfFile(file.Revision), file.Size);
+                    break;
+            }
+
+            var listed = List();
+            Assert.Equal(stack, listed.Select(static each => (each.Version.Id, each.Size)));
+            Assert.Equal(listed.Take(1), listed.Where(static each => each.Versioning!.IsLatest));
+            Assert.Equal(stack.FirstOrDefault().Size, _store.Info(path)?.Size ?? 0);
+        }
+
+        _store.AwaitOnlyLiveBlocks(stack.Count(static each => each.Size > Block / 2));
+        Assert.All(List().Where(static each => each.Size > 0), each => Assert.Equal(Bytes((int)each.Size), _store.Read(path, version: each.Revision)));
+
+        void Push(VersionId number, long size)
+        {
+            stack.RemoveAll(each => isSuspended && each.Id == VersionId.Null);
+            stack.Insert(0, (isSuspended ? VersionId.Null : number, size));
+        }
+    }
+
+    [Theory]
+    [InlineData("prefix")]
+    [InlineData("move")]
+    [InlineData("transaction")]
+    [InlineData("expiry")]
+    public void LockedVersion_SurvivesTheEndOfItsName(string end)
+    {
+        SetRule(new(Directory, IsLocked: true, DefaultMode: RetentionMode.Compliance, Period: 1));
+        var file = _store.Put(Path, Bytes(Block), new() { Expiry = end == "expiry" ? Expiry.After(TimeSpan.FromSeconds(5)) : default }).File;
+        _store.Put("other", Bytes(1));
+
+        _ = end switch
+        {
+            "prefix" => _store.Run(new DeleteFilesRequest(new(NamespaceId.Files, "d"u8.ToArray()))),
+            "move" => _store.Run(new MoveFileRequest("other", Path, null, FileTerms.None)),
+            "transaction" => _store.Run(new FileTransactionRequest([], [new FileStep.Delete(Path), new FileStep.Delete("other")], default, default, 1024)),
+            _ => default(object),
+        };
+        _store.RunFor(3 * History);
+
+        Assert.NotEqual(file.Revision, _store.Info(Path)?.Revision);
+        Assert.Equal(ErrorCode.Forbidden, _store.Refuse(new DeleteVersionRequest(Path, file.Version.Id) { Overrides = true }));
+        Assert.Equal(ErrorCode.PreconditionFailed, _store.Refuse(new DeleteKeyspaceRequest(Keyspace, abandons: true)));
+        Assert.Equal(Bytes(Block), _store.Read(Path, version: file.Revision));
+        Assert.True(_store.Run(new DeleteKeyspaceRequest(Keyspace, abandons: false) { DestroysLockedFiles = true }));
+    }
+
+    [Fact]
+    public void Retention_EndsByTheClockOfTheBucket_AndNotByAFastRouter()
+    {
+        SetRule(new(Directory, IsLocked: true));
+        var retention = new VersionStamp { Mode = RetentionMode.Compliance, RetainUntil = new(_store.Time.GetUtcNow().AddMinutes(2).ToUnixTimeMilliseconds()) };
+        var id = _store.Run(new PutFileRequest(Path, BodyOf(Bytes(1)), new() { Protection = retention }, FileTerms.None)).File.Version.Id;
+
+        _store.SetSkew(1, TimeSpan.FromMinutes(3));
+        Assert.Equal(ErrorCode.Forbidden, _store.Refuse(new DeleteVersionRequest(Path, id)));
+        _store.RunFor(TimeSpan.FromMinutes(2));
+        _store.Run(new DeleteVersionRequest(Path, id));
+
+        Assert.Empty(List());
+    }
+
+    [Fact]
+    public void Undelete_RemovesTheMarkers_OrCopiesTheNamedVersion()
+    {
+        SetRule(new(Directory));
+        var (first, second) = (_store.Put(Path, Bytes(Block)).File, _store.Put(Path, Bytes(2)).File);
+        Assert.Equal(ErrorCode.FileChanged, _store.Refuse(new MoveFileRequest(Path, "away", null, FileTerms.None)));
+        Assert.Equal(ErrorCode.FileChanged, _store.Refuse(new AppendFileRequest(Path, BodyOf(Bytes(1)), null, FileDescription.None, FileTerms.None)));
+        _store.Run(new DeleteFileRequest(Path, FileTerms.None));
+        _store.Run(new DeleteFileRequest(Path, FileTerms.None) { AlwaysMarks = true });
+        Assert.Equal(ErrorCode.NotFound, _store.Refuse(new DeleteFileRequest(Path, FileTerms.None)));
+        _store.RunFor(3 * History);
+
+        _store.Run(new UndeleteFileRequest(Path, version: null, FileTerms.None));
+        var third = _store.Run(new UndeleteFileRequest(Path, first.Revision, FileTerms.None)).File;
+
+        Assert.Equal([third.Revision, second.Revision, first.Revision], List().Select(static each => each.Revision));
+        Assert.Equal(Bytes(Block), _store.Read(Path));
+    }
+
+    [Fact]
+    public void Quota_CountsOldVersions_UntilTheyAreDeleted()
+    {
+        SetRule(new(Directory));
+        _store.Run(new PutKeyspaceRequest(new(Keyspace) { Policy = new() { QuotaFileBytes = 2 * Block } }));
+        var first = _store.Put(Path, Bytes(Block)).File;
+        _store.Put(Path, Bytes(Block));
+
+        Assert.Equal(ErrorCode.QuotaExceeded, _store.Refuse(PutOf(Path, Bytes(Block))));
+        _store.Run(new DeleteVersionRequest(Path, first.Version.Id));
+        _store.RunFor(TimeSpan.FromSeconds(10));
+        _store.Put(Path, Bytes(Block));
+    }
+
+    [Fact]
+    public void Rules_AreDecodedOnlyFromTheirOwnEncoding()
+    {
+        var rules = default(VersionRules).With(new("é/", IsSuspended: true)).With(new(Directory, false, true, RetentionMode.Governance, 300));
+        Assert.Equal(rules, VersionRules.Decode(rules.Encode()));
+        var random = new Random(1);
+        for (var i = 0; i < 5000; i++)
+        {
+            var bytes = rules.Encode()[..^random.Next(3)];
+            bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            Assert.True(VersionRules.Decode(bytes) is not { } decoded || (decoded.Count == 2 && decoded.All.All(static rule => rule.IsValid())));
+        }
+    }
+
+    private void SetRule(VersionRule rule) => _store.Run(new SetVersionRuleRequest(Directory, rule));
+
+    private List<StoreFileInfo> List()
+    {
+        List<StoreFileInfo> versions = [];
+        for (var after = ""; after is not null;)
+        {
+            // The inverted numbers in the keys may contain the delimiter.
+            var page = _store.Run(new ListFilesRequest(Directory) { HasVersions = true, Delimiter = "/", After = after, Limit = 7 }, through: 3);
+            versions.AddRange(page.Items);
+            after = page.Next;
+        }
+
+        return versions;
+    }
+}
