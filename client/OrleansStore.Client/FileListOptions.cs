@@ -9,6 +9,10 @@ public sealed record FileListOptions : CallOptions
     /// <summary>Whether to list the files that were deleted or moved away within the keyspace's history, instead of the present files.</summary>
     public bool ListsDeleted { get; init; }
 
+    /// <summary>Whether to list the old versions and delete markers of versioned directories too. The newest version of a path comes first.</summary>
+    /// <remarks>Each file then has <see cref="StoreFileInfo.Versioning"/>. Its revision names it in a read and in an undeletion.</remarks>
+    public bool ListsVersions { get; init; }
+
     /// <summary>The number of entries in each request, from 1 to <see cref="FileLimits.MaxPageItems"/>, which is the default.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public int PageSize { get; init => field = Arguments.InRange(value, 1, FileLimits.MaxPageItems, nameof(PageSize)); } = FileLimits.MaxPageItems;

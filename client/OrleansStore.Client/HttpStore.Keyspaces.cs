@@ -65,6 +65,10 @@ public sealed partial class HttpStore
     public ValueTask<bool> AbandonKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         _transport.ExecuteAsync(new Request.DeleteKeyspace(CheckName(name), IsForced: true, options?.Timeout), cancellationToken);
 
+    /// <summary>Deletes or abandons a keyspace even if it has files under object lock.</summary>
+    internal ValueTask<bool> DestroyKeyspaceAsync(string name, bool isForced, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.DeleteKeyspace(CheckName(name), isForced, Timeout: null) { DestroysLockedFiles = true }, cancellationToken);
+
     /// <summary>Returns a keyspace with its <see cref="StoreKeyspace.Usage"/>. The call wakes all buckets of the keyspace.</summary>
     /// <param name="name">The keyspace name.</param>
     /// <param name="options">The timeout; null for the default.</param>

@@ -18,6 +18,10 @@ internal record FileEntry(
     string Path, Revision Revision, long Size, string Crc32c, string ContentType, WallTime Modified, IReadOnlyDictionary<string, string>? Metadata = null,
     WallTime? Expires = null, LeaseId? Lease = null)
 {
+    /// <summary>The state of this version. Only a list of versions has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public VersioningEntry? Versioning { get; init; }
+
     /// <summary>The same number as <c>revision</c>. Pass it as the parameter <c>version</c> to read exactly these bytes.</summary>
     public Revision Version => Revision;
 
@@ -25,6 +29,13 @@ internal record FileEntry(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PathText => PlainText.OfPath(Path);
 }
+
+/// <summary>The state of a version in a list of versions.</summary>
+/// <param name="Latest">Whether the path has no newer version.</param>
+/// <param name="DeleteMarker">Whether it records the deletion of the file, and so has no bytes.</param>
+/// <param name="LegalHold">Whether a legal hold keeps it from being deleted.</param>
+/// <param name="RetainUntil">The time until which object lock refuses to delete it.</param>
+internal sealed record VersioningEntry(bool Latest, bool DeleteMarker, bool LegalHold, WallTime? RetainUntil = null);
 
 /// <summary>The result of a write of a file: the new version, and how it was stored.</summary>
 /// <param name="Path">Its path, percent-encoded.</param>

@@ -10,7 +10,12 @@ internal static class FileEntries
     public static FileEntry ToEntry(this StoreFileInfo file) => new(
         FileText.Encode(file.Path), file.Revision, file.Size, FileText.FormatChecksum(file.Crc32C),
         file.ContentType.Length > 0 ? file.ContentType : DefaultContentType, TimeOf(file.Modified), file.Metadata.Count > 0 ? file.Metadata : null,
-        file.ExpiresAt is { } end ? TimeOf(end) : null, file.Lease);
+        file.ExpiresAt is { } end ? TimeOf(end) : null, file.Lease)
+    {
+        Versioning = file.Versioning is { } state
+            ? new(state.IsLatest, state.IsDeleteMarker, state.HasLegalHold, state.RetainUntil is { } until ? TimeOf(until) : null)
+            : null,
+    };
 
     public static StoreFileInfo ToInfo(this FileEntry file) => new()
     {
@@ -23,6 +28,9 @@ internal static class FileEntries
         Metadata = file.Metadata ?? ReadOnlyDictionary<string, string>.Empty,
         ExpiresAt = file.Expires is { } end ? TimeOf(end) : null,
         Lease = file.Lease,
+        Versioning = file.Versioning is var (latest, marker, hold, retention)
+            ? new() { IsLatest = latest, IsDeleteMarker = marker, HasLegalHold = hold, RetainUntil = retention is { } until ? TimeOf(until) : null }
+            : null,
     };
 
     public static FileWriteAnswer ToAnswer(this FileWriteResult result, BucketId bucket, string requestId)

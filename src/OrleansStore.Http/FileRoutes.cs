@@ -53,7 +53,7 @@ internal static class FileRoutes
 
     private static void MapOneFile(RouteGroup api)
     {
-        var version = Number("version", "Reads this version, also if it was replaced or deleted recently.", 1);
+        var version = Number("version", "Reads this version, also if it was replaced or deleted recently, or if its directory keeps versions.", 1);
         api.Get("/v1/file-info/{**path}", "getFileInfo", FileReadHandler.DescribeAsync, "Describes a file.")
             .With([FilePath, version, .. ReadLevels, ETag, BucketHeader, PositionHeader]).Returns<FileEntry>().Fails(NotFound, Compacted);
         api.Get("/v1/file-blocks/{**path}", "listFileBlocks", FileReadHandler.ListBlocksAsync, "Lists the blocks of a file, with the disks of their copies.")
@@ -84,6 +84,7 @@ internal static class FileRoutes
     {
         api.Get("/v1/files", "listFiles", FileListHandler.HandleAsync, "Lists files in the byte order of their paths.")
             .With(PathPrefix, new("delimiter", "Ends the name of a directory, usually `/`. Directories are listed as `prefixes`."), Limit, Cursor)
+            .With(Flag("versions", "Also lists the old versions and delete markers of versioned directories. The newest version of a path comes first."))
             .With([Flag("deleted", "Lists the files that were deleted recently."), .. ReadLevels, PositionHeader]).Returns<FileListAnswer>();
         api.Delete("/v1/files", "deleteFiles", PrefixDeletionHandler.HandleFilesAsync, "Deletes all files whose paths start with `prefix`.")
             .WithDescription("This is not atomic. Repeat the request with `cursor` until `next` is null.")

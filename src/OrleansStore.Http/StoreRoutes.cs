@@ -157,7 +157,8 @@ internal static class StoreRoutes
             .Fails(KeyspaceDiffers, KeyspaceDeleting, OutcomeUnknown);
         api.Delete("/v1/keyspaces/{name?}", "deleteKeyspace", KeyspaceHandler.DeleteAsync, "Permanently deletes a keyspace and everything in it.")
             .With(KeyspaceName, Flag("force", "Skips its buckets, which may be lost. A transaction with another keyspace may then be applied in part."))
-            .Returns(204, "Deleted.").Fails(KeyspaceNotFound, OutcomeUnknown);
+            .With(Flag("destroy-locked-files", "Deletes it even if it has S3 buckets with object lock. This needs the right `admin`."))
+            .Returns(204, "Deleted.").Fails(KeyspaceNotFound, PreconditionFailed, OutcomeUnknown);
         each.Get("/v1/split", "getSplit", SplitHandler.ReadAsync, "Shows the progress of a keyspace's split, and when it splits by itself.")
             .Returns<SplitAnswer>();
         each.Post("/v1/split", "splitKeyspace", SplitHandler.OrderAsync, "Starts to split the buckets of a keyspace.")

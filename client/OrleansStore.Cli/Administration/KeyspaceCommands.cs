@@ -28,6 +28,7 @@ internal sealed class KeyspaceCommands : CommandGroup
             + "here (the datacenter that receives this command), or follow-callers (the datacenter that sends most requests).");
 
     private readonly Option<bool> _usage = NewOption.Flag("--usage", "Also show the number and size of records and files. This wakes idle buckets.");
+    private readonly Option<bool> _destroy = NewOption.Flag("--destroy-locked-files", "Delete it even if it has object lock. This needs the right admin.");
     private readonly Option<bool> _force = NewOption.Flag(
         "--force", "Delete it even if some of its buckets are lost. A running transaction that also writes to another keyspace may be applied only in part.");
 
@@ -64,7 +65,7 @@ internal sealed class KeyspaceCommands : CommandGroup
             (session, arguments, token) => _split.RunAsync(session, arguments.GetRequiredValue(_name), arguments, token),
             "ostore keyspace split orders --buckets 256 --wait 5m",
             "ostore keyspace split orders");
-        Add("delete", "Permanently deletes a keyspace and all its records.", [_name, _force], DeleteAsync, "ostore keyspace delete orders");
+        Add("delete", "Permanently deletes a keyspace and all its records.", [_name, _force, _destroy], DeleteAsync, "ostore keyspace delete orders");
     }
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
@@ -116,8 +117,8 @@ internal sealed class KeyspaceCommands : CommandGroup
 
         try
         {
-            var deletion = isForced
-                ? session.Connection.AbandonKeyspaceAsync(name, cancellationToken: cancellationToken)
+            var deletion = arguments.GetValue(_destroy) ? session.Connection.DestroyKeyspaceAsync(name, isForced, cancellationToken)
+                : isForced ? session.Connection.AbandonKeyspaceAsync(name, cancellationToken: cancellationToken)
                 : session.Connection.DeleteKeyspaceAsync(name, cancellationToken: cancellationToken);
             return await deletion ? ExitCode.Ok : throw NotFound(name);
         }

@@ -20,7 +20,8 @@ internal sealed class FileArguments
 
     public Option<bool> Recursive { get; } = NewOption.Flag("--recursive", "Take a directory with everything below it.", "-r");
 
-    public Option<ulong?> Revision { get; } = NewOption.Number<ulong>("--revision", "REVISION", "Take this version, even if it was deleted or replaced.");
+    public Option<ulong?> Revision { get; } =
+        new("--revision", "--version") { HelpName = "REVISION", Description = "Take this version, even if it was deleted or replaced." };
 
     public Option<TimeSpan?> MaxStale { get; } = FreshnessOptions.CreateMaxStale();
 

@@ -59,6 +59,12 @@ internal sealed class FileCommands : CommandGroup
             change.UndeleteAsync,
             "ostore file undelete docs/report.pdf",
             "ostore file undelete -r drafts/");
+        Add(
+            "versions",
+            "Lists the versions of a file, or of all files in a directory, the newest first.\nPass a revision to get, cat or undelete with --revision.",
+            [options.Path],
+            new FileVersionList(options).RunAsync,
+            "ostore file versions docs/report.pdf");
         var watch = new FileWatch(options);
         Add("watch", "Prints the changes to files as they happen.", watch.Symbols, watch.RunAsync, "ostore file watch inbox/ --initial");
         Add("uploads", "Lists or aborts the uploads that are not finished.", list.UploadsSymbols, list.UploadsAsync, "ostore file uploads images/ --abort");

@@ -12,7 +12,7 @@ internal sealed partial class FileJson : JsonSerializerContext;
 internal sealed record FileOutput(
     string Path, string? Status = null, bool? Directory = null, ulong? Revision = null, long? Size = null, string? Crc32c = null, string? ContentType = null,
     string? Modified = null, IReadOnlyDictionary<string, string>? Metadata = null, string? Expires = null, string? Lease = null, int? Durability = null,
-    string? IdempotencyKey = null, IReadOnlyList<BlockEntry>? Blocks = null)
+    string? IdempotencyKey = null, IReadOnlyList<BlockEntry>? Blocks = null, bool? Latest = null, string? RetainUntil = null, bool? LegalHold = null)
 {
     public static FileOutput Of(StoreFileInfo file) => new(
         file.Path, Revision: file.Revision.Value, Size: file.Size, Crc32c: FileText.FormatChecksum(file.Crc32C), ContentType: file.ContentType,

@@ -47,7 +47,10 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
 
     public async ValueTask<FilePage> ListAsync(string prefix, FileListOptions list, string? cursor, ReadOptions options, CancellationToken cancellationToken)
     {
-        var request = new ListFiles(prefix, list.Delimiter ?? "", cursor ?? "", list.PageSize, list.ListsDeleted, TermsOf(options));
+        var request = new ListFiles(prefix, list.Delimiter ?? "", cursor ?? "", list.PageSize, list.ListsDeleted, TermsOf(options))
+        {
+            HasVersions = list.ListsVersions,
+        };
         var page = await RunAsync(Retries, request, options, cancellationToken);
         return new FilePage([.. page.Items.Select(static file => file.ToInfo())], [.. page.Prefixes], page.Next);
     }

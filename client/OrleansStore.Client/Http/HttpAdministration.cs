@@ -19,7 +19,8 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         Request.MeasureKeyspace measure =>
             measure.Return<T>(_storeWide.RunAsync(AdministrationCalls.MeasureKeyspace(measure.Name), measure.Timeout, cancellationToken)),
         Request.DeleteKeyspace delete =>
-            delete.Return<T>(_storeWide.RunAsync(AdministrationCalls.DeleteKeyspace(delete.Name, delete.IsForced), delete.Timeout, cancellationToken)),
+            delete.Return<T>(_storeWide.RunAsync(
+                AdministrationCalls.DeleteKeyspace(delete.Name, delete.IsForced, delete.DestroysLockedFiles), delete.Timeout, cancellationToken)),
         Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
         Request.LiftRevision lift => lift.Return<T>(environment.RunAsync(AdministrationCalls.LiftRevision(lift.To), (TimeSpan?)null, cancellationToken)),
         Request.ListFrontRecords list =>

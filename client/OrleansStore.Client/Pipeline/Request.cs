@@ -82,7 +82,10 @@ internal static class Request
 
     public sealed record MeasureKeyspace(string Name, TimeSpan? Timeout) : UnaryRequest<StoreKeyspace>;
 
-    public sealed record DeleteKeyspace(string Name, bool IsForced, TimeSpan? Timeout) : UnaryRequest<bool>;
+    public sealed record DeleteKeyspace(string Name, bool IsForced, TimeSpan? Timeout) : UnaryRequest<bool>
+    {
+        public bool DestroysLockedFiles { get; init; }
+    }
 
     public sealed record AdvanceRevisions(CallOptions? Options) : UnaryRequest<Revision>;
 

@@ -5,9 +5,15 @@ namespace OrleansStore.Grains.Abstractions.Files;
 internal sealed record FileMessage(
     string Path, long Size, Revision Revision, DateTimeOffset Modified, uint Crc32C, DescriptionMessage Description, DateTimeOffset? ExpiresAt, UInt128? Lease)
 {
+    [Id(0)]
+    public (bool IsLatest, bool IsDeleteMarker, bool HasLegalHold, DateTimeOffset? RetainUntil)? Versioning { get; init; }
+
     public static FileMessage Of(StoreFileInfo file) => new(
         file.Path, file.Size, file.Revision, file.Modified, file.Crc32C, DescriptionMessage.Of(file.ContentType, file.Metadata), file.ExpiresAt,
-        file.Lease?.Value);
+        file.Lease?.Value)
+    {
+        Versioning = file.Versioning is { } state ? (state.IsLatest, state.IsDeleteMarker, state.HasLegalHold, state.RetainUntil) : null,
+    };
 
     public StoreFileInfo ToInfo() => new()
     {
@@ -20,6 +26,9 @@ internal sealed record FileMessage(
         Metadata = Description.Metadata,
         ExpiresAt = ExpiresAt,
         Lease = Lease is { } id ? new LeaseId(id) : null,
+        Versioning = Versioning is var (latest, marker, hold, until)
+            ? new() { IsLatest = latest, IsDeleteMarker = marker, HasLegalHold = hold, RetainUntil = until }
+            : null,
     };
 }
 

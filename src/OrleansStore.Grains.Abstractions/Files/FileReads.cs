@@ -22,7 +22,11 @@ internal sealed record FileContent(FileMessage? File, ReadOnlyMemory<byte>[] Pie
 
 /// <summary>Lists a page of files. The position of the first page is empty.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.list-files")]
-internal sealed record ListFiles(string PathPrefix, string Delimiter, string After, int Limit, bool IsDeleted, ReadTerms Terms) : RouterRequest<FileListPage>;
+internal sealed record ListFiles(string PathPrefix, string Delimiter, string After, int Limit, bool IsDeleted, ReadTerms Terms) : RouterRequest<FileListPage>
+{
+    [Id(0)]
+    public bool HasVersions { get; init; }
+}
 
 /// <summary>A <see cref="FilePage"/> in a message.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.file-page")]

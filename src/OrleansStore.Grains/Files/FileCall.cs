@@ -33,6 +33,7 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
                 Limit = list.Limit,
                 Consistency = list.IsDeleted ? ReadConsistency.Linearizable : list.Terms.Consistency,
                 IsDeleted = list.IsDeleted,
+                HasVersions = list.HasVersions,
             },
             static page => new(new FileListPage([.. page.Items.Select(FileMessage.Of)], [.. page.Prefixes], page.Next)),
             list.Terms),

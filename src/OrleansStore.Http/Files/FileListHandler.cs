@@ -11,8 +11,14 @@ namespace OrleansStore.Http.Files;
 /// <summary>Lists one page of files. A parameter with an empty value counts as not given.</summary>
 internal static class FileListHandler
 {
+    // A path, a separator and a version id.
+    private const int MaxPositionBytes = FileLimits.MaxPathBytes + 32;
+
     private static readonly string[] Names =
-        [Route.PrefixParameter, "delimiter", "limit", "cursor", "deleted", ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+    [
+        Route.PrefixParameter, "delimiter", "limit", "cursor", "deleted", "versions", ConsistencyText.Parameter, ReadLevel.SeenParameter,
+        ReadLevel.StalenessParameter,
+    ];
 
     public static async Task HandleAsync(Exchange exchange)
     {
@@ -21,7 +27,7 @@ internal static class FileListHandler
         var range = new KeyBounds(Encoding.UTF8.GetBytes(prefix), [], []);
         var moment = isDeleted ? ReadMoment.KnownDeletedSince(WallTime.Zero) : default;
         byte[] after = [];
-        if (query.NonEmpty("cursor") is { } cursor && !ScanCursor.TryRead(cursor, range, moment, out after))
+        if (query.NonEmpty("cursor") is { } cursor && !ScanCursor.TryRead(cursor, range, moment, out after, MaxPositionBytes))
         {
             throw ProblemException.BadRequest("The cursor belongs to another query. Send it with the same prefix and deleted.");
         }
@@ -34,6 +40,7 @@ internal static class FileListHandler
             Limit = query.Limit,
             Consistency = isDeleted ? ReadConsistency.Linearizable : level.Consistency,
             IsDeleted = isDeleted,
+            HasVersions = query.Flag("versions"),
         };
         var page = await exchange.ExecuteAsync(request, isWrite: false);
         await Reply.LongJsonAsync(exchange, new FileListAnswer(

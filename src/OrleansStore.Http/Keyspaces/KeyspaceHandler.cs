@@ -71,13 +71,14 @@ internal static class KeyspaceHandler
     /// <summary>Deletes a keyspace and all its data.</summary>
     public static async Task DeleteAsync(Exchange exchange)
     {
-        var isForced = ReadSwitch(exchange, "force");
+        var query = exchange.ReadQuery("force", "destroy-locked-files");
+        var (isForced, destroysLocked) = (query.StrictFlag(0, "force"), query.StrictFlag(1, "destroy-locked-files"));
         if (exchange.Headers.IfMatch is not ([] or ["*"]) || exchange.Headers.IfNoneMatch.Count > 0)
         {
             throw ProblemException.BadRequest("The deletion of a keyspace cannot depend on an entity tag. Nothing was deleted.");
         }
 
-        await exchange.AdministerAsync(new DeleteKeyspaceRequest(NameOf(exchange), isForced));
+        await exchange.AdministerAsync(new DeleteKeyspaceRequest(NameOf(exchange), isForced) { DestroysLockedFiles = destroysLocked });
         Reply.Start(exchange, StatusCodes.Status204NoContent);
     }
 

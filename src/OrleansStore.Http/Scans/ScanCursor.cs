@@ -26,11 +26,11 @@ internal static class ScanCursor
     /// <param name="position">The first key of the next page.</param>
     public static string Write(KeyBounds range, ReadMoment moment, ReadOnlySpan<byte> position)
     {
-        Span<byte> bytes = stackalloc byte[HeaderBytes + MaxPositionBytes];
+        Span<byte> bytes = stackalloc byte[HeaderBytes + position.Length];
         bytes[0] = Version;
         Hash(range, moment, bytes.Slice(1, HashBytes));
         position.CopyTo(bytes[HeaderBytes..]);
-        return Base64Url.EncodeToString(bytes[..(HeaderBytes + position.Length)]);
+        return Base64Url.EncodeToString(bytes);
     }
 
     /// <summary>Reads a cursor.</summary>
@@ -38,11 +38,12 @@ internal static class ScanCursor
     /// <param name="range">The range of the query that it comes with.</param>
     /// <param name="moment">The moment that the query shows.</param>
     /// <param name="position">The first key of the next page, if the result is true.</param>
+    /// <param name="maxPositionBytes">The length of the longest position.</param>
     /// <returns>False if the text is not a cursor or belongs to another query.</returns>
-    public static bool TryRead(ReadOnlySpan<char> text, KeyBounds range, ReadMoment moment, out byte[] position)
+    public static bool TryRead(ReadOnlySpan<char> text, KeyBounds range, ReadMoment moment, out byte[] position, int maxPositionBytes = MaxPositionBytes)
     {
         position = [];
-        if (!Base64Url.IsValid(text, out var length) || length <= HeaderBytes || length > HeaderBytes + MaxPositionBytes)
+        if (!Base64Url.IsValid(text, out var length) || length <= HeaderBytes || length > HeaderBytes + maxPositionBytes)
         {
             return false;
         }

@@ -42,7 +42,8 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
     public ValueTask<FilePage> ListAsync(string prefix, FileListOptions list, string? cursor, ReadOptions options, CancellationToken cancellationToken)
     {
         var target = new FileTarget("/v1/files").Add("prefix", prefix).Add("delimiter", list.Delimiter).Add("limit", (ulong)list.PageSize)
-            .Add("deleted", list.ListsDeleted ? "true" : null).Add("cursor", cursor).AddConsistency(options);
+            .Add("deleted", list.ListsDeleted ? "true" : null).Add("versions", list.ListsVersions ? "true" : null)
+            .Add("cursor", cursor).AddConsistency(options);
         return environment.RunAsync(new JsonCall<FilePage>(Get("file-list", target), ReadPage), options, cancellationToken);
     }
 

@@ -30,8 +30,11 @@ internal static class AdministrationCalls
     public static JsonCall<StoreKeyspace> MeasureKeyspace(string name) =>
         new(new("measure-keyspace", HttpMethod.Get, $"{Keyspaces}/{name}?usage=true"), ReadKeyspace);
 
-    public static JsonCall<bool> DeleteKeyspace(string name, bool isForced) => new KeyspaceDeletion(
-        new("delete-keyspace", HttpMethod.Delete, $"{Keyspaces}/{name}{(isForced ? "?force=true" : "")}") { Statuses = [HttpStatusCode.NoContent] });
+    public static JsonCall<bool> DeleteKeyspace(string name, bool isForced, bool destroysLockedFiles)
+    {
+        var query = destroysLockedFiles ? $"?destroy-locked-files=true{(isForced ? "&force=true" : "")}" : isForced ? "?force=true" : "";
+        return new KeyspaceDeletion(new("delete-keyspace", HttpMethod.Delete, $"{Keyspaces}/{name}{query}") { Statuses = [HttpStatusCode.NoContent] });
+    }
 
     /// <summary>Advances the revisions of the page of buckets that starts at the cursor.</summary>
     public static AdministrativeCall<RevisionsAnswer> AdvanceRevisions(int cursor) => new(

@@ -19,6 +19,15 @@ export async function listFiles(keyspace, prefix, cursor, signal) {
   return { entries: [...folders, ...page.items.map(item => ({ ...item, name: fromWire(item.path) }))], next: page.next };
 }
 
+/** Lists the versions of one file, or of all files below a prefix, the newest of each first. */
+export async function listVersions(keyspace, { name, prefix = name }, cursor, signal) {
+  const page = await get(inKeyspace(keyspace, 'files'), { prefix: toWire(prefix), versions: true, limit: PAGE, cursor }, signal);
+  const entries = page.items.map(item => ({ ...item, name: fromWire(item.path) })).filter(item => name === undefined || item.name === name);
+  return { entries, next: entries.length === page.items.length ? page.next : null };
+}
+
+export const bringBack = (keyspace, name, version) => call('POST', pathOf(keyspace, name), { query: { undelete: true, version }, timeout: null });
+
 /** Returns the file info, or null. */
 export const describeFile = (keyspace, name, signal) => orNull(get(pathOf(keyspace, name), { info: true }, signal));
 

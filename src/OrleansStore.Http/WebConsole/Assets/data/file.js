@@ -7,10 +7,10 @@ import { h } from '../ui/dom.js';
 import { bytes, time } from '../ui/format.js';
 import { problem, toast } from '../ui/notices.js';
 import { button, code, empty, facts, heading, hrefOf, muted, region } from '../ui/widgets.js';
-import { saveAddress, saveBytes } from './downloads.js';
 import { editor } from './editor.js';
 import { breadcrumbs, scopeOf } from './scope.js';
 import { asText, excerpt } from './values.js';
+import { download, versionsCard } from './versions.js';
 
 const MAX_EDITED_BYTES = 256 * 1024;
 const MAX_IMAGE_BYTES = 16 * 1024 * 1024;
@@ -29,14 +29,6 @@ async function read(keyspace, name, signal) {
   } catch (error) {
     // A damaged file must still show its facts, and offer its deletion.
     return { ...file, error };
-  }
-}
-
-async function download(keyspace, name, { version }) {
-  if (session.canUseLinks) {
-    saveAddress(urlOfFile(keyspace, name, version), name);
-  } else {
-    saveBytes(await (await openFile(keyspace, name, version)).blob(), name);
   }
 }
 
@@ -78,5 +70,6 @@ export function filePage({ parameters, signal, guard, reload }) {
     drawContent(file),
   ];
   const body = region(() => target.read().then(file => (file ? draw(file) : empty('This file does not exist.'))), signal);
-  return [heading(code(name), breadcrumbs('files', keyspace, name)), h('section.card.details', {}, body.element)];
+  const versions = versionsCard(keyspace, { name }, signal, reload);
+  return [heading(code(name), breadcrumbs('files', keyspace, name)), h('section.card.details', {}, body.element), versions];
 }

@@ -7,6 +7,7 @@ import { filePage } from './file.js';
 import { listing } from './listing.js';
 import { scopeOf } from './scope.js';
 import { uploadFiles } from './uploads.js';
+import { versionsCard } from './versions.js';
 
 const FILES = {
   page: 'files',
@@ -46,5 +47,6 @@ export function filesPage(context) {
   }, { signal });
   onFiles('dragover');
   onFiles('drop', upload);
-  return [heading('Files', null, chooser, button('Upload…', () => chooser.click(), { kind: 'primary' })), ...files.elements];
+  const versions = versionsCard(keyspace, { prefix }, signal, context.reload);
+  return [heading('Files', null, chooser, button('Upload…', () => chooser.click(), { kind: 'primary' })), ...files.elements, versions];
 }

@@ -1,0 +1,45 @@
+// The versions of a file or of a folder, including those of deleted files. They are loaded on request, because most folders keep none.
+import { bringBack, listVersions, openFile, urlOfFile } from '../api/files.js';
+import { session } from '../api/session.js';
+import { confirm } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { bytes, time } from '../ui/format.js';
+import { toast } from '../ui/notices.js';
+import { button, card, code, pagedTable, rowButton } from '../ui/widgets.js';
+import { saveAddress, saveBytes } from './downloads.js';
+
+export async function download(keyspace, name, { version }) {
+  if (session.canUseLinks) {
+    saveAddress(urlOfFile(keyspace, name, version), name);
+  } else {
+    saveBytes(await (await openFile(keyspace, name, version)).blob(), name);
+  }
+}
+
+function stateOf({ versioning: { latest, deleteMarker, retainUntil, legalHold } }) {
+  const place = latest ? 'current' : 'old';
+  return [deleteMarker ? 'deleted' : place, retainUntil && [', retained until ', time(retainUntil)], legalHold && ', legal hold'];
+}
+
+/** `selection` has either the `name` of a file or a `prefix`. */
+export function versionsCard(keyspace, selection, signal, reload) {
+  async function restore({ name, version }) {
+    const text = [`This copies version ${version} of `, code(name), ' to a new current version.'];
+    if (await confirm({ title: 'Bring back this version?', text, action: 'Bring back', submit: () => bringBack(keyspace, name, version) })) {
+      toast('Brought back the version.');
+      reload();
+    }
+  }
+
+  const actions = file => !file.versioning.deleteMarker && [
+    rowButton('Download', `version ${file.version}`, () => download(keyspace, file.name, file)),
+    !file.versioning.latest && rowButton('Bring back…', `version ${file.version}`, () => restore(file)),
+  ];
+  const columns = [
+    ['File', file => code(file.name)], ['Version', file => file.version], ['State', stateOf], ['Size', file => bytes(file.size)],
+    ['Modified', file => time(file.modified)], ['', actions],
+  ];
+  const list = h('div');
+  const show = () => list.replaceChildren(pagedTable(columns, next => listVersions(keyspace, selection, next, signal), 'There are no versions.').element);
+  return card('Versions', button('Show versions', show), list);
+}
