@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Fronts;
 using OrleansStore.Placement;
+using OrleansStore.S3.Acls;
 using OrleansStore.S3.Authentication;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Buckets;
@@ -34,6 +36,7 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     private readonly S3Domains _domains;
     private readonly AddressingGuard _addressing;
     private readonly StoreEncryption _encryption;
+    private readonly RecentSettings _recentSettings;
 
     public S3Front(IStoreService store, S3Options options, TimeProvider time, ILogger logger)
         : base("S3")
@@ -41,9 +44,12 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         (_facade, _options) = (new FacadeContext(store, options.Limits, time, logger), options);
         (_domains, _addressing) = (new S3Domains(options.Domains), new AddressingGuard(time));
         _encryption = new StoreEncryption(store, options.IsEncrypted, time);
+        _recentSettings = new RecentSettings(time);
         _metrics = new S3Metrics(store.Datacenter, CountInFlight);
         _authenticator = new S3Authenticator(store, options.RootKey, _facade.Failures, _metrics.Meter);
     }
+
+    public Meter Meter => _metrics.Meter;
 
     public Task HandleAsync(HttpContext http)
     {
@@ -122,6 +128,13 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
             exchange.Response.Headers[StoreEncryption.Header] = StoreEncryption.Algorithm;
         }
 
+        await PublicAccessBlock.CheckAclAsync(entered, (string?)entered.Form?.Fields["acl"]);
+        await PublicAccessBlock.CheckAclAsync(entered, CannedAcl.Of(entered.Headers));
+        if (ObjectLockHeaders.Read(entered.Headers) is { } protection)
+        {
+            await ObjectLockHandler.CheckAsync(entered, protection);
+        }
+
         await exchange.Action.Handler(entered);
     }
 
@@ -153,6 +166,7 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         {
             http.Response.Clear();
             WriteCommonHeaders(http);
+            VersionHeaders.Write(http.Response, failure.DeleteMarker, isMarker: failure.DeleteMarker is not null);
         }
 
         await XmlAnswer.SendAsync(exchange, failure.Error.Status, S3Xml.Error(failure, exchange.Resource?.RawPath, http.TraceIdentifier));
@@ -191,8 +205,9 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     /// <summary>Lets a caller without rights on the bucket enter for a read that everyone may make.</summary>
     private async ValueTask<bool> TryEnterAsPublicAsync(S3Request exchange)
     {
-        // With replaced headers, a link could present any public file as a web page.
+        // With replaced headers, a link could present any public file as a web page. Old versions are never public.
         if (exchange.Action.PublicAction is not { } action || !IsPublishable(exchange)
+            || exchange.Resource![VersionHeaders.Parameter] is not (null or "" or "null")
             || exchange.Caller?.Grants.Covers(Keyspace.DefaultName, KeyRights.Read, Encoding.UTF8.GetBytes(exchange.Resource!.Object.Directory)) == true
             || ObjectHeaders.OverrideParameters.Any(name => exchange.Resource![name] is not null))
         {
@@ -212,6 +227,8 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         Chunks = exchange.Signature?.Chunks,
         Form = exchange.Form,
         Encryption = _encryption,
+        RecentSettings = _recentSettings,
+        Keyspace = exchange.Caller?.Credential?.Keyspace ?? Keyspace.DefaultName,
         IsInDefaultKeyspace = IsInDefaultKeyspace(exchange),
         IsPublishable = IsPublishable(exchange),
     };

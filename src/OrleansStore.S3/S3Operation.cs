@@ -18,6 +18,6 @@ internal sealed record S3Operation(string Name, Func<S3Exchange, Task> Handler, 
     /// <summary>The action with which a policy allows it to everyone; null if it is never public.</summary>
     public string? PublicAction { get; init; }
 
-    /// <summary>Those of the headers for an ACL and for tags that it obeys.</summary>
+    /// <summary>Those of the headers for an ACL, tags, object lock and conditions that it obeys.</summary>
     public string[] Headers { get; init; } = [];
 }

@@ -19,7 +19,7 @@ internal static class S3Operations
 {
     private static readonly string[] ListParameters = ["prefix", "delimiter", "encoding-type"];
     private static readonly string[] ReadParameters = ["partNumber", "versionId", .. ObjectHeaders.OverrideParameters];
-    private static readonly string[] CreationHeaders = [CannedAcl.Header, TagSet.Header];
+    private static readonly string[] CreationHeaders = [CannedAcl.Header, TagSet.Header, .. ObjectLockHeaders.Names];
 
     public static readonly S3Operation Preflight = new(nameof(Preflight), CorsHandler.PreflightAsync);
     public static readonly S3Operation PostObject = new(nameof(PostObject), FormHandler.PostAsync) { Headers = CreationHeaders };
@@ -39,7 +39,10 @@ internal static class S3Operations
         new("GET", "uploads", new(
             "ListMultipartUploads", UploadListing.ListUploadsAsync, [.. ListParameters, "uploads", "max-uploads", "key-marker", "upload-id-marker"])),
         new("GET", "location", new("GetBucketLocation", BucketHandler.GetLocationAsync, "location") { PublicAction = S3Policy.GetBucketLocation }),
-        new("GET", "versioning", new("GetBucketVersioning", BucketHandler.GetVersioningAsync, "versioning")),
+        new("GET", "versioning", new("GetBucketVersioning", VersioningHandler.GetAsync, "versioning")),
+        new("PUT", "versioning", new("PutBucketVersioning", VersioningHandler.PutAsync, "versioning")),
+        new("GET", "object-lock", new("GetObjectLockConfiguration", VersioningHandler.GetLockAsync, "object-lock")),
+        new("PUT", "object-lock", new("PutObjectLockConfiguration", VersioningHandler.PutLockAsync, "object-lock")),
         new("GET", "acl", new("GetBucketAcl", BucketHandler.GetAclAsync, "acl")),
         new("PUT", "acl", new("PutBucketAcl", BucketHandler.PutAclAsync, "acl") { Headers = [CannedAcl.Header] }),
         new("GET", "policy", new("GetBucketPolicy", PolicyHandler.GetAsync, "policy")),
@@ -47,11 +50,12 @@ internal static class S3Operations
         new("DELETE", "policy", new("DeleteBucketPolicy", PolicyHandler.DeleteAsync, "policy")),
         .. RowsOf("cors", "BucketCors", XmlSetting.Cors),
         .. RowsOf("encryption", "BucketEncryption", XmlSetting.Encryption),
-        .. RowsOf("lifecycle", "BucketLifecycle", XmlSetting.Lifecycle),
+        .. RowsOf("lifecycle", "BucketLifecycle", new LifecycleSetting()),
+        .. RowsOf("publicAccessBlock", "PublicAccessBlock", XmlSetting.AccessBlock),
         .. RowsOf("tagging", "BucketTagging", XmlSetting.Tagging),
         new("GET", "", new("ListObjects", ListingHandler.ListAsync, [.. ListParameters, "max-keys", "marker"]) { PublicAction = S3Policy.ListBucket }),
         new("HEAD", "", new("HeadBucket", BucketHandler.HeadAsync) { PublicAction = S3Policy.ListBucket }),
-        new("PUT", "", new("CreateBucket", BucketHandler.CreateAsync) { Headers = [CannedAcl.Header] }),
+        new("PUT", "", new("CreateBucket", BucketHandler.CreateAsync) { Headers = [CannedAcl.Header, BucketHandler.LockHeader] }),
         new("DELETE", "", new("DeleteBucket", BucketHandler.DeleteAsync)),
         new("POST", "delete", new("DeleteObjects", DeleteHandler.DeleteManyAsync, "delete")),
         new("POST", "", PostObject),
@@ -62,6 +66,10 @@ internal static class S3Operations
         new("GET", "uploadId", new("ListParts", UploadListing.ListPartsAsync, "uploadId", "max-parts", "part-number-marker")),
         new("GET", "tagging", new("GetObjectTagging", LabelHandler.GetTaggingAsync, "tagging", "versionId")),
         new("GET", "acl", new("GetObjectAcl", LabelHandler.GetAclAsync, "acl", "versionId")),
+        new("GET", "retention", new("GetObjectRetention", ObjectLockHandler.GetRetentionAsync, "retention", "versionId")),
+        new("PUT", "retention", new("PutObjectRetention", ObjectLockHandler.PutRetentionAsync, "retention", "versionId")),
+        new("GET", "legal-hold", new("GetObjectLegalHold", ObjectLockHandler.GetLegalHoldAsync, "legal-hold", "versionId")),
+        new("PUT", "legal-hold", new("PutObjectLegalHold", ObjectLockHandler.PutLegalHoldAsync, "legal-hold", "versionId")),
         new("GET", "attributes", new("GetObjectAttributes", DescriptionHandler.GetAttributesAsync, "attributes", "versionId")),
         new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters) { PublicAction = S3Policy.GetObject }),
         new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters) { PublicAction = S3Policy.GetObject }),
@@ -75,7 +83,7 @@ internal static class S3Operations
         new("POST", "uploadId", new("CompleteMultipartUpload", UploadHandler.CompleteAsync, "uploadId")),
         new("DELETE", "tagging", new("DeleteObjectTagging", LabelHandler.DeleteTaggingAsync, "tagging", "versionId")),
         new("DELETE", "uploadId", new("AbortMultipartUpload", UploadHandler.AbortAsync, "uploadId")),
-        new("DELETE", "", new("DeleteObject", DeleteHandler.DeleteAsync, "versionId")),
+        new("DELETE", "", new("DeleteObject", DeleteHandler.DeleteAsync, "versionId") { Headers = [DeleteConditions.SizeHeader, DeleteConditions.TimeHeader] }),
     ];
 
     /// <summary>Selects an operation. <see cref="UnsupportedFeatures"/> then refuses a request that has other subresources.</summary>

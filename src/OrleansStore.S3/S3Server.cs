@@ -33,10 +33,11 @@ internal static class S3Server
     /// <summary>Serves the files of a store at all paths of an application that has not been started.</summary>
     public static void MapS3(this WebApplication app, IStoreService store, S3Options options, TimeProvider time)
     {
-        var front = new S3Front(store, options, time, app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.S3"));
+        var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.S3");
+        var front = new S3Front(store, options, time, logger);
         app.Lifetime.ApplicationStopped.Register(front.Dispose);
         var work = AddressAnnouncement.CreateGroup(store, time);
-        app.Lifetime.ApplicationStarted.Register(() => new LifecycleSweeper(store, options.Timeout).Start(work));
+        app.Lifetime.ApplicationStarted.Register(() => new LifecycleSweeper(store, options.Timeout, new SweepLog(logger, front.Meter)).Start(work));
         app.Lifetime.ApplicationStopping.Register(work.Cancel);
         app.Run(front.HandleAsync);
     }

@@ -3,7 +3,6 @@ using OrleansStore.S3.Acls;
 using OrleansStore.S3.Checksums;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
-using OrleansStore.S3.Objects;
 using OrleansStore.S3.Tags;
 
 namespace OrleansStore.S3;
@@ -50,7 +49,7 @@ internal static class UnsupportedFeatures
             }
         }
 
-        ObjectLookup.RequireNullVersion(exchange.Target["versionId"]);
+        _ = exchange.Version;
     }
 
     private static void CheckHeader(S3Operation operation, S3Exchange exchange, string name, string value)
@@ -58,7 +57,7 @@ internal static class UnsupportedFeatures
         switch (name, value)
         {
             case (_, ""):
-            case (TagSet.Header, _) when operation.Headers.Contains(name):
+            case (not CannedAcl.Header, _) when operation.Headers.Contains(name):
                 break;
             case (CannedAcl.Header, CannedAcl.PublicRead) when operation.Headers.Contains(name):
                 exchange.RequirePublishable();

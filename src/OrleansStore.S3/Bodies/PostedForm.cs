@@ -53,8 +53,7 @@ internal sealed record PostedForm(IHeaderDictionary Fields, Stream File)
             var name = disposition?.Name.Value ?? "";
             if (name.Equals("file", StringComparison.OrdinalIgnoreCase))
             {
-                var key = (string?)fields["key"] ?? throw S3Error.InvalidArgument.With("The form needs the field key before its file.");
-                fields["key"] = key.Replace("${filename}", disposition!.FileName.Value?.Split('/', '\\')[^1], StringComparison.Ordinal);
+                InsertFileName(fields, disposition!.FileName.Value?.Split('/', '\\')[^1] ?? "");
                 return new PostedForm(fields, section.Body);
             }
 
@@ -75,5 +74,24 @@ internal sealed record PostedForm(IHeaderDictionary Fields, Stream File)
         }
 
         throw S3Error.InvalidArgument.With("The form needs a field that is named file.");
+    }
+
+    private static void InsertFileName(HeaderDictionary fields, string fileName)
+    {
+        const string Variable = "${filename}";
+        if (!fields.ContainsKey("key"))
+        {
+            throw S3Error.InvalidArgument.With("The form needs the field key before its file.");
+        }
+
+        if (fields.Sum(static field => field.Value.ToString().AsSpan().Count(Variable)) * fileName.Length > MaxFieldBytes)
+        {
+            throw S3Error.MalformedPost.With($"With the name of the file, the fields of the form would have more than {MaxFieldBytes} bytes.");
+        }
+
+        foreach (var (name, value) in fields.ToArray())
+        {
+            fields[name] = value.ToString().Replace(Variable, fileName, StringComparison.Ordinal);
+        }
     }
 }

@@ -15,6 +15,8 @@ namespace OrleansStore.S3.Buckets;
 /// <summary>Lists, creates and deletes buckets, and serves their ACLs and fixed settings.</summary>
 internal static class BucketHandler
 {
+    public const string LockHeader = "x-amz-bucket-object-lock-enabled";
+
     private const int MaxBuckets = 10_000;
     private const int ParallelReads = 32;
 
@@ -50,18 +52,29 @@ internal static class BucketHandler
 
         // The configuration names a region, and every region is accepted.
         await exchange.ReadXmlAsync("CreateBucketConfiguration", BodyClaims.Read(exchange.Headers));
-        if (!ObjectName.IsValidBucket(name.Bucket) && !await exchange.ExecuteAsync(new DirectoryExistsRequest(name.Directory, "")))
+        var (acl, isValid) = (CannedAcl.Of(exchange.Headers), ObjectName.IsValidBucket(name.Bucket));
+        var isLocked = (string?)exchange.Headers[LockHeader] is { Length: > 0 } text
+            && (bool.TryParse(text, out var flag) ? flag : throw S3Error.InvalidArgument.With($"The header {LockHeader} must be true or false."));
+        var exists = (!isValid || isLocked || acl is not null) && await exchange.ExecuteAsync(new DirectoryExistsRequest(name.Directory, ""));
+        if (!isValid && !exists)
         {
             throw S3Error.InvalidBucketName.With(
                 "A bucket name has 3 to 63 lower-case letters, digits, hyphens and dots, and is no IP address. Each part between dots starts and ends with " +
                 "a letter or digit.");
         }
 
+        // The rule comes first, so that a refusal leaves no bucket without its lock.
+        if (isLocked && await exchange.FindVersionRuleAsync(name) is not { IsLocked: true })
+        {
+            _ = exists
+                ? throw S3Error.InvalidBucketState.With("The bucket exists without object lock. Enable versioning, and put an object lock configuration.")
+                : await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, new(name.Directory, IsLocked: true)));
+        }
+
         await BucketSettings.CreateMarkerAsync(exchange);
 
-        // Some clients create their bucket before every upload, so a request without an ACL leaves the present one.
-        if (!string.IsNullOrEmpty(exchange.Headers[CannedAcl.Header]) && CannedAcl.Of(exchange.Headers) is var acl
-            && acl != (await BucketSettings.ReadAsync(exchange)).GetValueOrDefault(CannedAcl.Header))
+        // Some clients create their bucket before every upload, with the ACL that they mean for the object.
+        if (acl is not null && !exists)
         {
             await BucketSettings.WriteAsync(exchange, CannedAcl.Header, acl);
         }
@@ -72,12 +85,25 @@ internal static class BucketHandler
     public static async Task DeleteAsync(S3Exchange exchange)
     {
         var name = exchange.Name;
-        if (!(await exchange.ExecuteAsync(new ListFilesRequest(name.Directory) { After = name.Directory, Limit = 1 })).Items.IsEmpty)
+        if (!(await exchange.ExecuteAsync(new ListFilesRequest(name.Directory) { After = name.Directory, Limit = 1, HasVersions = true })).Items.IsEmpty)
         {
-            throw S3Error.BucketNotEmpty.With($"The bucket '{name.Bucket}' has objects. Delete them first.");
+            throw S3Error.BucketNotEmpty.With($"The bucket '{name.Bucket}' has objects or versions. Delete them first.");
         }
 
         await AbortUploadsAsync(exchange);
+
+        // A marker stays for as long as it has a rule or settings.
+        if (await exchange.FindVersionRuleAsync(name) is not null)
+        {
+            await BucketSettings.CreateMarkerAsync(exchange);
+            await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, rule: null));
+        }
+
+        if ((await BucketSettings.ConsultAsync(exchange)).Count > 0)
+        {
+            await BucketSettings.WriteAsync(exchange, static _ => FileDescription.None);
+        }
+
         try
         {
             await exchange.ExecuteAsync(new DeleteFileRequest(name.Directory, FileTerms.None) { AwaitsRecentMarkers = true });
@@ -92,21 +118,17 @@ internal static class BucketHandler
 
     public static Task HeadAsync(S3Exchange exchange) => exchange.RequireBucketAsync(exchange.Name);
 
-    public static Task GetLocationAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, Element("LocationConstraint"));
-
-    public static Task GetVersioningAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, Element("VersioningConfiguration"));
+    public static async Task GetLocationAsync(S3Exchange exchange)
+    {
+        await exchange.RequireBucketAsync(exchange.Name);
+        await exchange.AnswerAsync(Element("LocationConstraint"));
+    }
 
     public static async Task GetAclAsync(S3Exchange exchange) =>
         await exchange.AnswerAsync(CannedAcl.Describe(exchange, await BucketSettings.ReadAsync(exchange)));
 
     public static async Task PutAclAsync(S3Exchange exchange) =>
-        await BucketSettings.WriteAsync(exchange, CannedAcl.Header, await CannedAcl.ReadAsync(exchange));
-
-    private static async Task AnswerIfExistsAsync(S3Exchange exchange, XElement document)
-    {
-        await exchange.RequireBucketAsync(exchange.Name);
-        await exchange.AnswerAsync(document);
-    }
+        await BucketSettings.WriteAsync(exchange, CannedAcl.Header, await PublicAccessBlock.ReadAclAsync(exchange));
 
     // A directory without a marker has no time of creation.
     private static async Task<XElement> DescribeAsync(S3Exchange exchange, string directory)

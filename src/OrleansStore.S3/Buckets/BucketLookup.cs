@@ -20,5 +20,9 @@ internal static class BucketLookup
         }
     }
 
+    /// <summary>Returns how a bucket keeps versions, for a decision of the front; null if it keeps none. It needs no round trip.</summary>
+    public static ValueTask<VersionRule?> FindVersionRuleAsync(this S3Exchange exchange, ObjectName name) =>
+        exchange.ExecuteAsync(new GetVersionRuleRequest(name.Directory) { IsPublic = true });
+
     public static S3Exception Missing(ObjectName name) => S3Error.NoSuchBucket.With($"The bucket '{name.Bucket}' does not exist.");
 }

@@ -11,9 +11,12 @@ internal static class BucketSettings
 {
     public const string Cors = "cors";
     public const string Encryption = "encryption";
-    public const string Lifecycle = "lifecycle";
     public const string Policy = "policy";
+    public const string PublicAccessBlock = "public-access-block";
     public const string Tagging = "tagging";
+
+    // The rest is kept for a public access block, so that one can always be added.
+    private const int MaxBytes = BucketMarker.MaxSettingBytes - 1024;
 
     /// <summary>Reads the settings for a caller, who needs the right to read the whole bucket.</summary>
     public static async Task<IReadOnlyDictionary<string, string>> ReadAsync(S3Exchange exchange)
@@ -35,7 +38,9 @@ internal static class BucketSettings
     }
 
     /// <summary>Replaces one setting atomically, or removes it if the value is null.</summary>
-    public static async Task WriteAsync(S3Exchange exchange, string name, string? value)
+    public static Task WriteAsync(S3Exchange exchange, string name, string? value) => WriteAsync(exchange, marker => marker.WithHeader(name, value));
+
+    public static async Task WriteAsync(S3Exchange exchange, Func<FileDescription, FileDescription> change)
     {
         try
         {
@@ -49,14 +54,17 @@ internal static class BucketSettings
             await UpdateAsync();
         }
 
-        ValueTask<FileWriteResult> UpdateAsync() =>
-            exchange.ExecuteAsync(new UpdateFileRequest(exchange.Name.Directory, Describe, FileTerms.None) { KeepsTime = true });
+        async Task UpdateAsync()
+        {
+            var result = await exchange.ExecuteAsync(new UpdateFileRequest(exchange.Name.Directory, Describe, FileTerms.None) { KeepsTime = true });
+            exchange.RecentSettings.Remember(exchange, result.File.Attributes.Headers);
+        }
 
         FileDescription Describe(StoreFileInfo marker)
         {
-            var changed = FileDescription.Of(marker).WithHeader(name, value);
-            return FileDescription.LengthOf(changed.Attributes) is var length and > FileLimits.MaxAttributeBytes
-                ? throw S3Error.InvalidRequest.With($"The settings of the bucket would have {length} bytes, but the limit is {FileLimits.MaxAttributeBytes}.")
+            var changed = change(FileDescription.Of(marker));
+            return FileDescription.LengthOf(changed.WithHeader(PublicAccessBlock, value: null).Attributes) is var length and > MaxBytes
+                ? throw S3Error.InvalidRequest.With($"The settings of the bucket would have {length} bytes, but the limit is {MaxBytes}.")
                 : changed;
         }
     }

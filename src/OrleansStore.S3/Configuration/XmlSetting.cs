@@ -4,7 +4,6 @@ using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Cors;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
-using OrleansStore.S3.Lifecycle;
 using OrleansStore.S3.Tags;
 using OrleansStore.S3.Xml;
 
@@ -15,11 +14,13 @@ namespace OrleansStore.S3.Configuration;
 /// <param name="root">The root element.</param>
 /// <param name="missing">The error for a bucket without it.</param>
 /// <param name="accept">Throws unless the server can obey all of a document. It may add defaults.</param>
-internal sealed class XmlSetting(string name, string root, S3Error missing, Action<S3Exchange, XElement> accept)
+internal class XmlSetting(string name, string root, S3Error missing, Action<S3Exchange, XElement> accept)
 {
     public static readonly XmlSetting Cors = new(BucketSettings.Cors, "CORSConfiguration", S3Error.NoSuchCors, AcceptCors);
 
-    public static readonly XmlSetting Lifecycle = new(BucketSettings.Lifecycle, "LifecycleConfiguration", S3Error.NoSuchLifecycle, AcceptLifecycle);
+    public static readonly XmlSetting AccessBlock = new(
+        BucketSettings.PublicAccessBlock, "PublicAccessBlockConfiguration", S3Error.NoSuchPublicAccessBlock,
+        static (_, document) => PublicAccessBlock.Read(document));
 
     public static readonly XmlSetting Encryption =
         new(BucketSettings.Encryption, "ServerSideEncryptionConfiguration", S3Error.NoSuchEncryption, AcceptEncryption);
@@ -29,12 +30,13 @@ internal sealed class XmlSetting(string name, string root, S3Error missing, Acti
 
     public async Task GetAsync(S3Exchange exchange)
     {
-        var stored = (await BucketSettings.ReadAsync(exchange)).GetValueOrDefault(name)
-            ?? throw missing.With($"The bucket '{exchange.Name.Bucket}' has no {root}.");
+        var settings = await BucketSettings.ReadAsync(exchange);
+        var stored = settings.GetValueOrDefault(name) ?? throw missing.With($"The bucket '{exchange.Name.Bucket}' has no {root}.");
 
         // A restore can bring a setting to a store that cannot obey it, such as one without encryption.
         var document = ConfigurationXml.Parse(stored);
         accept(exchange, document);
+        WriteHeaders(exchange, settings);
         await exchange.AnswerAsync(document);
     }
 
@@ -42,13 +44,20 @@ internal sealed class XmlSetting(string name, string root, S3Error missing, Acti
     {
         var document = await exchange.RequireXmlAsync(root);
         accept(exchange, document);
-        await BucketSettings.WriteAsync(exchange, name, ConfigurationXml.Format(document));
+        await StoreAsync(exchange, ConfigurationXml.Format(document));
     }
 
     public async Task DeleteAsync(S3Exchange exchange)
     {
-        await BucketSettings.WriteAsync(exchange, name, value: null);
+        await StoreAsync(exchange, document: null);
         exchange.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    protected virtual Task StoreAsync(S3Exchange exchange, string? document) => BucketSettings.WriteAsync(exchange, name, document);
+
+    /// <summary>Adds the headers that belong to the document in a response.</summary>
+    protected virtual void WriteHeaders(S3Exchange exchange, IReadOnlyDictionary<string, string> settings)
+    {
     }
 
     private static void AcceptCors(S3Exchange exchange, XElement document)
@@ -57,16 +66,6 @@ internal sealed class XmlSetting(string name, string root, S3Error missing, Acti
         if (!exchange.IsInDefaultKeyspace)
         {
             throw S3Error.NotImplemented.With("A preflight request has no key, so only buckets of the keyspace 'default' have CORS rules. Use --cors-origins.");
-        }
-    }
-
-    private static void AcceptLifecycle(S3Exchange exchange, XElement document)
-    {
-        // A prefix that no path can have would make every sweep fail.
-        Array.ForEach(LifecycleRule.ReadAll(document), rule => FileLimits.Encode(exchange.Name.Directory + rule.Prefix, "prefix"));
-        foreach (var rule in document.Elements().Where(static rule => rule.One("ID") is null))
-        {
-            rule.AddFirst(S3Xml.Element("ID", Guid.NewGuid()));
         }
     }
 

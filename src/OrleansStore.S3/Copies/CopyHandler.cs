@@ -7,7 +7,6 @@ using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Objects;
 using OrleansStore.S3.Tags;
-using OrleansStore.S3.Targets;
 using OrleansStore.S3.Uploads;
 using static OrleansStore.S3.Xml.S3Xml;
 
@@ -29,10 +28,12 @@ internal static class CopyHandler
 
         await exchange.RequireBucketAsync(exchange.Name);
 
-        // A request for encryption writes the bytes again, because they may be older than the master key.
+        // A request for encryption writes the bytes again, because they may be older than the master key. So does every new version.
         var result = source == exchange.Name && algorithm is null && string.IsNullOrEmpty(exchange.Headers[StoreEncryption.Header])
+            && CopySource.VersionOf(exchange.Headers) is null or { Value: 0 } && await exchange.FindVersionRuleAsync(source) is null
             ? await UpdateAsync(exchange, replacement)
-            : await WriteAsync(exchange, source, replacement, algorithm);
+            : await WriteAsync(exchange, replacement, algorithm);
+        await PutHandler.DescribeNewAsync(exchange, result.File);
         await exchange.AnswerAsync(
             Element("CopyObjectResult", Element("LastModified", S3Exchange.FormatTime(result.File.Modified)), ObjectAttributes.Describe(result.File)));
     }
@@ -40,7 +41,7 @@ internal static class CopyHandler
     public static async Task CopyPartAsync(S3Exchange exchange)
     {
         var (number, algorithm) = (UploadHandler.PartNumberOf(exchange), await UploadHandler.FindAlgorithmAsync(exchange));
-        using var source = await exchange.OpenAsync(CopySource.NameOf(exchange.Headers));
+        using var source = await CopySource.OpenAsync(exchange);
         Conditions.OfCopySource(exchange.Headers).Require(source.Info);
         var part = await CopySource.TransferAsync(exchange, source, CopySource.RangeOf(exchange.Headers, source.Info.Size), algorithm, body =>
             exchange.ExecuteAsync(new PutPartRequest(UploadHandler.NameOf(exchange), number, body.ToFileBody(ProtocolAttributes.None))));
@@ -48,9 +49,9 @@ internal static class CopyHandler
             Element("CopyPartResult", Element("LastModified", S3Exchange.FormatTime(part.Modified)), ObjectAttributes.Describe(part.Attributes)));
     }
 
-    private static async Task<FileWriteResult> WriteAsync(S3Exchange exchange, ObjectName name, FileDescription? replacement, ChecksumAlgorithm? algorithm)
+    private static async Task<FileWriteResult> WriteAsync(S3Exchange exchange, FileDescription? replacement, ChecksumAlgorithm? algorithm)
     {
-        using var source = await exchange.OpenAsync(name);
+        using var source = await CopySource.OpenAsync(exchange);
         var (file, terms) = (source.Info, Conditions.Of(exchange.Headers).ToTerms());
         Conditions.OfCopySource(exchange.Headers).Require(file);
         var description = DescribeCopy(exchange, file, replacement);
@@ -78,11 +79,11 @@ internal static class CopyHandler
         }
     }
 
-    // A copy never inherits the ACL of its source.
+    // A copy never inherits the ACL or the object lock of its source.
     private static FileDescription DescribeCopy(S3Exchange exchange, StoreFileInfo source, FileDescription? replacement)
     {
         var tags = Replaces(exchange, TaggingDirective) ? TagSet.Parse(exchange.Headers[TagSet.Header].ToString()) : TagSet.Of(source);
-        var description = replacement ?? FileDescription.Of(source);
+        var description = replacement ?? FileDescription.Of(source) with { Protection = ObjectLockHeaders.Read(exchange.Headers) };
         return description.WithHeader(TagSet.Header, tags.Format()).WithHeader(CannedAcl.Header, CannedAcl.Of(exchange.Headers));
     }
 

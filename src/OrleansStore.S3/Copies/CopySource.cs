@@ -22,10 +22,20 @@ internal static class CopySource
     public static ObjectName NameOf(IHeaderDictionary headers)
     {
         var parts = headers[Header].ToString().Split("?versionId=", 2);
-        ObjectLookup.RequireNullVersion(parts.ElementAtOrDefault(1));
         return ObjectName.Parse(UriText.Decode(parts[0])) is { Bucket.Length: > 0, Key.Length: > 0 } name
             ? name
             : throw S3Error.InvalidArgument.With($"The header {Header} must have the form BUCKET/KEY, percent-encoded.");
+    }
+
+    public static VersionId? VersionOf(IHeaderDictionary headers) =>
+        VersionHeaders.Parse(headers[Header].ToString().Split("?versionId=", 2).ElementAtOrDefault(1));
+
+    /// <summary>Opens the source, and names its version in the response. The caller disposes of it.</summary>
+    public static async ValueTask<OpenedFile> OpenAsync(S3Exchange exchange)
+    {
+        var source = await exchange.OpenAsync(NameOf(exchange.Headers), VersionOf(exchange.Headers));
+        VersionHeaders.WriteOfExisting(exchange.Response, source.Info, Header + "-version-id");
+        return source;
     }
 
     /// <summary>Returns the bytes of the source that a part consists of.</summary>

@@ -16,6 +16,7 @@ internal sealed record S3Error(string Code, int Status)
     public static readonly S3Error InvalidPartOrder = new(nameof(InvalidPartOrder), 400);
     public static readonly S3Error InvalidPolicyDocument = new(nameof(InvalidPolicyDocument), 400);
     public static readonly S3Error InvalidRequest = new(nameof(InvalidRequest), 400);
+    public static readonly S3Error InvalidRetentionPeriod = new(nameof(InvalidRetentionPeriod), 400);
     public static readonly S3Error InvalidTag = new(nameof(InvalidTag), 400);
     public static readonly S3Error InvalidUri = new("InvalidURI", 400);
     public static readonly S3Error KeyTooLong = new("KeyTooLongError", 400);
@@ -38,10 +39,16 @@ internal sealed record S3Error(string Code, int Status)
     public static readonly S3Error NoSuchEncryption = new("ServerSideEncryptionConfigurationNotFoundError", 404);
     public static readonly S3Error NoSuchKey = new(nameof(NoSuchKey), 404);
     public static readonly S3Error NoSuchLifecycle = new("NoSuchLifecycleConfiguration", 404);
+    public static readonly S3Error NoSuchLockConfiguration = new("ObjectLockConfigurationNotFoundError", 404);
+    public static readonly S3Error NoSuchPublicAccessBlock = new("NoSuchPublicAccessBlockConfiguration", 404);
+    public static readonly S3Error NoSuchRetention = new("NoSuchObjectLockConfiguration", 404);
     public static readonly S3Error NoSuchTagSet = new(nameof(NoSuchTagSet), 404);
     public static readonly S3Error NoSuchUpload = new(nameof(NoSuchUpload), 404);
+    public static readonly S3Error NoSuchVersion = new(nameof(NoSuchVersion), 404);
+    public static readonly S3Error MethodNotAllowed = new(nameof(MethodNotAllowed), 405);
     public static readonly S3Error BucketNotEmpty = new(nameof(BucketNotEmpty), 409);
     public static readonly S3Error ConditionalRequestConflict = new(nameof(ConditionalRequestConflict), 409);
+    public static readonly S3Error InvalidBucketState = new(nameof(InvalidBucketState), 409);
     public static readonly S3Error MissingContentLength = new(nameof(MissingContentLength), 411);
     public static readonly S3Error PreconditionFailed = new(nameof(PreconditionFailed), 412);
     public static readonly S3Error InvalidRange = new(nameof(InvalidRange), 416);

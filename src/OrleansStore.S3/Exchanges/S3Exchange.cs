@@ -51,6 +51,13 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
 
     public required StoreEncryption Encryption { get; init; }
 
+    public required RecentSettings RecentSettings { get; init; }
+
+    public required string Keyspace { get; init; }
+
+    /// <summary>The version that the request names; null for the current object.</summary>
+    public VersionId? Version => VersionHeaders.Parse(target[VersionHeaders.Parameter]);
+
     /// <summary>Whether the bucket is in the keyspace that requests without a key see.</summary>
     public bool IsInDefaultKeyspace { get; init; }
 

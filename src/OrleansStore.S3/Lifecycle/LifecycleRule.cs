@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Xml.Linq;
+using OrleansStore.Files.Names;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Tags;
 using OrleansStore.S3.Xml;
@@ -12,9 +14,12 @@ internal sealed class LifecycleRule
     private const int MaxIdLength = 255;
     private const string Abort = "AbortIncompleteMultipartUpload";
     private const string Noncurrent = "NoncurrentVersionExpiration";
+    private const string Newer = "NewerNoncurrentVersions";
     private const string DeleteMarker = "ExpiredObjectDeleteMarker";
     private const string Above = "ObjectSizeGreaterThan";
     private const string Below = "ObjectSizeLessThan";
+
+    private static readonly ConditionalWeakTable<string, LifecycleRule[]> Parsed = [];
 
     private readonly TagSet _tags;
     private readonly long? _aboveBytes;
@@ -22,6 +27,9 @@ internal sealed class LifecycleRule
     private readonly long? _days;
     private readonly DateTimeOffset? _date;
     private readonly long? _uploadDays;
+    private readonly long? _noncurrentDays;
+    private readonly long? _newerVersions;
+    private readonly bool _endsMarkers;
 
     private LifecycleRule(XElement rule)
     {
@@ -42,8 +50,10 @@ internal sealed class LifecycleRule
             _ => throw S3Error.MalformedXml.With("The Status of a rule must be Enabled or Disabled."),
         };
 
-        // Without versioning there are no former versions or delete markers, so the actions that remove them are always fulfilled.
-        if (DaysOf(rule.One(Noncurrent), "NoncurrentDays") is null && rule.One("Expiration") is null && !EndsUploads)
+        Id = rule.OneText("ID") ?? "";
+        (_noncurrentDays, _newerVersions) = rule.One(Noncurrent) is { } noncurrent ? ReadNoncurrent(noncurrent) : default;
+        _endsMarkers = rule.One("Expiration")?.OneText(DeleteMarker) == "true";
+        if (!EndsVersions && rule.One("Expiration") is null && !EndsUploads)
         {
             throw S3Error.InvalidRequest.With($"A rule needs an action, such as Expiration or {Abort}.");
         }
@@ -54,11 +64,16 @@ internal sealed class LifecycleRule
         }
     }
 
+    public string Id { get; }
+
     public string Prefix { get; }
 
     public bool IsEnabled { get; }
 
     public bool EndsObjects => _days is not null || _date is not null;
+
+    /// <summary>Whether it can remove old versions or delete markers.</summary>
+    public bool EndsVersions => EndsObjects || _endsMarkers || (_noncurrentDays ?? _newerVersions) is not null;
 
     public bool EndsUploads => _uploadDays is not null;
 
@@ -74,14 +89,43 @@ internal sealed class LifecycleRule
         return document.HasElements ? [.. document.Elements().Select(static rule => new LifecycleRule(rule))] : throw document.Lacks("Rule");
     }
 
+    /// <summary>Returns the rules that are in force under the settings of a bucket.</summary>
+    public static LifecycleRule[] InForce(IReadOnlyDictionary<string, string> settings) =>
+        settings.TryGetValue(BucketMarker.Lifecycle, out var stored) && !settings.ContainsKey(BucketMarker.LifecyclePaused)
+            ? Parsed.GetValue(stored, static text => [.. ReadAll(ConfigurationXml.Parse(text)).Where(static rule => rule.IsEnabled)])
+            : [];
+
     /// <summary>Whether an object that has the <see cref="Prefix"/> has expired.</summary>
-    public bool HasExpired(StoreFileInfo file, DateTimeOffset now) => (now >= _date || FullDaysBetween(file.Modified, now) >= _days)
-        && file.Size > (_aboveBytes ?? -1) && file.Size < (_belowBytes ?? long.MaxValue) && _tags.IsSubsetOf(TagSet.Of(file));
+    public bool HasExpired(StoreFileInfo file, DateTimeOffset now) => now >= ExpiryOf(file);
+
+    /// <summary>Returns when an object that has the <see cref="Prefix"/> expires; null if the rule does not end it.</summary>
+    public DateTimeOffset? ExpiryOf(StoreFileInfo file) => Selects(file) ? _date ?? MidnightAfter(Arrival.Of(file), _days) : null;
+
+    /// <summary>Whether an old version that has the <see cref="Prefix"/> has expired.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="successor">The next newer version.</param>
+    /// <param name="newer">The number of newer versions, without the latest.</param>
+    /// <param name="now">The present time.</param>
+    public bool HasExpired(StoreFileInfo version, StoreFileInfo successor, int newer, DateTimeOffset now) =>
+        (_noncurrentDays ?? _newerVersions) is not null && newer >= (_newerVersions ?? 0) && Selects(version)
+        && now >= MidnightAfter(Arrival.Of(successor), _noncurrentDays ?? 0);
+
+    /// <summary>Whether a delete marker without other versions has expired.</summary>
+    public bool HasExpiredAlone(StoreFileInfo marker, DateTimeOffset now) => (_endsMarkers && Selects(marker)) || HasExpired(marker, now);
 
     /// <summary>Whether an upload that has the <see cref="Prefix"/> has expired.</summary>
-    public bool HasExpired(FileUploadInfo upload, DateTimeOffset now) => FullDaysBetween(upload.Created, now) >= _uploadDays;
+    public bool HasExpired(FileUploadInfo upload, DateTimeOffset now) => now >= MidnightAfter(upload.Created, _uploadDays);
 
-    private static int FullDaysBetween(DateTimeOffset start, DateTimeOffset end) => (end.UtcDateTime.Date - start.UtcDateTime.Date).Days - 1;
+    private bool Selects(StoreFileInfo file) =>
+        file.Size > (_aboveBytes ?? -1) && file.Size < (_belowBytes ?? long.MaxValue) && _tags.IsSubsetOf(TagSet.Of(file));
+
+    // A time beyond the calendar never comes.
+    private static DateTimeOffset? MidnightAfter(DateTimeOffset start, long? days) =>
+        days < (DateTimeOffset.MaxValue - start).Days ? new DateTimeOffset(start.UtcDateTime.Date.AddDays(days.Value + 1), TimeSpan.Zero) : null;
+
+    private static (long? Days, long? Newer) ReadNoncurrent(XElement action) => action.WithOnly("NoncurrentDays", Newer).HasElements
+        ? (action.Number("NoncurrentDays", 1, int.MaxValue), action.Number(Newer, 1, int.MaxValue))
+        : throw action.Lacks("NoncurrentDays");
 
     private static long? DaysOf(XElement? action, string name) =>
         action is null ? null : action.WithOnly(name).Number(name, 1, int.MaxValue) ?? throw action.Lacks(name);

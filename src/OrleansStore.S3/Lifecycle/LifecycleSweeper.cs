@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using OrleansStore.Files.Requests;
-using OrleansStore.S3.Buckets;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Availability;
@@ -12,7 +11,7 @@ namespace OrleansStore.S3.Lifecycle;
 
 /// <summary>Finds the buckets with lifecycle rules, and sweeps each once a day and after a change of its settings.</summary>
 /// <remarks>Every S3 front does this. Deletes are conditional, so the fronts need no leader, and any of them may be down.</remarks>
-internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout)
+internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout, SweepLog log)
 {
     private const string Name = "s3-lifecycle";
 
@@ -65,10 +64,10 @@ internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout)
             foreach (var directory in page.Prefixes)
             {
                 using var marker = await files.ExecuteAsync(new OpenFileRequest(directory), _context, cancellationToken);
-                if (marker is not null && marker.Info.Attributes.Headers.ContainsKey(BucketSettings.Lifecycle)
+                if (marker is not null && LifecycleRule.InForce(marker.Info.Attributes.Headers).Length > 0
                     && (now.UtcDateTime.Date, keyspace.Id, directory, marker.Info.Revision) is var sweep && !_swept.Contains(sweep))
                 {
-                    await new BucketSweep(files, _context, marker.Info, now, cancellationToken).RunAsync();
+                    await new BucketSweep(files, _context, marker.Info, now, cancellationToken) { Log = log, Keyspace = keyspace.Name }.RunAsync();
                     _swept.Add(sweep);
                 }
             }

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Errors;
@@ -57,25 +58,45 @@ internal static class ListingHandler
     public static async Task ListVersionsAsync(S3Exchange exchange)
     {
         var (query, marker) = (new ListQuery(exchange.Target, "max-keys"), exchange.Target["key-marker"] ?? "");
-        ObjectLookup.RequireNullVersion(exchange.Target["version-id-marker"]);
-        var page = await ReadAsync(exchange, query, marker);
+        var page = await ReadAsync(exchange, query, await FindPositionAsync(exchange, query, marker), hasVersions: true);
+        var next = page.Next is null ? default : FileLister.Split(page.Next);
         await exchange.AnswerAsync(Element(
             "ListVersionsResult",
             Element("Name", exchange.Name.Bucket),
             query.Text("Prefix", query.Prefix),
             query.Text("KeyMarker", marker),
             Element("VersionIdMarker", exchange.Target["version-id-marker"]),
-            query.Text("NextKeyMarker", page.Next),
-            Optional("NextVersionIdMarker", page.Next is null ? null : ObjectLookup.NullVersion),
+            query.Text("NextKeyMarker", next.Path),
+            Optional("NextVersionIdMarker", page.Next is null ? null : (next.Number ?? VersionId.Null).ToString()),
             Element("MaxKeys", query.RequestedLimit),
             query.Describe(page.Next is not null),
-            page.Items.Select(file => Describe(
-                "Version", query, file, Element("VersionId", ObjectLookup.NullVersion), Element("IsLatest", true), exchange.Owner())),
+            page.Items.Select(file => DescribeVersion(exchange, query, file)),
             query.CommonPrefixes(page.Prefixes)));
     }
 
+    // Our own markers are numbers, also for the null version, so a list can continue after that version was deleted.
+    private static async Task<string> FindPositionAsync(S3Exchange exchange, ListQuery query, string key)
+    {
+        var id = VersionHeaders.Parse(exchange.Target["version-id-marker"]);
+        if (id == VersionId.Null && key.Length > 0 && key.StartsWith(query.Prefix, StringComparison.Ordinal))
+        {
+            using var found = await exchange.ExecuteAsync(new OpenFileRequest(query.PathOf(key)) { Kept = id });
+            id = found?.Info.Version.Number;
+        }
+
+        return id is { } number ? FileLister.PositionOf(key, number) : key;
+    }
+
+    private static XElement DescribeVersion(S3Exchange exchange, ListQuery query, StoreFileInfo file)
+    {
+        XElement[] common = [Element("VersionId", file.Version.Id.ToString()), Element("IsLatest", file.Versioning!.IsLatest), exchange.Owner()];
+        return file.Versioning.IsDeleteMarker
+            ? Element("DeleteMarker", query.Text("Key", query.KeyOf(file.Path)), Element("LastModified", S3Exchange.FormatTime(file.Modified)), common)
+            : Describe("Version", query, file, common);
+    }
+
     /// <summary>Reads the page after a key. The next position of the result is a key, and all else in it are paths.</summary>
-    private static async Task<FilePage> ReadAsync(S3Exchange exchange, ListQuery query, string after)
+    private static async Task<FilePage> ReadAsync(S3Exchange exchange, ListQuery query, string after, bool hasVersions = false)
     {
         // Even the first page begins after a path, which leaves out the marker of the bucket.
         var request = new ListFilesRequest(query.PathOf(query.Prefix))
@@ -83,6 +104,7 @@ internal static class ListingHandler
             Delimiter = query.Delimiter,
             After = query.PathOf(after),
             Limit = query.Limit,
+            HasVersions = hasVersions,
             IsPublic = exchange.IsPublic,
         };
         var page = query.Limit == 0 ? new FilePage([], [], Next: null) : await exchange.ExecuteAsync(request);

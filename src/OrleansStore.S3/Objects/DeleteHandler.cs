@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Buckets;
@@ -18,11 +19,13 @@ internal static class DeleteHandler
 
     public static async Task DeleteAsync(S3Exchange exchange)
     {
-        if (!await TryDeleteAsync(exchange, exchange.Name, Conditions.Of(exchange.Headers)))
+        var outcome = await DeleteAsync(exchange, new(exchange.Name, exchange.Target[VersionHeaders.Parameter]), DeleteConditions.Of(exchange.Headers));
+        if (!outcome.Existed)
         {
             await exchange.RequireBucketAsync(exchange.Name);
         }
 
+        VersionHeaders.Write(exchange.Response, exchange.Version ?? outcome.Marker, isMarker: outcome.Marker is not null);
         exchange.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -51,6 +54,8 @@ internal static class DeleteHandler
             each.Failure is null ? "Deleted" : "Error",
             Element("Key", each.Name.Key),
             Optional("VersionId", each.Version),
+            Optional("DeleteMarker", each.Marker is null ? null : "true"),
+            Optional("DeleteMarkerVersionId", each.Marker?.ToString()),
             Optional("Code", each.Failure?.Error.Code),
             Optional("Message", each.Failure?.Message)))));
     }
@@ -60,10 +65,7 @@ internal static class DeleteHandler
         var outcome = new Outcome(exchange.Name with { Key = listed.Text("Key")! }, listed.Text("VersionId"));
         try
         {
-            ObjectLookup.RequireNullVersion(outcome.Version);
-            return (listed.Text("Size") ?? listed.Text("LastModifiedTime")) is null
-                ? outcome with { Existed = await TryDeleteAsync(exchange, outcome.Name, new Conditions(listed.Text("ETag"), NoneMatch: null)) }
-                : throw S3Error.NotImplemented.With("This server does not implement conditions on the size or the time. Use the ETag.");
+            return await DeleteAsync(exchange, outcome, DeleteConditions.Of(listed));
         }
         catch (Exception failure) when (failure is S3Exception or StoreException)
         {
@@ -71,18 +73,37 @@ internal static class DeleteHandler
         }
     }
 
-    private static async ValueTask<bool> TryDeleteAsync(S3Exchange exchange, ObjectName name, Conditions conditions)
+    private static async ValueTask<Outcome> DeleteAsync(S3Exchange exchange, Outcome wanted, DeleteConditions conditions)
     {
+        var (path, version) = (wanted.Name.Path, VersionHeaders.Parse(wanted.Version));
         try
         {
-            await exchange.ExecuteAsync(new DeleteFileRequest(name.Path, conditions.ToTerms()));
-            return true;
+            if (version is { } id)
+            {
+                var deleted = await ObjectLockHandler.BypassIfAskedAsync(
+                    exchange, overrides => exchange.ExecuteAsync(new DeleteVersionRequest(path, id, conditions.Require) { Overrides = overrides }));
+                return wanted with { Existed = true, Marker = deleted.File.Version.Number.IsMarker ? id : null };
+            }
+
+            var terms = conditions.IsEmpty ? FileTerms.None : new() { Check = file => conditions.Require(file ?? throw NameCommit.NotFound()) };
+            var ended = (await exchange.ExecuteAsync(new DeleteFileRequest(path, terms) { AlwaysMarks = true })).File;
+            return wanted with { Existed = true, Marker = ended.Stamp is { } marker ? (marker with { Number = VersionId.OfMarker(ended.Revision) }).Id : null };
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.NotFound)
         {
-            return false;
+            if (await exchange.FindVersionRuleAsync(wanted.Name) is null)
+            {
+                conditions.Usual.Require(file: null);
+            }
+            else if (version is null && await exchange.FindMarkerAsync(wanted.Name) is { } marker)
+            {
+                conditions.Require(marker);
+                return wanted with { Existed = true, Marker = marker.Version.Id };
+            }
+
+            return wanted;
         }
     }
 
-    private sealed record Outcome(ObjectName Name, string? Version, bool Existed = false, S3Exception? Failure = null);
+    private sealed record Outcome(ObjectName Name, string? Version, bool Existed = false, VersionId? Marker = null, S3Exception? Failure = null);
 }

@@ -23,7 +23,7 @@ internal static class DescriptionHandler
             throw S3Error.InvalidArgument.With($"The header {AttributesHeader} must list some of {string.Join(", ", Attributes)}.");
         }
 
-        using var opened = await exchange.OpenAsync(exchange.Name);
+        using var opened = await exchange.OpenTargetAsync();
         var file = opened.Info;
         if (Conditions.Of(exchange.Headers).IsChanged(file))
         {

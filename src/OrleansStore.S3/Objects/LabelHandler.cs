@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Files.Names;
-using OrleansStore.Files.Requests;
 using OrleansStore.S3.Acls;
 using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Exchanges;
@@ -13,7 +12,7 @@ internal static class LabelHandler
 {
     public static async Task GetTaggingAsync(S3Exchange exchange)
     {
-        using var file = await exchange.OpenAsync(exchange.Name);
+        using var file = await exchange.OpenTargetAsync();
         await exchange.AnswerAsync(TagSet.Of(file.Info).Describe());
     }
 
@@ -28,23 +27,12 @@ internal static class LabelHandler
 
     public static async Task GetAclAsync(S3Exchange exchange)
     {
-        using var file = await exchange.OpenAsync(exchange.Name);
+        using var file = await exchange.OpenTargetAsync();
         await exchange.AnswerAsync(CannedAcl.Describe(exchange, file.Info.Attributes.Headers));
     }
 
-    public static async Task PutAclAsync(S3Exchange exchange) => await WriteAsync(exchange, CannedAcl.Header, await CannedAcl.ReadAsync(exchange));
+    public static async Task PutAclAsync(S3Exchange exchange) => await WriteAsync(exchange, CannedAcl.Header, await PublicAccessBlock.ReadAclAsync(exchange));
 
-    private static async Task WriteAsync(S3Exchange exchange, string name, string? value)
-    {
-        try
-        {
-            var (path, terms) = (exchange.Name.Path, Conditions.Of(exchange.Headers).ToTerms());
-            await exchange.ExecuteAsync(new UpdateFileRequest(path, file => FileDescription.Of(file).WithHeader(name, value), terms) { KeepsTime = true });
-        }
-        catch (StoreException refusal) when (refusal.Code == ErrorCode.NotFound)
-        {
-            await exchange.RequireBucketAsync(exchange.Name);
-            throw;
-        }
-    }
+    private static async Task WriteAsync(S3Exchange exchange, string name, string? value) =>
+        await exchange.UpdateAsync(file => FileDescription.Of(file).WithHeader(name, value));
 }

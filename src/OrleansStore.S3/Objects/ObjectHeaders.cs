@@ -52,8 +52,9 @@ internal static class ObjectHeaders
             stored[CannedAcl.Header] = acl;
         }
 
+        var described = new FileDescription { ContentType = headers.ContentType.ToString(), Metadata = metadata, Attributes = new() { Headers = stored } };
         return size <= FileLimits.MaxMetadataBytes
-            ? new FileDescription { ContentType = headers.ContentType.ToString(), Metadata = metadata, Attributes = new() { Headers = stored } }
+            ? described with { Protection = ObjectLockHeaders.Read(headers) }
             : throw S3Error.MetadataTooLarge.With($"The names and values of the metadata have {size} bytes, but the limit is {FileLimits.MaxMetadataBytes}.");
     }
 

@@ -2,6 +2,7 @@ using OrleansStore.Files.Requests;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Lifecycle;
 using OrleansStore.S3.Targets;
 
 namespace OrleansStore.S3.Objects;
@@ -19,5 +20,13 @@ internal static class PutHandler
         var file = (await exchange.ExecuteAsync(request)).File;
         exchange.Response.Headers.ETag = ObjectAttributes.Quote(ObjectAttributes.TagOf(file));
         ObjectAttributes.WriteChecksum(exchange.Response.Headers, file.Attributes);
+        await DescribeNewAsync(exchange, file);
+    }
+
+    /// <summary>Adds the version and the expiration of a new object to the response.</summary>
+    public static ValueTask DescribeNewAsync(S3Exchange exchange, StoreFileInfo file)
+    {
+        VersionHeaders.WriteOfNew(exchange.Response, file);
+        return ExpirationHeader.WriteAsync(exchange, file);
     }
 }

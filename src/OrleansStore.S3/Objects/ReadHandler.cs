@@ -5,6 +5,7 @@ using OrleansStore.Files.Contents;
 using OrleansStore.Http.Files;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Lifecycle;
 
 namespace OrleansStore.S3.Objects;
 
@@ -13,7 +14,7 @@ internal static class ReadHandler
 {
     public static async Task GetAsync(S3Exchange exchange)
     {
-        using var file = await exchange.OpenAsync(exchange.Name);
+        using var file = await exchange.OpenTargetAsync();
         var (offset, length) = await DescribeAsync(exchange, file);
 
         // The store limits transfers by their memory, so a download holds no admission slot.
@@ -35,7 +36,7 @@ internal static class ReadHandler
 
     public static async Task HeadAsync(S3Exchange exchange)
     {
-        using var file = await exchange.OpenAsync(exchange.Name);
+        using var file = await exchange.OpenTargetAsync();
         await DescribeAsync(exchange, file);
     }
 
@@ -61,6 +62,12 @@ internal static class ReadHandler
         var (offset, length) = range ?? (0, file.Size);
         ObjectHeaders.Write(response.Headers, file, exchange.Target);
         response.ContentLength = length;
+        if (!exchange.IsPublic)
+        {
+            ObjectLockHeaders.Write(response.Headers, file.Version);
+            await ExpirationHeader.WriteAsync(exchange, file);
+        }
+
         if (range is not null && length > 0)
         {
             response.StatusCode = StatusCodes.Status206PartialContent;

@@ -34,6 +34,7 @@ internal static class PolicyHandler
         }
 
         exchange.RequirePublishable();
+        await PublicAccessBlock.CheckPolicyAsync(exchange);
         await WriteAsync(exchange, text);
     }
 

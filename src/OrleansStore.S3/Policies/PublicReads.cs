@@ -13,14 +13,16 @@ internal static class PublicReads
     public static async Task<Publication> FindAsync(S3Exchange exchange, string action)
     {
         var settings = await BucketSettings.ConsultAsync(exchange);
-        var isListable = CannedAcl.IsPublic(settings);
+        var block = PublicAccessBlock.Of(settings);
+        var isListable = !block.IgnorePublicAcls && CannedAcl.IsPublic(settings);
         if ((isListable && action == S3Policy.ListBucket)
-            || (settings.TryGetValue(BucketSettings.Policy, out var policy) && S3Policy.Parse(policy).Allows(action, exchange.Name)))
+            || (!block.RestrictPublicBuckets && settings.TryGetValue(BucketSettings.Policy, out var policy)
+                && S3Policy.Parse(policy).Allows(action, exchange.Name, exchange.Target["prefix"] ?? "")))
         {
             return Publication.ByBucket;
         }
 
-        if (action != S3Policy.GetObject)
+        if (action != S3Policy.GetObject || block.IgnorePublicAcls)
         {
             return Publication.None;
         }

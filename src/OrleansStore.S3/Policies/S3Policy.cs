@@ -15,7 +15,7 @@ internal sealed class S3Policy
 
     private static readonly string[] Actions = [GetObject, ListBucket, GetBucketLocation];
 
-    private readonly List<(string[] Actions, ObjectName[] Resources)> _statements;
+    private readonly List<(string[] Actions, ObjectName[] Resources, Predicate<string> AllowsPrefix)> _statements;
 
     private S3Policy(JsonElement root)
     {
@@ -44,16 +44,16 @@ internal sealed class S3Policy
 
     public bool NamesOnly(string bucket) => _statements.SelectMany(static each => each.Resources).All(resource => resource.Bucket == bucket);
 
-    public bool Allows(string action, ObjectName name) =>
-        _statements.Exists(each => each.Actions.Contains(action) && each.Resources.Any(resource => Covers(resource, name)));
+    public bool Allows(string action, ObjectName name, string listedPrefix = "") =>
+        _statements.Exists(each => each.Actions.Contains(action) && each.AllowsPrefix(listedPrefix) && each.Resources.Any(resource => Covers(resource, name)));
 
     private static bool Covers(ObjectName resource, ObjectName name) => resource.Key is [.. var prefix, '*']
         ? name.Bucket == resource.Bucket && name.Key.Length > 0 && name.Key.StartsWith(prefix, StringComparison.Ordinal)
         : name == resource;
 
-    private static (string[] Actions, ObjectName[] Resources) ReadStatement(JsonElement statement)
+    private static (string[] Actions, ObjectName[] Resources, Predicate<string> AllowsPrefix) ReadStatement(JsonElement statement)
     {
-        RequireOnly(statement, "Sid", "Effect", "Principal", "Action", "Resource");
+        RequireOnly(statement, "Sid", "Effect", "Principal", "Action", "Resource", "Condition");
         if (TextsOf(statement, "Effect") is not ["Allow"] || !ItemsOf(statement, "Principal").All(IsEveryone))
         {
             throw Unsupported("an Effect other than Allow, or a Principal other than *");
@@ -63,8 +63,26 @@ internal sealed class S3Policy
             Array.Find(Actions, known => known.Equals(action, StringComparison.OrdinalIgnoreCase)) ?? throw Unsupported($"the action {action}"));
         var resources = Array.ConvertAll(TextsOf(statement, "Resource"), ReadResource);
         return actions.Distinct().All(action => resources.Any(resource => (resource.Key.Length > 0) == (action == GetObject)))
-            ? (actions, resources)
+            ? (actions, resources, statement.TryGetProperty("Condition", out var condition) ? ReadCondition(condition, actions) : static _ => true)
             : throw S3Error.MalformedPolicy.With($"{GetObject} needs a Resource such as {ArnPrefix}BUCKET/*, and the other actions need {ArnPrefix}BUCKET.");
+    }
+
+    private static Predicate<string> ReadCondition(JsonElement condition, string[] actions)
+    {
+        if (actions is not [ListBucket] || condition.EnumerateObject().ToArray() is not [{ Name: "StringEquals" or "StringLike" } comparison])
+        {
+            throw Unsupported($"a Condition other than StringEquals or StringLike on the prefix of {ListBucket}");
+        }
+
+        RequireOnly(comparison.Value, "s3:prefix");
+        var (values, isPattern) = (TextsOf(comparison.Value, "s3:prefix"), comparison.Name == "StringLike");
+        if (values.Any(value => value.Contains("${", StringComparison.Ordinal) || (isPattern && value.AsSpan().TrimEnd('*').ContainsAny('*', '?'))))
+        {
+            throw Unsupported("a variable, or a wildcard other than a final *");
+        }
+
+        return prefix => values.Any(value =>
+            isPattern && value.EndsWith('*') ? prefix.StartsWith(value.TrimEnd('*'), StringComparison.Ordinal) : prefix == value);
     }
 
     private static ObjectName ReadResource(string arn)

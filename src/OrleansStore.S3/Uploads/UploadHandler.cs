@@ -58,6 +58,7 @@ internal static class UploadHandler
         };
         await exchange.RequireBucketAsync(name);
         var file = (await exchange.ExecuteAsync(new CommitUploadRequest(commit, Conditions.Of(exchange.Headers).ToTerms()))).File;
+        await PutHandler.DescribeNewAsync(exchange, file);
         var request = exchange.Http.Request;
         await exchange.AnswerAsync(Element(
             "CompleteMultipartUploadResult",

@@ -124,7 +124,7 @@ public sealed class AccessTests(S3Fixture store) : IClassFixture<S3Fixture>
 
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
-    private static async Task<IssuedCredential> IssueAsync(S3Fixture store, string user, string prefix, CredentialOptions? options = null)
+    internal static async Task<IssuedCredential> IssueAsync(S3Fixture store, string user, string prefix, CredentialOptions? options = null)
     {
         var access = store.Administrator.Access;
         await access.PutRoleAsync(new(user) { Rules = [new("default", Utf8(prefix), KeyRights.Write)] });

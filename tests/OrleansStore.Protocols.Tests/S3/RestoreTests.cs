@@ -18,22 +18,22 @@ public sealed class RestoreTests
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "key"), Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
         var (tag, backup) = (new Tag { Key = "a", Value = "b" }, "");
 
-        await RunAsync(folder, "original", async (backups, s3) =>
+        await RunAsync(folder, "original", async (store, s3) =>
         {
             await s3.PutBucketAsync("site");
             await s3.PutObjectAsync(new() { BucketName = "site", Key = "k", ContentBody = "x", ServerSideEncryptionMethod = "AES256" });
-            await backups.WaitAsync(await backups.CreateAsync("main"));
+            await store.Backups.WaitAsync(await store.Backups.CreateAsync("main"));
 
             // These changes keep the times of their files, and the next backup must still notice them.
             await s3.PutBucketTaggingAsync("site", [tag]);
             await s3.PutObjectTaggingAsync(new() { BucketName = "site", Key = "k", Tagging = new() { TagSet = [tag] } });
             await s3.PutObjectAclAsync(new() { BucketName = "site", Key = "k", ACL = S3CannedACL.PublicRead });
-            backup = (await backups.WaitAsync(await backups.CreateAsync("main"))).Backup!;
+            backup = (await store.Backups.WaitAsync(await store.Backups.CreateAsync("main"))).Backup!;
         });
 
-        await RunAsync(folder, "restored", async (backups, s3) =>
+        await RunAsync(folder, "restored", async (store, s3) =>
         {
-            await backups.WaitAsync(await backups.RestoreAsync(backup));
+            await store.Backups.WaitAsync(await store.Backups.RestoreAsync(backup));
 
             Assert.Equivalent(tag, Assert.Single((await s3.GetBucketTaggingAsync(new() { BucketName = "site" })).TagSet));
             Assert.Equivalent(tag, Assert.Single((await s3.GetObjectTaggingAsync(new() { BucketName = "site", Key = "k" })).Tagging));
@@ -44,7 +44,48 @@ public sealed class RestoreTests
         });
     }
 
-    private static async Task RunAsync(TestFolder folder, string data, Func<StoreBackups, AmazonS3Client, Task> use)
+    [Fact]
+    public async Task Restore_KeepsLockedVersions_EvenOfLeasedFiles_AndPausesLifecycleRules()
+    {
+        using var folder = new TestFolder();
+        Directory.CreateDirectory(Path.Combine(folder.Path, "backups"));
+        await File.WriteAllTextAsync(Path.Combine(folder.Path, "key"), Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
+        var (key, bytes, backup, ids) = (new string('k', 1019), S3Fixture.Bytes(9000), "", new List<string>());
+        var rules = new LifecycleConfiguration { Rules = [new() { Id = "r", Status = "Enabled", Filter = new(), Expiration = new() { Days = 9 } }] };
+
+        await RunAsync(folder, "original", async (store, s3) =>
+        {
+            await s3.PutBucketAsync(new PutBucketRequest { BucketName = "site", ObjectLockEnabledForBucket = true });
+            await s3.PutObjectLockConfigurationAsync(new()
+            {
+                BucketName = "site",
+                ObjectLockConfiguration = new() { ObjectLockEnabled = "Enabled", Rule = new() { DefaultRetention = new() { Mode = "COMPLIANCE", Years = 1 } } },
+            });
+            await s3.PutLifecycleConfigurationAsync("site", rules);
+            await using var lease = await store.GrantLeaseAsync(TimeSpan.FromMinutes(5));
+            ids.Add($"{(await store.Files.WriteAsync($"site/{key}", bytes)).File.Revision.Value}");
+            ids.Add($"{(await store.Files.WriteAsync($"site/{key}", bytes, new() { Lease = lease.Id })).File.Revision.Value}");
+            backup = (await store.Backups.WaitAsync(await store.Backups.CreateAsync("main"))).Backup!;
+        });
+
+        await RunAsync(folder, "restored", async (store, s3) =>
+        {
+            await store.Backups.WaitAsync(await store.Backups.RestoreAsync(backup));
+            foreach (var id in ids)
+            {
+                await S3Fixture.RefusedAsync(403, "AccessDenied", s3.DeleteObjectAsync("site", key, id));
+                using var version = await s3.GetObjectAsync("site", key, id);
+                Assert.Equal(SHA256.HashData(bytes), await SHA256.HashDataAsync(version.ResponseStream));
+            }
+
+            Assert.Null((await s3.PutObjectAsync(new() { BucketName = "site", Key = "new", ContentBody = "x" })).Expiration?.RuleId);
+            await s3.PutLifecycleConfigurationAsync("site", rules);
+            var head = await s3.GetObjectMetadataAsync("site", "new");
+            Assert.Equal(("r", "COMPLIANCE"), (head.Expiration.RuleId, head.ObjectLockMode.Value));
+        });
+    }
+
+    private static async Task RunAsync(TestFolder folder, string data, Func<HttpStore, AmazonS3Client, Task> use)
     {
         var address = $"127.0.0.1:{FreePorts.Take()}";
         await using var server = new SiloRun(
@@ -53,6 +94,6 @@ public sealed class RestoreTests
                 + $"--backup-target main=file:backups --backup-key-file key --s3 {address} --s3-key id:secret --s3-public-buckets site");
         using var store = new HttpStore(new StoreClientOptions { Endpoints = [.. await server.ReadyAsync(1)], Timeout = TimeSpan.FromMinutes(1) });
         using var s3 = S3Fixture.Connect($"http://{address}", "id", "secret", retries: 0);
-        await use(store.Backups, s3);
+        await use(store, s3);
     }
 }

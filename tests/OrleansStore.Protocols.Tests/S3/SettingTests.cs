@@ -40,7 +40,7 @@ public sealed class SettingTests(S3Fixture store) : IClassFixture<S3Fixture>
         await S3.PutBucketTaggingAsync(bucket, [Label]);
         await S3.PutBucketAsync(bucket);
         await RefusedAsync(400, "InvalidRequest", S3.PutBucketTaggingAsync(
-            bucket, [.. Enumerable.Range(0, 50).Select(i => new Tag { Key = $"{i}", Value = new('v', 256) })]));
+            bucket, [.. Enumerable.Range(0, 50).Select(i => new Tag { Key = $"{i}".PadRight(128, '語'), Value = new('語', 256) })]));
         Assert.Equivalent(Label, Assert.Single((await S3.GetBucketTaggingAsync(new() { BucketName = bucket })).TagSet));
 
         await S3.DeleteObjectAsync(bucket, "k");
@@ -61,7 +61,7 @@ public sealed class SettingTests(S3Fixture store) : IClassFixture<S3Fixture>
         (logs.AbortIncompleteMultipartUpload, off.Status) = (new() { DaysAfterInitiation = 3 }, LifecycleRuleStatus.Disabled);
         await S3.PutLifecycleConfigurationAsync(bucket, new() { Rules = [logs, off, Expire(new LifecycleTagPredicate { Tag = Label })] });
         await S3.PutLifecycleConfigurationAsync(whole, new() { Rules = [Expire(new LifecyclePrefixPredicate { Prefix = "" })] });
-        var sweeper = new LifecycleSweeper(store.Store, StoreFixture.RequestTimeout);
+        var sweeper = store.CreateSweeper();
 
         await sweeper.SweepAsync(store.Clock.GetUtcNow().AddDays(2), default);
         Assert.Equal("logs/a off/a other tagged logs/upload upload", await ListAsync(bucket));
@@ -74,7 +74,11 @@ public sealed class SettingTests(S3Fixture store) : IClassFixture<S3Fixture>
     {
         var bucket = await store.CreateBucketAsync("k");
         await S3.PutLifecycleConfigurationAsync(bucket, new() { Rules = [Expire(new LifecyclePrefixPredicate { Prefix = "k" })] });
-        var sweep = new BucketSweep(store.Store, store.RootContext, await DescribeAsync($"{bucket}/"), DateTimeOffset.MaxValue, default);
+        var sweep = new BucketSweep(store.Store, store.RootContext, await DescribeAsync($"{bucket}/"), DateTimeOffset.MaxValue, default)
+        {
+            Log = store.SweepLog,
+            Keyspace = "default",
+        };
         await S3.DeleteLifecycleConfigurationAsync(bucket);
 
         await sweep.RunAsync();

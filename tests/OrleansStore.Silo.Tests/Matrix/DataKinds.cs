@@ -125,6 +125,24 @@ internal static class DataKinds
             ContentBytes = BlockBytes,
             IsReplaceable = true,
         },
+        new("s3-version", "NamespaceId.Versions")
+        {
+            Write = (caller, item) => caller.S3Async(async s3 =>
+            {
+                await s3.PutBucketAsync(item.Name);
+                await s3.PutBucketVersioningAsync(new() { BucketName = item.Name, VersioningConfig = new() { Status = "Enabled" } });
+                item.Id = (await s3.PutObjectAsync(new() { BucketName = item.Name, Key = "k", ContentBody = item.Content })).VersionId;
+                return await s3.DeleteObjectAsync(item.Name, "k");
+            }),
+            Read = (caller, item) => caller.S3Async<string?>(async s3 =>
+            {
+                using var version = await s3.GetObjectAsync(item.Name, "k", item.Id);
+                using var reader = new StreamReader(version.ResponseStream);
+                return $"{version.VersionId} {version.ETag} {version.LastModified:O} {Verify(item, await reader.ReadToEndAsync())}";
+            }),
+            Delete = (caller, item) => caller.S3Async(s3 => s3.DeleteObjectAsync(item.Name, "k", item.Id)),
+            ContentBytes = BlockBytes,
+        },
     ];
 
     private static DataKind[] Etcd() =>

@@ -20,6 +20,7 @@ public sealed class MatrixTests
         open-upload     x        x       P        x      x           L    x       x     x        B      x       x     x       x       x
         s3-bucket       x        x       x        x      F           M    x       x     x        x      x       x     x       x       x
         s3-object       x        x       x        x      x           x    x       x     x        B      x       x     x       x       x
+        s3-version      x        x       x        x      x           K    x       x     x        B      x       x     x       x       x
         etcd-key        x        x       x        x      F           R    x       x     x        x      x       x     x       x       O
         etcd-lease      N        N       H        C      F           R    V       x     x        x      x       x     x       x       O
         consul-key      x        x       x        x      F           R    x       x     x        x      x       x     x       x       O
@@ -35,6 +36,7 @@ public sealed class MatrixTests
         ["D"] = "Users are in the keyspace default, whose placement is fixed and whose limits do not apply to them.",
         ["F"] = "It has no bytes of files.",
         ["H"] = "It belongs to a holder that the restored store does not know.",
+        ["K"] = "An old version is kept until it is deleted by its id.",
         ["L"] = "It has its own lifetime: that of a lock, a lease, an upload or the history.",
         ["M"] = "A bucket outlives its objects.",
         ["N"] = "It has no name or content to search the disk for. It must still survive.",

@@ -1,8 +1,12 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Security.Claims;
 using Amazon.Runtime;
 using Amazon.S3;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Http.Listening;
+using OrleansStore.S3.Lifecycle;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -14,6 +18,8 @@ public sealed class S3Fixture : StoreFixture
 {
     internal const string KeyId = "root-key";
     internal const string Secret = "secret/of+the-root-key";
+
+    private static readonly Meter Meter = new(nameof(S3Fixture));
 
     private ClaimsPrincipal _root = null!;
     private int _buckets;
@@ -36,6 +42,8 @@ public sealed class S3Fixture : StoreFixture
     internal AmazonS3Client S3 { get; private set; } = null!;
 
     internal HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false });
+
+    internal SweepLog SweepLog { get; } = new(NullLogger.Instance, Meter);
 
     public override async Task InitializeAsync()
     {
@@ -71,6 +79,8 @@ public sealed class S3Fixture : StoreFixture
     }
 
     internal AmazonS3Client Connect(string id, string secret) => Connect(Endpoint, id, secret, retries: 0);
+
+    internal LifecycleSweeper CreateSweeper(ILogger? logger = null) => new(Store, RequestTimeout, logger is null ? SweepLog : new(logger, Meter));
 
     /// <summary>Starts another S3 front, and returns its address.</summary>
     internal async Task<string> ServeS3Async(S3Options options, ServerTls? tls = null) =>

@@ -1,0 +1,26 @@
+using System.Collections.Concurrent;
+
+namespace OrleansStore.S3.Exchanges;
+
+/// <summary>The settings of buckets as a front has recently seen them. They serve only headers that inform. Safe for concurrent use.</summary>
+internal sealed class RecentSettings(TimeProvider time)
+{
+    private const int MaxBuckets = 256;
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<(string Keyspace, string Bucket), (IReadOnlyDictionary<string, string> Settings, long SeenAt)> _buckets = [];
+
+    public IReadOnlyDictionary<string, string>? Find(S3Exchange exchange) =>
+        _buckets.TryGetValue((exchange.Keyspace, exchange.Name.Bucket), out var seen) && time.GetElapsedTime(seen.SeenAt) < MaxAge ? seen.Settings : null;
+
+    public void Remember(S3Exchange exchange, IReadOnlyDictionary<string, string> settings)
+    {
+        if (_buckets.Count >= MaxBuckets)
+        {
+            _buckets.Clear();
+        }
+
+        _buckets[(exchange.Keyspace, exchange.Name.Bucket)] = (settings, time.GetTimestamp());
+    }
+}
