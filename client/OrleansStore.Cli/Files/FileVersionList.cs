@@ -1,9 +1,7 @@
 using System.CommandLine;
-using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
-using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Files;
 

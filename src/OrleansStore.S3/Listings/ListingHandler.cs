@@ -90,9 +90,13 @@ internal static class ListingHandler
     private static XElement DescribeVersion(S3Exchange exchange, ListQuery query, StoreFileInfo file)
     {
         XElement[] common = [Element("VersionId", file.Version.Id.ToString()), Element("IsLatest", file.Versioning!.IsLatest), exchange.Owner()];
-        return file.Versioning.IsDeleteMarker
-            ? Element("DeleteMarker", query.Text("Key", query.KeyOf(file.Path)), Element("LastModified", S3Exchange.FormatTime(file.Modified)), common)
+        var element = file.Versioning.IsDeleteMarker
+            ? Element("DeleteMarker", query.Text("Key", query.KeyOf(file.Path)), Element("LastModified"), common)
             : Describe("Version", query, file, common);
+
+        // rclone orders versions by their times. With whole seconds, it would recover a file that was deleted right after its write, such as a lock of restic.
+        element.Children("LastModified").Single().Value = new WallTime(file.Modified.ToUnixTimeMilliseconds()).ToString();
+        return element;
     }
 
     /// <summary>Reads the page after a key. The next position of the result is a key, and all else in it are paths.</summary>

@@ -136,6 +136,18 @@ public sealed class VersionTests : IDisposable
     }
 
     [Fact]
+    public void SettingsOfABucket_CanChange_WhileNoDataCanBeAdded()
+    {
+        _store.Put(Directory, []);
+        _store.Run(new PutKeyspaceRequest(new(Keyspace) { Policy = new() { QuotaBytes = 1 } }));
+        Assert.Equal(ErrorCode.QuotaExceeded, _store.Refuse(PutOf(Path, Bytes(1))));
+
+        _store.Run(new UpdateFileRequest(Directory, static marker => FileDescription.Of(marker).WithHeader("block", "all"), FileTerms.None));
+
+        Assert.Equal("all", _store.Info(Directory)!.Attributes.Headers["block"]);
+    }
+
+    [Fact]
     public void Rules_AreDecodedOnlyFromTheirOwnEncoding()
     {
         var rules = default(VersionRules).With(new("é/", IsSuspended: true)).With(new(Directory, false, true, RetentionMode.Governance, 300));

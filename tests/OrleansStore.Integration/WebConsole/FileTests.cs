@@ -32,6 +32,9 @@ public sealed class FileTests(ConsoleFixture console)
         Assert.Equal(Name, download.Name);
         Assert.Equal(bytes, download.Bytes);
 
+        await tab.ClickAsync("Show versions");
+        await Expect(tab.Main.GetByRole(AriaRole.Cell, new() { Name = "current", Exact = true })).ToHaveCountAsync(1);
+
         await tab.ClickAsync("Delete…");
         await tab.AnswerAsync("Delete");
         await tab.SeeAsync("No file has this prefix.");

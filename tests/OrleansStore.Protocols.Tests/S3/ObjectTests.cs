@@ -122,7 +122,7 @@ public sealed class ObjectTests(S3Fixture store) : IClassFixture<S3Fixture>
     public async Task UnsupportedFeature_IsRefused_AndKeepsTheObject()
     {
         var bucket = await store.CreateBucketAsync("k");
-        await RefusedAsync(501, "NotImplemented", S3.PutObjectLegalHoldAsync(new() { BucketName = bucket, Key = "k", LegalHold = new() { Status = "ON" } }));
+        await RefusedAsync(400, "InvalidRequest", S3.PutObjectLegalHoldAsync(new() { BucketName = bucket, Key = "k", LegalHold = new() { Status = "ON" } }));
         await RefusedAsync(501, "NotImplemented", S3.DeleteBucketWebsiteAsync(bucket));
         await RefusedAsync(501, "NotImplemented", S3.PutObjectAsync(new() { BucketName = bucket, Key = "k", ContentBody = "x", WriteOffsetBytes = 1 }));
         await RefusedAsync(501, "NotImplemented", S3.PutObjectAsync(

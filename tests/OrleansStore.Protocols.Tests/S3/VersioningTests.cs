@@ -122,6 +122,9 @@ public sealed class VersioningTests(S3Fixture store) : IClassFixture<S3Fixture>
         var versions = await files.ListAsync($"{bucket}/", new() { ListsVersions = true, PageSize = 1 }).Select(static each => each.File!).ToListAsync();
 
         Assert.Equal([true, false], versions.Select(static each => each.Versioning!.IsLatest));
+        Assert.Equal(
+            versions.Select(static each => each.Modified.UtcDateTime),
+            (await S3.ListVersionsAsync(bucket)).Versions.Select(static each => each.LastModified!.Value));
         foreach (var id in (string[])["null", $"{versions[1].Revision.Value}"])
         {
             using var response = await store.Http.GetAsync($"{store.Endpoint}/{bucket}/k?versionId={id}");

@@ -18,7 +18,10 @@ export async function download(keyspace, name, { version }) {
 
 function stateOf({ versioning: { latest, deleteMarker, retainUntil, legalHold } }) {
   const place = latest ? 'current' : 'old';
-  return [deleteMarker ? 'deleted' : place, retainUntil && [', retained until ', time(retainUntil)], legalHold && ', legal hold'];
+  return [
+    deleteMarker ? 'deleted' : place,
+    retainUntil && h('div.muted', {}, 'locked to ', time(retainUntil)), legalHold && h('div.muted', {}, 'legal hold'),
+  ];
 }
 
 /** `selection` has either the `name` of a file or a `prefix`. */
