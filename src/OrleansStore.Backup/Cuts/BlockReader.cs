@@ -35,6 +35,7 @@ internal sealed class BlockReader(KeyspaceRouter router)
     /// <exception cref="StoreException">The block cannot be read.</exception>
     public async ValueTask ReadAsync(StoreKey key, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
     {
+        await router.Environment.Admission.YieldAsync(block.Length, cancellationToken);
         var home = new BlockHome(router.Map.Keyspace, ContentKeys.ContentOf(key.Bytes.Span));
         try
         {

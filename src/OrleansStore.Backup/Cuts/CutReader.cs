@@ -64,6 +64,7 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
         for (var hasMore = true; hasMore;)
         {
             var page = await AskAsync(bucket.Id, request with { AfterKey = after }, cancellationToken);
+            await router.Environment.Admission.YieldAsync(page.Records.Sum(static each => each.Bytes.Length), cancellationToken);
             foreach (var packed in page.Records)
             {
                 var record = packed.ToRecord();

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Admission;
 
@@ -9,6 +10,7 @@ internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time,
     private const int MaxQuickRefusals = 500;
     private const int MinBacklog = 8;
     private const int ReadBytesPerCost = 16 << 10;
+    private const int YieldingBytesPerSecond = 16 << 20;
     private static readonly TimeSpan ReviewInterval = TimeSpan.FromMilliseconds(15);
     private static readonly TimeSpan FlowLifetime = TimeSpan.FromSeconds(30);
 
@@ -16,6 +18,7 @@ internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time,
     private readonly Dictionary<FlowId, Flow> _flows = [];
     private readonly Overflow _overflow = new(maxRequests);
     private readonly Congestion _congestion = new(readDistance);
+    private readonly RateLimiter _background = RateLimiter.ForPacing(YieldingBytesPerSecond);
 
     // Invariant: it has every lane with waiters, and the timer runs while it is not empty.
     private readonly List<Lane> _queued = [];
@@ -72,6 +75,15 @@ internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time,
             CountRunning(lane, -1);
             ReleaseSlot(ticket);
             StartWaiters(lane, now);
+        }
+    }
+
+    /// <summary>Paces the bytes of background work, but only for a while after a light caller was delayed.</summary>
+    public Task YieldAsync(long bytes, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            return _congestion.IsRecent(Now) ? Task.Delay(_background.Reserve(bytes, Now), time, cancellationToken) : Task.CompletedTask;
         }
     }
 

@@ -40,6 +40,22 @@ public sealed class FairGateTests
         Assert.InRange(await flood, minRate, int.MaxValue);
     });
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(100, 4)]
+    public void BackgroundWork_IsPaced_OnlyIfALightCallerIsDelayed(int delayMs, int seconds) => _time.Run(async () =>
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            _serverFreeAt = _time.Now + TimeSpan.FromMilliseconds(delayMs);
+            await TryServeAsync(Quiet, 1);
+        }
+
+        var started = _time.Now;
+        await _gate.YieldAsync(64 << 20, default);
+        Assert.Equal(seconds, (_time.Now - started).TotalSeconds, tolerance: 0.1);
+    });
+
     [Fact]
     public void UnequalFloods_GetSimilarRates() => _time.Run(async () =>
     {
