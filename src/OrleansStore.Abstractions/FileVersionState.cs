@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>What a list of versions says about one of them.</summary>
+/// <summary>The state of a file in a list of versions.</summary>
 public sealed class FileVersionState
 {
     /// <summary>Whether the path has no newer version.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>Who can delete a version of a file before its retention ends. The numbers are stored.</summary>
+/// <summary>Decides who can delete a version of a file before its retention ends. The numbers are stored.</summary>
 internal enum RetentionMode : byte
 {
     /// <summary>Every writer can, because there is no retention.</summary>
@@ -9,6 +9,6 @@ internal enum RetentionMode : byte
     /// <summary>Only an operator can.</summary>
     Governance = 1,
 
-    /// <summary>Nobody can.</summary>
+    /// <summary>No user can.</summary>
     Compliance = 2,
 }

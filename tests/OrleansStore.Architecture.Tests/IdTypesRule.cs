@@ -20,10 +20,10 @@ internal static class IdTypesRule
         "OrleansStore.IRandomSource", "OrleansStore.RandomSourceExtensions",
 
         // A setting that the topology stores.
-        "OrleansStore.AccessMode",
+        "OrleansStore.AccessMode", "OrleansStore.VersionRule", "OrleansStore.VersionRules",
 
         // Pure functions that several projects share: the checksum of stored formats, the hash of keys, and the collection of validation errors.
-        "OrleansStore.Castagnoli", "OrleansStore.SipHash24", "OrleansStore.KeyPlacement", "OrleansStore.Diagnostics.Validation",
+        "OrleansStore.Castagnoli", "OrleansStore.SipHash24", "OrleansStore.KeyPlacement", "OrleansStore.VersionKeys", "OrleansStore.Diagnostics.Validation",
     ];
 
     /// <summary>Checks the types of the abstractions that an assembly uses.</summary>

@@ -55,7 +55,7 @@ internal static class ObjectLockHandler
         }
     }
 
-    /// <summary>Runs a change, and again with the bypass of governance if it is refused. Tools ask for that even where no right to it is needed.</summary>
+    /// <summary>Runs a change, and again with the bypass of governance if it is refused. Tools ask for that even if no right to it is needed.</summary>
     public static async ValueTask<FileWriteResult> BypassIfAskedAsync(S3Exchange exchange, Func<bool, ValueTask<FileWriteResult>> change)
     {
         try
