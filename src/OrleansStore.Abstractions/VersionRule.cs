@@ -1,25 +1,18 @@
-using System.Text;
-
 namespace OrleansStore;
 
-/// <summary>Says how a top-level directory keeps the versions of its files. The names of the members are stored in backups.</summary>
-/// <param name="Directory">The directory, with its slash.</param>
+/// <summary>Says how a top-level directory keeps the versions of its files.</summary>
 /// <param name="IsSuspended">Whether new files replace the null version of their path, instead of adding a version.</param>
 /// <param name="IsLocked">Whether versions can have a retention and a legal hold. It cannot be turned off.</param>
 /// <param name="DefaultMode">The retention of a version that is written without one.</param>
 /// <param name="Period">The length of that retention, in days or years.</param>
 /// <param name="CountsYears">Whether the period is in years.</param>
 internal sealed record VersionRule(
-    string Directory, bool IsSuspended = false, bool IsLocked = false, RetentionMode DefaultMode = RetentionMode.None, int Period = 0, bool CountsYears = false)
+    bool IsSuspended = false, bool IsLocked = false, RetentionMode DefaultMode = RetentionMode.None, int Period = 0, bool CountsYears = false)
 {
     public const int MaxYears = 100;
     public const int MaxDays = 365 * MaxYears;
 
-    /// <summary>The longest name of an S3 bucket, and its slash.</summary>
-    public const int MaxDirectoryBytes = 64;
-
-    public bool IsValid() => Encoding.UTF8.GetBytes(Directory) is { Length: <= MaxDirectoryBytes } path && BucketMarker.IsPath(path)
-        && !(IsSuspended && IsLocked) && Enum.IsDefined(DefaultMode)
+    public bool IsValid() => !(IsSuspended && IsLocked) && Enum.IsDefined(DefaultMode)
         && (DefaultMode == RetentionMode.None ? Period == 0 : IsLocked && Period > 0 && Period <= (CountsYears ? MaxYears : MaxDays));
 
     /// <summary>Returns the stamp of a new version, without its number.</summary>

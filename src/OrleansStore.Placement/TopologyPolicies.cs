@@ -14,7 +14,7 @@ internal static class TopologyPolicies
     /// <summary>Whether a keyspace has a directory with object lock. One that an unfinished restore has created does not count.</summary>
     public static bool HasLockedFiles(this Topology topology, string keyspace) =>
         topology.FindKeyspace(keyspace) is { State: KeyspaceState.Active } found && topology.FindRestore(found.Id)?.Epoch != found.Changed
-        && found.Rules.Versions.All.Any(static rule => rule.IsLocked);
+        && found.Rules.Versions.HasLock;
 
     /// <summary>Makes the topology of the next epoch with other rules for the default keyspace. The result needs feature level 5.</summary>
     public static Topology WithDefaultRules(this Topology topology, KeyspaceRules rules) =>

@@ -19,8 +19,8 @@ internal static class IdTypesRule
         "OrleansStore.Diagnostics.Invariant", "OrleansStore.Diagnostics.InvariantMessage", "OrleansStore.CorruptionException",
         "OrleansStore.IRandomSource", "OrleansStore.RandomSourceExtensions",
 
-        // A setting that the topology stores.
-        "OrleansStore.AccessMode", "OrleansStore.VersionRule", "OrleansStore.VersionRules",
+        // Settings that the topology stores.
+        "OrleansStore.AccessMode", "OrleansStore.VersionRules",
 
         // Pure functions that several projects share: the checksum of stored formats, the hash of keys, and the collection of validation errors.
         "OrleansStore.Castagnoli", "OrleansStore.SipHash24", "OrleansStore.KeyPlacement", "OrleansStore.VersionKeys", "OrleansStore.Diagnostics.Validation",

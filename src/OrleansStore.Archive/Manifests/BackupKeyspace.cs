@@ -11,9 +11,11 @@ internal sealed record BackupKeyspace(uint Id, string Name, int BucketCount)
 
     public KeyspacePolicy Policy { get; init; } = new();
 
-    /// <summary>Its versioned directories; null if it has none.</summary>
-    public IReadOnlyList<VersionRule>? Versioning { get; init; }
+    /// <summary>Its encoded <see cref="VersionRules"/>; null if it has none.</summary>
+    public byte[]? Versioning { get; init; }
 
     /// <summary>All its buckets, by number.</summary>
     public IReadOnlyList<BackupBucket> Buckets { get; init; } = [];
+
+    public VersionRules GetVersions() => VersionRules.Decode(Versioning)!.Value;
 }

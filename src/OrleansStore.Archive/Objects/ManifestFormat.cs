@@ -119,7 +119,7 @@ internal static class ManifestFormat
     private static bool IsValid(BackupKeyspace? keyspace) =>
         keyspace is { Policy: not null, Buckets: { } buckets } && buckets.Count == keyspace.BucketCount
         && HasNoNull(keyspace.Policy.Synchronous) && HasNoNull(keyspace.Policy.Asynchronous)
-        && (keyspace.Versioning ?? []).All(static rule => rule?.IsValid() == true)
+        && VersionRules.Decode(keyspace.Versioning) is not null
         && buckets.Index().All(each => each.Item is { Chunks: { } chunks } && each.Item.Number == each.Index && chunks.All(IsValid));
 
     private static bool IsValid(ChunkReference? chunk) =>

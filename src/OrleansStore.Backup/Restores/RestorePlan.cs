@@ -74,7 +74,7 @@ internal static class RestorePlan
             throw Refuse($"The keyspace {name} has object lock. Restore beside it with --as, or delete it first with --destroy-locked-files.");
         }
 
-        var added = plans.Where(static plan => !plan.IsResumed).Sum(static plan => plan.Source.Versioning?.Count ?? 0);
+        var added = plans.Where(static plan => !plan.IsResumed).Sum(static plan => plan.Source.GetVersions().Count);
         var replaced = plans.Where(static plan => plan.Replaces).Sum(plan => topology.FindKeyspace(plan.Spec.Name)?.Rules.Versions.Count ?? 0);
         if (added > 0 && level < FeatureLevels.Growth)
         {
@@ -109,7 +109,7 @@ internal static class RestorePlan
 
         var keyspace = SpecOf(name, source, spec.UsesDefaultPlacement) with
         {
-            ChangeVersions = source.Versioning is { } rules ? present => rules.Aggregate(present, static (all, rule) => all.With(rule)) : null,
+            ChangeVersions = source.Versioning is null ? null : present => present.With(source.GetVersions()),
         };
         var splitting = filled is { } existing && topology.CountOf(existing).Value == 1 ? null : source.Policy;
         keyspace = keyspace with { Policy = keyspace.Policy with { SplitBytes = splitting?.SplitBytes, MaxBuckets = splitting?.MaxBuckets } };

@@ -34,9 +34,9 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
         _directory = FileLimits.KeyOf(directory);
-        return rule?.IsValid() != false
+        return BucketMarker.IsPath(directory) && rule?.IsValid() != false
             ? default
-            : throw new StoreException(ErrorCode.BadRequest, $"The name of a bucket with versioning has at most {VersionRule.MaxDirectoryBytes - 1} bytes.");
+            : throw new StoreException(ErrorCode.BadRequest, "Versioning needs a top-level directory and a valid rule.");
     }
 
     protected override async ValueTask<VersionRule?> RunAsync(FileScope scope, CancellationToken cancellationToken)
@@ -57,5 +57,7 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
     }
 
     private VersionRules Apply(VersionRules rules) =>
-        rule is null ? rules.Without(directory) : rules.OfDirectory(directory) is { IsLocked: true } && !rule.IsLocked ? rules : rules.With(rule);
+        rule is null ? rules.Without(directory)
+        : rules.OfDirectory(directory) is { IsLocked: true } && !rule.IsLocked ? rules
+        : rules.With(directory, rule);
 }

@@ -68,7 +68,7 @@ internal static class BucketHandler
         {
             _ = exists
                 ? throw S3Error.InvalidBucketState.With("The bucket exists without object lock. Enable versioning, and put an object lock configuration.")
-                : await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, new(name.Directory, IsLocked: true)));
+                : await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, new(IsLocked: true)));
         }
 
         await BucketSettings.CreateMarkerAsync(exchange);

@@ -37,7 +37,7 @@ internal static class VersioningHandler
         await exchange.RequireBucketAsync(exchange.Name);
         await BucketSettings.CreateMarkerAsync(exchange);
         var directory = exchange.Name.Directory;
-        if (await exchange.ExecuteAsync(new SetVersionRuleRequest(directory, new(directory, isSuspended))) is { IsLocked: true } && isSuspended)
+        if (await exchange.ExecuteAsync(new SetVersionRuleRequest(directory, new(isSuspended))) is { IsLocked: true } && isSuspended)
         {
             throw S3Error.InvalidBucketState.With("The bucket has object lock, so its versioning cannot be suspended.");
         }
@@ -58,16 +58,16 @@ internal static class VersioningHandler
 
     public static async Task PutLockAsync(S3Exchange exchange)
     {
-        var rule = ReadLock(await exchange.RequireXmlAsync(LockRoot), exchange.Name.Directory);
+        var rule = ReadLock(await exchange.RequireXmlAsync(LockRoot));
         if (await ReadAsync(exchange) is not { IsSuspended: false })
         {
             throw S3Error.InvalidBucketState.With("Object lock needs a bucket whose versioning is enabled.");
         }
 
-        await exchange.ExecuteAsync(new SetVersionRuleRequest(rule.Directory, rule));
+        await exchange.ExecuteAsync(new SetVersionRuleRequest(exchange.Name.Directory, rule));
     }
 
-    public static VersionRule ReadLock(XElement document, string directory)
+    public static VersionRule ReadLock(XElement document)
     {
         if (document.WithOnly("ObjectLockEnabled", "Rule").OneText("ObjectLockEnabled") != Enabled)
         {
@@ -76,7 +76,7 @@ internal static class VersioningHandler
 
         if (document.One("Rule")?.WithOnly("DefaultRetention").One("DefaultRetention")?.WithOnly("Mode", "Days", "Years") is not { } retention)
         {
-            return new(directory, IsLocked: true);
+            return new(IsLocked: true);
         }
 
         var (mode, days, years) = (ObjectLockHeaders.ParseMode(retention.OneText("Mode")), retention.OneText("Days"), retention.OneText("Years"));
@@ -86,7 +86,7 @@ internal static class VersioningHandler
         }
 
         return period > 0 && period <= (years is null ? VersionRule.MaxDays : VersionRule.MaxYears)
-            ? new(directory, IsSuspended: false, IsLocked: true, mode.Value, period, CountsYears: years is not null)
+            ? new(IsSuspended: false, IsLocked: true, mode.Value, period, CountsYears: years is not null)
             : throw S3Error.InvalidRetentionPeriod.With($"A default retention must be from one day to {VersionRule.MaxYears} years.");
     }
 

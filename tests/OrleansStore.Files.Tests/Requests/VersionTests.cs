@@ -23,13 +23,13 @@ public sealed class VersionTests : IDisposable
 
         // The newest version comes first. A delete marker has the size 0.
         List<(VersionId Id, long Size)> stack = [(VersionId.Null, _store.Put(path, Bytes(Block)).File.Size)];
-        SetRule(new(Directory));
+        SetRule(new());
         for (var step = 1; step <= 150; step++)
         {
             switch (random.Next(8))
             {
                 case 0:
-                    SetRule(new(Directory, isSuspended = !isSuspended));
+                    SetRule(new(isSuspended = !isSuspended));
                     break;
                 case 1:
                     Push(VersionId.OfMarker(_store.Run(new DeleteFileRequest(path, FileTerms.None) { AlwaysMarks = true }).File.Revision), size: 0);
@@ -67,7 +67,7 @@ public sealed class VersionTests : IDisposable
     [InlineData("expiry")]
     public void LockedVersion_SurvivesTheEndOfItsName(string end)
     {
-        SetRule(new(Directory, IsLocked: true, DefaultMode: RetentionMode.Compliance, Period: 1));
+        SetRule(new(IsLocked: true, DefaultMode: RetentionMode.Compliance, Period: 1));
         var file = _store.Put(Path, Bytes(Block), new() { Expiry = end == "expiry" ? Expiry.After(TimeSpan.FromSeconds(5)) : default }).File;
         _store.Put("other", Bytes(1));
 
@@ -90,7 +90,7 @@ public sealed class VersionTests : IDisposable
     [Fact]
     public void Retention_EndsByTheClockOfTheBucket_AndNotByAFastRouter()
     {
-        SetRule(new(Directory, IsLocked: true));
+        SetRule(new(IsLocked: true));
         var retention = new VersionStamp { Mode = RetentionMode.Compliance, RetainUntil = new(_store.Time.GetUtcNow().AddMinutes(2).ToUnixTimeMilliseconds()) };
         var id = _store.Run(new PutFileRequest(Path, BodyOf(Bytes(1)), new() { Protection = retention }, FileTerms.None)).File.Version.Id;
 
@@ -105,7 +105,7 @@ public sealed class VersionTests : IDisposable
     [Fact]
     public void Undelete_RemovesTheMarkers_OrCopiesTheNamedVersion()
     {
-        SetRule(new(Directory));
+        SetRule(new());
         var (first, second) = (_store.Put(Path, Bytes(Block)).File, _store.Put(Path, Bytes(2)).File);
         Assert.Equal(ErrorCode.FileChanged, _store.Refuse(new MoveFileRequest(Path, "away", null, FileTerms.None)));
         Assert.Equal(ErrorCode.FileChanged, _store.Refuse(new AppendFileRequest(Path, BodyOf(Bytes(1)), null, FileDescription.None, FileTerms.None)));
@@ -124,7 +124,7 @@ public sealed class VersionTests : IDisposable
     [Fact]
     public void Quota_CountsOldVersions_UntilTheyAreDeleted()
     {
-        SetRule(new(Directory));
+        SetRule(new());
         _store.Run(new PutKeyspaceRequest(new(Keyspace) { Policy = new() { QuotaFileBytes = 2 * Block } }));
         var first = _store.Put(Path, Bytes(Block)).File;
         _store.Put(Path, Bytes(Block));
@@ -150,14 +150,14 @@ public sealed class VersionTests : IDisposable
     [Fact]
     public void Rules_AreDecodedOnlyFromTheirOwnEncoding()
     {
-        var rules = default(VersionRules).With(new("é/", IsSuspended: true)).With(new(Directory, false, true, RetentionMode.Governance, 300));
+        var rules = default(VersionRules).With("é/", new(IsSuspended: true)).With(Directory, new(false, true, RetentionMode.Governance, 300));
         Assert.Equal(rules, VersionRules.Decode(rules.Encode()));
         var random = new Random(1);
         for (var i = 0; i < 5000; i++)
         {
             var bytes = rules.Encode()[..^random.Next(3)];
             bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-            Assert.True(VersionRules.Decode(bytes) is not { } decoded || (decoded.Count == 2 && decoded.All.All(static rule => rule.IsValid())));
+            Assert.True(VersionRules.Decode(bytes) is not { } decoded || (decoded.Count == 2 && decoded.OfDirectory(Directory)?.IsValid() != false));
         }
     }
 

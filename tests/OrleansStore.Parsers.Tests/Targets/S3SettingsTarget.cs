@@ -32,7 +32,7 @@ internal sealed class S3SettingsTarget : FuzzTarget
                 _ = LifecycleRule.ReadAll((await S3Xml.ReadAsync(new MemoryStream(input), "L", CancellationToken.None))!);
                 break;
             case [_, 'O', ..]:
-                Assert.True(VersioningHandler.ReadLock((await S3Xml.ReadAsync(new MemoryStream(input), "O", CancellationToken.None))!, "b/").IsValid());
+                Assert.True(VersioningHandler.ReadLock((await S3Xml.ReadAsync(new MemoryStream(input), "O", CancellationToken.None))!).IsValid());
                 break;
             case [_, 'C', ..]:
                 _ = CorsRule.ReadAll((await S3Xml.ReadAsync(new MemoryStream(input), "C", CancellationToken.None))!);

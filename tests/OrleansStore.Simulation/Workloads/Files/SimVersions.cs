@@ -74,7 +74,7 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
 
     private async Task ChangeRuleAsync()
     {
-        var rule = new VersionRule(Directory, IsSuspended: _isEnabled && Next(4) == 0);
+        var rule = new VersionRule(IsSuspended: _isEnabled && Next(4) == 0);
         _isEnabled |= (await Console.IssueAsync(new SetVersionRuleRequest(Directory, rule), SimulatedFiles.Keyspace)).IsDone;
     }
 
