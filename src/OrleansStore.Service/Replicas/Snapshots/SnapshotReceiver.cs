@@ -162,7 +162,12 @@ internal sealed class SnapshotReceiver(
             }
 
             // A chunk at another offset is a duplicate or follows a gap. The progress message tells the sender where to continue.
-            await file.TryWriteAsync(chunk.Offset, chunk.Data, CancellationToken.None);
+            if (!await file.TryWriteAsync(chunk.Offset, chunk.Data, CancellationToken.None) && chunk.Offset == file.NextOffset)
+            {
+                // Storage has ended the transfer, for example because its bucket was deleted.
+                return false;
+            }
+
             Acknowledge(reception, file.NextOffset);
         }
 
