@@ -142,7 +142,9 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
         where T : class
     {
         T? result = null;
-        var context = new RequestContext(TimeSpan.FromSeconds(3), Insider);
+
+        // On a slow disk, with replicas that unload at once, each round of a list loads a candidate and then its voters. Each load can take a second.
+        var context = new RequestContext(TimeSpan.FromSeconds(IsStopped ? 15 : 3), Insider);
         return await TryAsync(async store => result = await call(await store.OpenKeyspaceAsync(Name, default), context)) ? result : null;
     }
 }
