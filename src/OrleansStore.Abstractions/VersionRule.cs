@@ -24,7 +24,7 @@ internal sealed record VersionRule(
 
         // Leap days are rounded up, so that a retention is never shorter than its calendar years.
         var days = CountsYears ? (365L * Period) + ((Period + 3) / 4) : Period;
-        var end = new WallTime(Math.Min(now.UnixMilliseconds + (days * TimeSpan.MillisecondsPerDay), WallTime.MaxUnixMilliseconds));
+        var end = new WallTime(Math.Min(now.UnixMilliseconds + (days * (TimeSpan.TicksPerDay / TimeSpan.TicksPerMillisecond)), WallTime.MaxUnixMilliseconds));
         return stamp.Mode == RetentionMode.None && DefaultMode != RetentionMode.None ? stamp with { Mode = DefaultMode, RetainUntil = end } : stamp;
     }
 }
