@@ -3,7 +3,7 @@ using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Admission;
 
-/// <summary>Admits the requests of a silo. The excess of a heavy flow waits here, where it delays no other flow, instead of in the log and the links.</summary>
+/// <summary>Admits the requests of a silo. It queues the excess of a heavy flow, which would delay other flows in the log and the links.</summary>
 /// <remarks>infra/docs/design/admission.md gives the reasons. It does no IO. Safe for concurrent use.</remarks>
 internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time, Func<TimeSpan> readDistance)
 {

@@ -230,7 +230,7 @@ public sealed class DiskSpaceTests
         Assert.True(disk.UsedBytes < 100_000, $"{disk.UsedBytes} bytes");
     }
 
-    // Time stands still, as it nearly does for a fast disk.
+    // The clock does not advance, which models a very fast disk.
     [Theory, Trait("Category", "Durability")]
     [InlineData(false)]
     [InlineData(true)]
