@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansStore.Cli.Tests.Support;
 
 /// <summary>Runs commands in this process, on endpoints of their own.</summary>
@@ -17,6 +19,9 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
     /// <summary>The value of <c>OSTORE_LOCK</c>, as under <c>ostore lock</c>; null for none.</summary>
     public string? Locks { get; init; }
 
+    /// <summary>Gets all of standard error so far, whenever the command has added text to it.</summary>
+    public Action<string>? OnErrors { get; init; }
+
     /// <summary>Further environment variables.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
@@ -28,7 +33,7 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
     public async Task<CliResult> RunAsync(Stream input, CancellationToken cancellationToken, params string[] arguments)
     {
         using var output = new MemoryStream();
-        using var errors = new StringWriter();
+        using var errors = new ObservedWriter(OnErrors);
         var host = new CliHost
         {
             Input = input,
@@ -49,5 +54,14 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
         string[] patient = _endpoints.Length == 0 || arguments.Contains("--timeout") ? arguments : [.. arguments, "--timeout", "60s"];
         var exit = await CliApplication.RunAsync(patient, host, cancellationToken);
         return new CliResult(exit, output.ToArray(), errors.ToString());
+    }
+
+    private sealed class ObservedWriter(Action<string>? observe) : StringWriter(CultureInfo.InvariantCulture)
+    {
+        public override void Write(string? value)
+        {
+            base.Write(value);
+            observe?.Invoke(ToString());
+        }
     }
 }

@@ -136,11 +136,25 @@ public sealed class VerifyTests
     [Fact]
     public async Task Verify_ShowsItsProgress_OnATerminal()
     {
-        var store = new LyingStore(Lie.None, 1);
-        await using var web = await LyingStore.ServeAsync(store);
+        await using var web = await LyingStore.ServeAsync(new LyingStore(Lie.None, 1));
+        using var stop = new CancellationTokenSource();
 
-        var result = (await Of(store, isTerminal: true).RunAsync([.. Short, "--endpoints", web.Urls.First()])).Ends(ExitCode.Ok);
+        // The display is redrawn by a timer, so the run must last until that has happened.
+        var ostore = new Ostore
+        {
+            IsTerminal = true,
+            OnErrors = shown =>
+            {
+                if (shown.Contains("operations", StringComparison.Ordinal))
+                {
+                    stop.CancelAfter(TimeSpan.Zero);
+                }
+            },
+        };
 
+        var result = await ostore.RunAsync([], stop.Token, [.. Short, "--endpoints", web.Urls.First()]);
+
+        Assert.Contains("Stopped early", result.Ends(ExitCode.Failed).Output);
         Assert.Contains("operations", result.Errors);
     }
 
@@ -276,7 +290,7 @@ public sealed class VerifyTests
         Assert.Contains(part, refused.Errors, StringComparison.Ordinal);
     }
 
-    private static Ostore Of(LyingStore store, bool isTerminal = false) => new() { Time = new WorkloadClock(store), IsTerminal = isTerminal };
+    private static Ostore Of(LyingStore store) => new() { Time = new WorkloadClock(store) };
 
     private static async Task<(CliResult Result, int Told)> VerifyAsync(Lie lie, int oneOutOf, string[] arguments, int most = int.MaxValue)
     {
