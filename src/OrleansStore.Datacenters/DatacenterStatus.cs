@@ -171,10 +171,13 @@ internal sealed class DatacenterStatus(
         return new(_keyspaces.PutAsync(spec, cancellationToken));
     }
 
-    public ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
+    public ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        DeleteKeyspaceAsync(name, destroysLockedFiles: false, cancellationToken);
+
+    public ValueTask DeleteKeyspaceAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken)
     {
         RequireFormed();
-        return new(_keyspaces.DeleteAsync(name, cancellationToken));
+        return new(_keyspaces.DeleteAsync(name, destroysLockedFiles, cancellationToken));
     }
 
     public async ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken)

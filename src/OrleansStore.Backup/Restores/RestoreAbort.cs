@@ -58,7 +58,7 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
         }
 
         // No caller has used the keyspace, so it has no transactions to finish first.
-        await router.Status.DeleteKeyspaceAsync(keyspace.Name, cancellationToken);
+        await router.Status.DeleteKeyspaceAsync(keyspace.Name, destroysLockedFiles: true, cancellationToken);
         return $"The keyspace {keyspace.Name}, which was being restored from the backup {mark.Backup}, is deleted.";
     }
 }

@@ -164,7 +164,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         if (plan is { Replaces: true, IsDefault: false })
         {
-            await router.Directory.DeleteAsync(plan.Spec.Name, cancellationToken);
+            await router.Directory.DeleteAsync(plan.Spec.Name, destroysLockedFiles: false, cancellationToken);
         }
         else if (plan.Replaces && router.Map.Topology.FindRestore(KeyspaceId.Default) is { } other)
         {

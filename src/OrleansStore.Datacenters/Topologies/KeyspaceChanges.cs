@@ -54,11 +54,11 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     }, cancellationToken);
 
     /// <summary>As <see cref="Service.IStoreService.DeleteKeyspaceAsync"/>.</summary>
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
+    public Task DeleteAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         // A silo that has been emptied cannot help a bucket to a majority, so the deletion need not wait for it.
         var emptied = uplink.Topology.Silos.All(static each => each.IsServing) ? [] : (await silo.SurveyCopiesAsync()).ListEmptied();
-        var closed = await _agreement.ChangeAsync(topology => KeyspacePlan.Close(topology, name), token);
+        var closed = await _agreement.ChangeAsync(topology => KeyspacePlan.Close(topology.RequireDeletable(name, destroysLockedFiles), name), token);
         var keyspace = KeyspacePlan.Find(closed, name);
         var others = await _agreement.UntilAsync(
             closed.Epoch, holders => closed.DatacentersBeyond(holders.Concat(emptied)).Count() <= FewestReplicas(closed, keyspace) / 2, token);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Placement;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -70,14 +69,9 @@ internal sealed class DeleteKeyspaceRequest(string name, bool abandons) : StoreR
 
     public override async ValueTask<bool> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
-        if (!DestroysLockedFiles && router.Map.Topology.HasLockedFiles(Name))
-        {
-            throw new StoreException(
-                ErrorCode.PreconditionFailed,
-                $"The keyspace {Name} has S3 buckets with object lock. An administrator can delete it with --destroy-locked-files. Nothing was deleted.");
-        }
-
-        await (abandons ? router.Status.DeleteKeyspaceAsync(Name, cancellationToken) : router.Directory.DeleteAsync(Name, cancellationToken));
+        await (abandons
+            ? router.Status.DeleteKeyspaceAsync(Name, DestroysLockedFiles, cancellationToken)
+            : router.Directory.DeleteAsync(Name, DestroysLockedFiles, cancellationToken));
         return true;
     }
 }

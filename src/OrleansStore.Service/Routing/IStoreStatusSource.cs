@@ -85,6 +85,10 @@ public interface IStoreStatusSource
     ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
+    /// <summary>Deletes a keyspace. Its object lock is checked in the topology that the deletion replaces.</summary>
+    internal ValueTask DeleteKeyspaceAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken) =>
+        DeleteKeyspaceAsync(name, cancellationToken);
+
     /// <summary>Finds out whether this datacenter may be stopped now, as <see cref="IStoreService.AdviseStopAsync"/>.</summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This engine gives no stop advice."));
 

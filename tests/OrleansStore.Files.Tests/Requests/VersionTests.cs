@@ -96,6 +96,8 @@ public sealed class VersionTests : IDisposable
 
         _store.SetSkew(1, TimeSpan.FromMinutes(3));
         Assert.Equal(ErrorCode.Forbidden, _store.Refuse(new DeleteVersionRequest(Path, id)));
+        _store.Run(new UpdateFileRequest(Path, static file => FileDescription.Of(file) with { Protection = default(VersionStamp) }, FileTerms.None));
+        Assert.Equal(retention.RetainUntil, _store.Info(Path)!.Version.RetainUntil);
         _store.RunFor(TimeSpan.FromMinutes(2));
         _store.Run(new DeleteVersionRequest(Path, id));
 

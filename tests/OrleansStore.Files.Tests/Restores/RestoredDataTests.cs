@@ -106,6 +106,20 @@ public sealed class RestoredDataTests : IDisposable
     }
 
     [Fact]
+    public void ObjectLock_StopsAReplacingRestore_AndADeletionThatBeganBeforeIt()
+    {
+        _original.PutKeyspace(new KeyspaceWish("vault") { Buckets = 1 });
+        var spec = new RestoreSpec(_original.TakeBackup()) { Keyspace = "vault", Replaces = true };
+        var deletion = _original.Begin(3, () => _original.ExecuteAsync(3, new DeleteKeyspaceRequest("vault", abandons: false)));
+        _original.PutKeyspace(new KeyspaceWish("vault") { ChangeVersions = static rules => rules.With("docs/", new(IsLocked: true)) });
+
+        var refusal = Assert.Throws<StoreException>(() => _original.Finish(deletion));
+
+        Assert.All([refusal, _original.Refuse(spec)], static each => Assert.Contains("object lock", each.Message, StringComparison.Ordinal));
+        Assert.Equal("default vault", _original.Keyspaces());
+    }
+
+    [Fact]
     public void RevisionsAndFencingTokens_Rise_WithEveryRestoreOfTheSameBackup()
     {
         _original.PutKeyspace(new KeyspaceWish("jobs") { Buckets = 1 });

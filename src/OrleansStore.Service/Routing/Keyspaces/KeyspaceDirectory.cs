@@ -67,15 +67,16 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     }
 
     /// <summary>Deletes a keyspace, once no transaction with another keyspace depends on it.</summary>
-    public async ValueTask DeleteAsync(string name, CancellationToken cancellationToken)
+    public async ValueTask DeleteAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken)
     {
         await CatchUpWithTopologyAsync(cancellationToken);
+        Map.Topology.RequireDeletable(name, destroysLockedFiles);
         if (Find(name) is { } router)
         {
             await router.Detacher.PrepareDeletionAsync(cancellationToken);
         }
 
-        await _environment.Status.DeleteKeyspaceAsync(name, cancellationToken);
+        await _environment.Status.DeleteKeyspaceAsync(name, destroysLockedFiles, cancellationToken);
     }
 
     /// <summary>Wakes a bucket of any keyspace, and returns whether a leader has confirmed that it has a majority.</summary>
