@@ -18,6 +18,8 @@ namespace OrleansStore.Datacenters.Links;
 /// </remarks>
 public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 {
+    internal const string StaleClockAdvice = ". That was measured before links went down. If this clock is right, restart the process";
+
     private readonly DatacenterId _self;
     private readonly string _name;
     private readonly IPeerTransport _transport;
@@ -88,7 +90,11 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
             var measured = links.Zip(estimates)
                 .Where(pair => pair.Second is not null)
                 .Select(pair => $"{pair.First.Peer.Name} is {pair.Second!.Value.Skew.TotalMilliseconds:+0;-0;0} ms away");
-            return $"the clock of {_name} is off by more than {_options.MaxClockSkew.TotalMilliseconds:0} ms: {string.Join(", ", measured)}";
+
+            // Only the operator can tell which clock was wrong, and a peer that is gone is never measured again.
+            ClockEstimate?[] current = [.. links.Where(static link => link.State == LinkState.Up).Select(static link => link.Estimate)];
+            var advice = ClockAgreement.IsOwnClockOff(current, _options.MaxClockSkew) ? "" : StaleClockAdvice;
+            return $"the clock of {_name} is off by more than {_options.MaxClockSkew.TotalMilliseconds:0} ms: {string.Join(", ", measured)}{advice}";
         }
     }
 

@@ -287,6 +287,19 @@ public sealed class LinkFaultTests
     }
 
     [Fact]
+    public void OwnClock_AdvisesARestart_OnceTheOnlyOtherClockIsGone()
+    {
+        using var links = new VirtualLinks(2, skew: number => number == 2 ? TimeSpan.FromHours(1) : TimeSpan.Zero);
+        links.RunUntilAllUp();
+        Assert.EndsWith("ms away", links[1].Links.OwnClock, StringComparison.Ordinal);
+
+        links.Stop(links[2]);
+        links.World.RunUntil(() => links.State(1, 2) != LinkState.Up, TimeSpan.FromSeconds(5));
+
+        Assert.EndsWith("restart the process", links[1].Links.OwnClock, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Identity_IsToldOverTheStandingLink_WhenAStoreIsFormed()
     {
         using var links = new VirtualLinks(2, identity: Empty);
