@@ -96,6 +96,23 @@ public sealed class FullSiloTests
     }
 
     [Fact]
+    public void CommittedSplit_IsApplied_IfItsChildBarelyFits()
+    {
+        using var store = new SplittingStore(datacenters: 1, usesTables: false);
+        store.HoldSnapshots(store.Child, 1);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { ApplyWaitsFor: "split" });
+        store.Cluster.Kill(1);
+        store.Cluster.Start(1);
+        store.LeaveFree(1, BelowEverything);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { ApplyWaitsFor: "disk-space" });
+
+        store.LeaveFree(1, (512 << 20) + 30_000);
+
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { Splits: 1 });
+    }
+
+    [Fact]
     public void Silo_JoinsAndTakesBuckets_WhileASplitWaitsForADeadDatacenter()
     {
         using var store = new SplittingStore(spares: 1);

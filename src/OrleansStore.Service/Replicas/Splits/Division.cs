@@ -12,8 +12,6 @@ namespace OrleansStore.Service.Replicas.Splits;
 /// <summary>Carries out the orders of one replica for one split. Between them, it owns the divided tables and the child's log.</summary>
 internal sealed class Division(BucketId bucket, HashRange range, SplitServices services) : IDisposable
 {
-    private const long SnapshotOverheadBytes = 64 << 10;
-
     private static readonly TimeSpan UnloadDelay = TimeSpan.FromMilliseconds(20);
 
     private readonly BucketId _child = bucket with { Number = range.Child.Number };
@@ -91,7 +89,9 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
             if (createsChild)
             {
                 var flush = child.HasTables ? child.BeginFlush() : null;
-                var bytes = child.ResidentRecordBytes + (flush is null ? child.HistoryBytes : 0) + SnapshotOverheadBytes;
+
+                // No margin is added, because the bucket can neither serve nor move until this is saved.
+                var bytes = child.ResidentRecordBytes + (flush is null ? child.HistoryBytes : 0);
                 var snapshot = new SnapshotOrder(flush?.View ?? child.TakeView(), commit.Position) { Flush = flush, ExpectedBytes = bytes };
                 (await services.Saver.SaveAsync(_child, snapshot)).Tables?.Dispose();
             }
