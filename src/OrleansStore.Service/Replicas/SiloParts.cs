@@ -94,13 +94,13 @@ internal sealed class SiloParts
         Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
         EarlyElections = new EarlyElections(Topology, Cluster, Loaded, Waker);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
-        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock);
+        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock, failures);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
         MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
         var departed = new DepartedReplicas(Hosts, Loaded, Topology, Storage, Clock);
         Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, departed, Topology, Clock);
         Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
-        Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate);
+        Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate, failures);
         Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);

@@ -123,6 +123,26 @@ public sealed class TableRecoveryTests : IDisposable
     }
 
     [Fact]
+    public void MissingTable_IsReported_WhileItsBucketWaitsToBeLoaded()
+    {
+        // Once a folder has been replaced, every start loads all buckets.
+        Create();
+        _store.Wipe(3);
+        _store.AwaitReady();
+        _store.Run(2, () => _store.DiskOf(2).DeleteAsync(FindTable(2).Path).AsTask());
+        _store.Kill(2, CrashLoss.Nothing);
+        _store.Start(2);
+        var reads = new TaskCompletionSource();
+        _store.DiskOf(2).Latency = operation =>
+            Path.GetExtension(operation.Path) is ".snap" or ".wal" && _store.Find(2)?.Buckets.GatherFacts().IsStorageOpen == true ? new(reads.Task) : default;
+
+        _store.RunUntil(() => _store.Find(2) is not null && WarningOf(2) is not null);
+
+        Assert.False(_store.AdviseStop(1).IsSafe);
+        reads.SetResult();
+    }
+
+    [Fact]
     public void DamagedReplica_KeepsItsVote_AndForbidsStoppingAnother_AlsoAfterARestart()
     {
         Create(scrubInterval: Often);
@@ -131,6 +151,10 @@ public sealed class TableRecoveryTests : IDisposable
         _store.RunUntil(() => WarningOf(3) is not null);
         _store.World.RunFor(Often);
         Assert.Equal((false, true), (_store.AdviseStop(1).IsSafe, _store.AdviseStop(3).IsSafe));
+
+        // Orleans may deactivate a grain at any time.
+        _store[3].Buckets.Placement.AllBuckets.ToList().ForEach(bucket => _store.Run(3, async () => await _store[3].Buckets.CloseAsync(bucket)));
+        Assert.NotNull(WarningOf(3));
 
         _store.Kill(2);
         Fill(10);

@@ -10,7 +10,8 @@ using OrleansStore.Service.Routing;
 namespace OrleansStore.Service.Replicas.Health;
 
 /// <summary>Answers status queries about the local replicas from memory, without waking any bucket. Safe for concurrent use.</summary>
-internal sealed class ReplicaStatuses(HostTable hosts, SettledReplicas settled, SiloTopology topology, SiloStorage storage, IActivationGate gate)
+internal sealed class ReplicaStatuses(
+    HostTable hosts, SettledReplicas settled, SiloTopology topology, SiloStorage storage, IActivationGate gate, FailureReporter failures)
 {
     public static string RoleOf(ReplicaStatus status) => status.Role switch
     {
@@ -62,7 +63,7 @@ internal sealed class ReplicaStatuses(HostTable hosts, SettledReplicas settled, 
         if (host?.LastStatus is not { } status)
         {
             var stored = storage.FoundAtStart.GetValueOrDefault(bucket);
-            var state = host is { State: HostState.Failed } or { AwaitsRepair: true } ? "failed" : "hibernated";
+            var state = host is { State: HostState.Failed } || failures.HasTableDamage(bucket) ? "failed" : "hibernated";
             return new LocalReplicaStatus(DatacenterId.None, stored.HardState.Term, stored.HardState.Commit, LogIndex.None, state);
         }
 

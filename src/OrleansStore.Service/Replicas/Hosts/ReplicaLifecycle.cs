@@ -86,7 +86,7 @@ internal sealed class ReplicaLifecycle(
                 Fail(error);
                 break;
             default:
-                Repair.Forget();
+                ForgetDamageIfGone();
                 State = HostState.Inactive;
                 break;
         }
@@ -237,7 +237,7 @@ internal sealed class ReplicaLifecycle(
     {
         ForceUnload();
         log.ReleaseBudget();
-        Repair.Forget();
+        ForgetDamageIfGone();
     }
 
     public void FailIf(StoreException? reason)
@@ -271,6 +271,15 @@ internal sealed class ReplicaLifecycle(
         services.Loaded.Remove(bucket);
         services.Failures.ReportFailed(bucket, reason);
         ReleasePermission();
+    }
+
+    // On a local disk the damage outlasts the activation, so the replica must not count as a copy again.
+    private void ForgetDamageIfGone()
+    {
+        if (services.Gate.IsShared || (services.Topology.Placement is var map && !(map.Contains(bucket) && map.IsHeldBy(bucket, services.Topology.Local))))
+        {
+            Repair.Forget();
+        }
     }
 
     private void ReportSplitStage(SplitStage stage)

@@ -10,21 +10,27 @@ namespace OrleansStore.Service.Replicas.Resources;
 /// <param name="onDamage">Called if stored bytes are damaged.</param>
 internal sealed class FailureReporter(ILogger logger, Action<ReplicaId> onLostEntries, Action<CorruptionException> onDamage)
 {
-    private readonly ConcurrentDictionary<BucketId, string> _tableDamage = new();
+    private readonly ConcurrentDictionary<BucketId, string?> _tableDamage = new();
     private int _failedReplicas;
 
     /// <summary>The number of replicas that have stopped permanently.</summary>
     public int FailedReplicas => Volatile.Read(ref _failedReplicas);
 
     /// <summary>Describes the buckets whose tables are damaged; null if there are none.</summary>
-    public string? TableDamage => _tableDamage.ToArray() is { Length: > 0 } all
-        ? all.MinBy(static each => each.Key).Value + (all.Length > 1 ? $" In all, {all.Length} buckets are damaged; see the log." : string.Empty)
+    public string? TableDamage => _tableDamage.ToArray() is { Length: > 0 } all && all.MinBy(static each => each.Key) is var first
+        ? (first.Value ?? $"A table of bucket {first.Key} is damaged.")
+            + (all.Length > 1 ? $" In all, {all.Length} buckets are damaged; see the log." : string.Empty)
         : null;
+
+    /// <summary>Reports damage before its bucket has handled it. After a start, that bucket may wait long for its turn to be loaded.</summary>
+    public void NoteTableDamage(BucketId bucket) => _tableDamage.TryAdd(bucket, null);
+
+    public bool HasTableDamage(BucketId bucket) => _tableDamage.ContainsKey(bucket);
 
     /// <summary>Sets the description of a bucket's damage, and returns whether it had none.</summary>
     public bool SetTableDamage(BucketId bucket, string description)
     {
-        var isNew = !_tableDamage.ContainsKey(bucket);
+        var isNew = _tableDamage.GetValueOrDefault(bucket) is null;
         _tableDamage[bucket] = description;
         return isNew;
     }

@@ -9,7 +9,8 @@ namespace OrleansStore.Service.Replicas.Upkeep;
 
 /// <summary>Keeps the tables of a silo within their budgets: it chooses the buckets to flush, sizes the cache, and starts merges. Only ticks use it.</summary>
 internal sealed class TableUpkeep(
-    SiloStorage storage, TableBudget budget, BudgetOptions options, TableThreads threads, HostTable hosts, LoadedHosts loaded, SiloClock clock)
+    SiloStorage storage, TableBudget budget, BudgetOptions options, TableThreads threads, HostTable hosts, LoadedHosts loaded, SiloClock clock,
+    FailureReporter failures)
 {
     // With one worker, the merge of a large bucket would let the small tables of all others pile up.
     private const int MergeWorkers = 2;
@@ -58,11 +59,20 @@ internal sealed class TableUpkeep(
         tables.IsSlowOverride = options.IsSlow;
         tables.WorkDue += () => _isMergeDue = true;
         tables.Replaced += bucket => hosts.Find(bucket)?.Post(FollowMerges);
-        tables.Damaged += (bucket, damage) => hosts.GetOrAdd(bucket)?.Post(new HostInput.Damaged(damage));
+        tables.Damaged += OnDamaged;
 
         // A sleeping bucket would otherwise count as a copy until its first read.
         tables.CheckChains();
         return tables;
+    }
+
+    private void OnDamaged(BucketId bucket, CorruptionException damage)
+    {
+        if (hosts.GetOrAdd(bucket) is { } host)
+        {
+            failures.NoteTableDamage(bucket);
+            host.Post(new HostInput.Damaged(damage));
+        }
     }
 
     private void FlushLargest(long excess)
