@@ -26,6 +26,7 @@ public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBy
 
         // Buckets must also be able to leave if another program has taken most of the reserve.
         SpaceUse.Relief => Math.Min(MinReserveBytes / 16, 1 << 20),
-        _ => Math.Min(MinReserveBytes / 32, 128 << 10),
+        SpaceUse.Membership => Math.Min(MinReserveBytes / 32, 128 << 10),
+        _ => Math.Min(MinReserveBytes / 128, 32 << 10),
     };
 }

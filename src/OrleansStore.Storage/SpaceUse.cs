@@ -12,6 +12,9 @@ internal enum SpaceUse
     /// <summary>Entries that precede a move or a compaction, and the copies that let the log delete a segment.</summary>
     Relief,
 
-    /// <summary>The small entries that elect a leader or move a bucket. The rest is for votes, compactions and the topology.</summary>
+    /// <summary>The small entries that elect a leader or move a bucket.</summary>
     Membership,
+
+    /// <summary>The snapshot by which a replica drops its records after a move. The rest is for votes, compactions and the topology.</summary>
+    Release,
 }

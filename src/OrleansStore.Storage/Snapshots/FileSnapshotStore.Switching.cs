@@ -11,8 +11,14 @@ internal sealed partial class FileSnapshotStore
     {
         ThrowIfFailed();
 
-        // The snapshot by which a replica drops its records has one block.
-        await RequireSpaceAsync(position + bytes.Length <= StorageOptions.SnapshotBlockBytes ? SpaceUse.Membership : SpaceUse.Snapshot, bytes.Length);
+        // A snapshot without records has a few hundred bytes. It must fit after the move has used up the space for its own entries.
+        var use = (position + bytes.Length) switch
+        {
+            <= 1024 => SpaceUse.Release,
+            <= StorageOptions.SnapshotBlockBytes => SpaceUse.Membership,
+            _ => SpaceUse.Snapshot,
+        };
+        await RequireSpaceAsync(use, bytes.Length);
         await GuardWriteAsync(async () =>
         {
             await file.WriteAsync(position, bytes);

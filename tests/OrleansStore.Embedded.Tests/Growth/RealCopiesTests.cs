@@ -40,16 +40,14 @@ public sealed class RealCopiesTests
     }
 
     [Fact]
-    public void JoiningSilo_SurvivesARequestThatWouldLeaveNoAcceptor()
+    public void Silo_SurvivesAProposalThatWouldLeaveNoAcceptor()
     {
         using var store = new VirtualCluster(new() { Datacenters = 1, Spares = 1 });
-        store.AddSilo(2, seed: 1);
-        store.RunUntil(() => store.Find(2)?.Buckets.IsReachable(new(1)) == true);
-        store.Kill(1);
+        store.Register(2, seed: 1);
 
-        Assert.Throws<StoreException>(() => store.Run(2, () => store[2].Silos.ChangeAsync(new SiloChange("dc1", SiloChangeKind.Lost), default)));
+        Assert.Throws<StoreException>(() => Force(store, static topology => topology.PutSilos(topology.Silos[0] with { State = SiloState.Lost })));
 
-        store.Start(1);
+        store.Start(2);
         Assert.Equal(2, store.AwaitBalance().Length);
     }
 
