@@ -50,7 +50,7 @@ internal static class RareStates
         "silo added under faults", "silo absent", "silo Lost refused", "silo Remove refused", "silo at a new address", "empty folder admitted",
         "former folder put back", "approval compared with the disks", "doubling cancelled", "keyspace restored into the running store",
         "wipe while buckets move or split", "table missing", "table damaged", "damaged table replaced", "disk full for good",
-        "large values ended together", "list of several pages",
+        "large values ended together", "list of several pages", "fault aimed at a change", "damage at rest",
 
         // Distant datacenters.
         "follower commit", "follower commit after a membership change", "follower commit after a snapshot", "follower commit after a split",

@@ -126,13 +126,11 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         CheckOrphans();
 
         // What they have woken falls asleep again, and stays so.
-        RunUntilQuiet();
-        cluster.World.RunFor(Quiet);
+        RunUntilBalancedAndQuiet();
         if (!IsAtRest() && _transactor is not null)
         {
             // Buckets that were hard to reach are told late that they may forget the transactions.
-            RunUntilQuiet();
-            cluster.World.RunFor(Quiet);
+            RunUntilBalancedAndQuiet();
         }
 
         if (!IsAtRest() && MustSleep)
@@ -143,6 +141,19 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         cluster.Reached("unused bucket kept awake", MustSleep && cluster.Buckets.Any(IsAwake));
         CheckMembers();
         CheckOrphans();
+    }
+
+    /// <summary>The last writes may start the balancer. Its moves must end, and a quiet period without any must follow.</summary>
+    private void RunUntilBalancedAndQuiet()
+    {
+        var end = cluster.World.Time + (3 * (Patience + MaxParking));
+        for (var epoch = Epoch.None; epoch != cluster.Placement.Topology.Epoch;)
+        {
+            AwaitSettled();
+            epoch = cluster.World.Time < end ? cluster.Placement.Topology.Epoch : throw NotAlive("the topology keeps changing");
+            RunUntilQuiet();
+            cluster.World.RunFor(Quiet);
+        }
     }
 
     private void CheckOrphans()
@@ -227,7 +238,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     }
 
     /// <summary>Waits until every bucket sleeps, and nothing is due that would wake one soon.</summary>
-    private void RunUntilQuiet()
+    public void RunUntilQuiet()
     {
         var patience = MustSleep && cluster.Faults.MaxAwakeBuckets > 0 ? Patience + MaxParking : Patience;
         if (!cluster.World.Poll(() => IsAtRest() && DescribeDue() is null, patience) && MustSleep)

@@ -68,6 +68,7 @@ internal sealed class SimRun : IDisposable
             .. Several(SimFeatures.Sessions, number => new SimReader(cluster, number)),
             .. Many(faults is { IsDistant: true, IsLong: true, DriftIsBeyondBound: false } ? 1 : 0, _ => new SimExpiry(cluster)),
             .. For(SimFeatures.Maintenance, () => new SimMaintenance(cluster)),
+            .. For(SimFeatures.Silos, () => new SimInspector(cluster)),
             .. For(SimFeatures.Bulk, () => new SimBulk(cluster)),
             .. Many(faults.Uses(SimFeatures.Bulk) && faults.Seed % 2 == 0 ? 1 : 0, _ => new SimFlood(cluster)),
             .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
@@ -106,6 +107,7 @@ internal sealed class SimRun : IDisposable
             CheckMajority();
             Heal();
             _users.ForEach(static user => user.Finish());
+            DisturbRest();
             _liveness.CheckRest();
         }
         catch (SimulationViolationException violation) when (violation.Property == VerifiedProperty.Liveness)
@@ -164,9 +166,32 @@ internal sealed class SimRun : IDisposable
         World.RunFor(TimeSpan.FromSeconds(_cluster.Faults.IsLong ? 3 : 1));
         _users.ForEach(static user => user.Stop());
         _liveness.AwaitWorkloads();
+        AwaitRecovery();
+    }
+
+    private void AwaitRecovery()
+    {
         _cluster.Nemesis.AwaitRepair();
         _cluster.AwaitReadiness();
         _liveness.AwaitSettled();
+    }
+
+    /// <summary>Most buckets of a real store sleep when a fault comes, so no request makes them notice it.</summary>
+    private void DisturbRest()
+    {
+        var kind = World.Random.Next(4) == 0 ? SimFaultKind.BitFlip : SimFaultKind.TableDamage;
+        if (_cluster.Faults.Uses(SimFeatures.Files | SimFeatures.Upgrades))
+        {
+            // The buckets of files never sleep here, and the first release repairs nothing.
+            return;
+        }
+
+        _liveness.RunUntilQuiet();
+        if (World.Random.Next(2) == 0 && _cluster.Nemesis.TryInject(kind, _cluster.Any()))
+        {
+            _cluster.Reached("damage at rest");
+            AwaitRecovery();
+        }
     }
 
     /// <summary>Draws the counterexample into the folder that <c>SIM_TIMELINES</c> names, if it is set.</summary>

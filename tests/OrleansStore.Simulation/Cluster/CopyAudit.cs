@@ -129,8 +129,7 @@ internal sealed class CopyAudit(SimCluster cluster)
 
         _splits[(datacenter.Replica, bucket)] = status.Splits;
         var siblings = cluster.Datacenters.Where(each => each.Home == datacenter.Home).ToList();
-        if (!isKnown || siblings.Exists(static each => each.WasEmptied) || cluster.Placement.In(bucket.Keyspace) is not { } map
-            || !map.IsHeldBy(bucket, datacenter.Id) || cluster.Faults.Uses(SimFeatures.Datacenters) || !cluster.Losses.Unrepaired.All(siblings.Contains))
+        if (!isKnown || siblings.Exists(each => each != datacenter && each.WasEmptied) || cluster.Placement.In(bucket.Keyspace) is not { } map)
         {
             return;
         }
@@ -138,7 +137,8 @@ internal sealed class CopyAudit(SimCluster cluster)
         for (var splits = before; splits < status.Splits; splits++)
         {
             var child = bucket with { Number = bucket.Number + ((uint)map.FoundingCount.Value << splits) };
-            if (!siblings.Exists(each => each.IsDestroyed || each.Disk.Files().Any(file => TableDamage.IsOf(child, file.Path, ".snap"))))
+            if (siblings.Exists(each => map.IsHeldBy(child, each.Id) && map.WitnessOf(child) != each.Id)
+                && !siblings.Exists(each => each.IsDestroyed || each.Disk.Files().Any(file => TableDamage.IsOf(child, file.Path, ".snap"))))
             {
                 Report($"dc{datacenter.Number} has dropped half of bucket {bucket}, and no disk of its datacenter has the child {child}");
             }

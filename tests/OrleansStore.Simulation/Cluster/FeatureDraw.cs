@@ -70,8 +70,8 @@ internal static class FeatureDraw
     {
         Locks or Leases or Transactions or Sessions => isLong ? 85 : 20,
         SimFeatures.Tables => 60,
-        Silos or Splits => isLong ? 35 : 45,
-        SmallDisks or FewVoters when !isLong => 30,
+        Silos or Splits => isLong ? 35 : 55,
+        SmallDisks or FewVoters or Bulk when !isLong => 30,
         Policies or SimFeatures.Datacenters or Distant or ClocksDiffer or EarlyUnload => 25,
         SimFeatures.Files or SimFeatures.Backup or SimFeatures.Http or Access or Abandonment or LocalReads or Tenants => isLong ? 28 : 5,
         Upgrades or ClockDaysOff or ClocksFastAtFirst or DriftBeyondBound or ShortRetention => 6,

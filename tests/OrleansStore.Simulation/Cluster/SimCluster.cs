@@ -23,6 +23,7 @@ internal sealed class SimCluster : IDisposable
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly SortedDictionary<string, int> _reached = new(StringComparer.Ordinal);
+    private readonly AimedFaults _aimed;
     private PlacementMap? _placement;
     private PlacementMap? _work;
 
@@ -36,6 +37,7 @@ internal sealed class SimCluster : IDisposable
         Machines = new VirtualCluster(CreateSettings(isApart ? 2 : FoundingBuckets), starts: false);
         Checks = new SimChecks(this);
         Nemesis = new SimNemesis(this);
+        _aimed = new AimedFaults(this);
         Losses = new SimLosses(this);
         Console = new OperatorConsole(this);
         All = [.. Machines.Numbers.Select(number => new SimDatacenter(this, number))];
@@ -147,10 +149,12 @@ internal sealed class SimCluster : IDisposable
             victim.Start();
         }
 
+        // Most operators let their datacenters grow evenly.
+        var isEven = World.Random.Next(3) > 0;
         foreach (var added in All.Skip(Faults.Datacenters).Take(Faults.Uses(SimFeatures.Silos) ? World.Random.Next(Spares) : 0))
         {
             AwaitReadiness();
-            Machines.Register(added.Number, seed: Any().Number);
+            Machines.Register(added.Number, seed: isEven ? 1 + (added.Number % Faults.Datacenters) : Any().Number);
             Enlist(added, added.Machine.Settings.Home, added.Machine.Settings.Join!);
         }
 
@@ -189,7 +193,8 @@ internal sealed class SimCluster : IDisposable
     {
         if (_placement is null || topology.Epoch > _placement.Topology.Epoch)
         {
-            _placement = PlacementMap.Create(topology);
+            (var before, _placement) = (_placement, PlacementMap.Create(topology));
+            _aimed.Observe(before ?? _placement, _placement);
         }
         else if (topology.Epoch == _placement.Topology.Epoch && !topology.Equals(_placement.Topology))
         {
@@ -242,7 +247,7 @@ internal sealed class SimCluster : IDisposable
             UnloadAfter = Faults.UnloadAfter,
             MinSnapshotLogBytes = Faults.SnapshotLogBytes,
             TrailingLogBytes = Faults.SnapshotLogBytes / 4,
-            SiloAbsence = TimeSpan.FromSeconds(Faults.Seed % 4 == 3 ? 600 : 1 + (Faults.Seed % 3)),
+            SiloAbsence = TimeSpan.FromSeconds(Faults.Seed % 4 >= 2 ? 600 : 1 + (Faults.Seed % 3)),
             MaxConcurrentActivations = 2,
             ScrubInterval = SimNemesis.ScrubInterval,
             Tables = Faults.Uses(SimFeatures.Tables)

@@ -9,12 +9,14 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Testing;
+using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Cluster;
 
@@ -236,13 +238,23 @@ internal sealed class SimDatacenter
         return true;
     }
 
-    /// <summary>Forgets a damaged table once its bucket has been copied again or has left.</summary>
+    /// <summary>Forgets a damaged table once its bucket has been copied again or has left. Until then, a ready silo must report a missing one.</summary>
     public void ReviewTables()
     {
-        if (TableDamage is { } damage && Silo is { } silo && silo.FailureOf(damage.Bucket) is null && damage.IsOver(Disk))
+        if (TableDamage is not { } damage || Silo is not { } silo || silo.FailureOf(damage.Bucket) is not null)
+        {
+            return;
+        }
+
+        if (damage.IsOver(Disk))
         {
             _cluster.Reached("damaged table replaced");
             TableDamage = null;
+        }
+        else if (damage.IsMissing && IsReady && silo.Placement.Contains(damage.Bucket) && silo.Placement.IsHeldBy(damage.Bucket, Id)
+            && !Machine.Datacenter!.Store.Readiness.Reasons.Any(static each => each.Code == ReadinessCodes.RecordsDamaged))
+        {
+            _cluster.Checks.Report(new Violation(VerifiedProperty.Copies, $"dc{Number} is ready and reports no damage, although it lacks {damage.Path}"));
         }
     }
 

@@ -51,6 +51,9 @@ internal sealed class SimFaults
     /// <summary>Mean time between two faults.</summary>
     public required int FaultEveryMs { get; init; }
 
+    /// <summary>The percentage of topology changes that <see cref="AimedFaults"/> disturbs.</summary>
+    public required int AimedPercent { get; init; }
+
     /// <summary>Monotonic clocks run up to this much too fast or slow; within the drift bound.</summary>
     public required int DriftPerMille { get; init; }
 
@@ -114,10 +117,11 @@ internal sealed class SimFaults
             DuplicatePerMille = random.Next(3) * 40,
             MaxDelayMs = 1 + (random.Next(4) * random.Next(4) * 15),
             MaxDiskMs = 1 + (random.Next(3) * 8),
-            FaultEveryMs = 300 + random.Next(2_500),
+            FaultEveryMs = 300 + random.Next(isLong ? 2_500 : 4_000),
+            AimedPercent = 30 * random.Next(4),
             DriftPerMille = (random.Next(2) * 40) + (features.HasFlag(SimFeatures.DriftBeyondBound) ? 300 : 0),
             HibernateAfterMs = 500 + (random.Next(3) * 2_000),
-            SnapshotLogBytes = 1_000 << random.Next(6),
+            SnapshotLogBytes = (isLong ? 1_000 : 125) << random.Next(6),
             UnloadAfter = features.HasFlag(SimFeatures.EarlyUnload) ? TimeSpan.FromSeconds(2 * random.Next(2)) : TimeSpan.FromHours(1),
             MaxAwakeBuckets = isDistant ? AwakeLimits[random.Next(AwakeLimits.Length)] : 0,
         };
@@ -135,7 +139,7 @@ internal sealed class SimFaults
         faults.Favor(SimFaultKind.Outage, SimFeatures.Silos);
         faults.Favor(SimFaultKind.Destruction, SimFeatures.Silos);
         faults.Favor(SimFaultKind.Crowding, SimFeatures.SmallDisks);
-        faults.Favor(SimFaultKind.TableDamage, SimFeatures.Bulk);
+        faults.Favor(SimFaultKind.TableDamage, SimFeatures.Tables);
         return faults;
     }
 

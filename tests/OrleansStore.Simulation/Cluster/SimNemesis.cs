@@ -31,7 +31,7 @@ internal sealed class SimNemesis(SimCluster cluster)
         {
             // The newest silo is the likeliest to be in the middle of something.
             var victim = World.Random.Next(4) == 0 && Datacenters.Count > cluster.Faults.Datacenters ? Datacenters[^1] : cluster.Any();
-            Inject(cluster.Faults.DrawKind(World.Random), victim, cluster.Any(), World.Milliseconds(3_000));
+            TryInject(cluster.Faults.DrawKind(World.Random), victim);
             Start();
         }
     });
@@ -119,29 +119,27 @@ internal sealed class SimNemesis(SimCluster cluster)
     /// <summary>Runs until the scrub has found any damage that still exists, so that it does not disturb the final checks.</summary>
     public void AwaitRepair() => World.Poll(() => !Datacenters.Any(static each => each.MayBeDamaged || each.TableDamage is not null), 3 * ScrubInterval);
 
-    private void Inject(SimFaultKind kind, SimDatacenter datacenter, SimDatacenter other, TimeSpan duration)
+    /// <summary>Injects a fault of a random duration. Returns false if the run or the state of the machine does not permit it.</summary>
+    public bool TryInject(SimFaultKind kind, SimDatacenter datacenter)
     {
-        if (datacenter.IsDestroyed || (NeedsProcess(kind) && (!datacenter.IsUp || datacenter.IsPaused || datacenter.IsBroken)))
+        var (other, duration) = (cluster.Any(), World.Milliseconds(3_000));
+        if (datacenter.IsDestroyed || (NeedsProcess(kind) && (!datacenter.IsUp || datacenter.IsPaused || datacenter.IsBroken))
+            || (kind is SimFaultKind.BrokenPair or SimFaultKind.OneWayCut && datacenter == other))
         {
-            return;
-        }
-
-        if (kind is SimFaultKind.BrokenPair or SimFaultKind.OneWayCut && datacenter == other)
-        {
-            return;
+            return false;
         }
 
         var isJoint = kind is SimFaultKind.Crash or SimFaultKind.CrashAll && cluster.IsAnyGroupJoint;
-        if (InjectIntoProcess(kind, datacenter, duration) || InjectIntoNetwork(kind, datacenter, other, duration) || InjectIntoDisk(kind, datacenter, duration)
-            || InjectLoss(kind, datacenter, duration))
+        var isInjected = InjectIntoProcess(kind, datacenter, duration) || InjectIntoNetwork(kind, datacenter, other, duration)
+            || InjectIntoDisk(kind, datacenter, duration) || InjectLoss(kind, datacenter, duration);
+        if (isInjected)
         {
             cluster.Reached($"fault {kind}");
+            cluster.Reached("joint configuration during a crash", isJoint);
             Note($"{kind} dc{datacenter.Number} for {duration.TotalSeconds:0.0} s");
-            if (isJoint)
-            {
-                cluster.Reached("joint configuration during a crash");
-            }
         }
+
+        return isInjected;
     }
 
     private static bool NeedsProcess(SimFaultKind kind) =>
@@ -331,10 +329,11 @@ internal sealed class SimNemesis(SimCluster cluster)
         }
     }
 
-    // A silo that has stored nothing yet can be spared by any store.
+    // A silo that has stored nothing yet can be spared by any store. Once it has joined it may vote on topologies, so it must be the only loss.
     private bool MayDestroy(SimDatacenter datacenter) =>
         Datacenters.Any(each => each != datacenter && each.Home == datacenter.Home && !each.IsDestroyed)
-        && (Losses.AllowsAccident || (datacenter is { IsJoining: true, WasEmptied: false } && !cluster.Checks.Copies.HasAnyPart(datacenter)));
+        && (Losses.AllowsAccident || (!datacenter.WasEmptied && (datacenter.IsJoining || Losses is { Unrepaired: [], IsIdle: true })
+            && !cluster.Checks.Copies.HasAnyPart(datacenter)));
 
     private void BeginOutage(SimDatacenter datacenter, TimeSpan duration)
     {

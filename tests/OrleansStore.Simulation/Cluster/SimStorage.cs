@@ -12,6 +12,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
 {
     private readonly Dictionary<BucketId, Queue<long>> _queued = [];
     private readonly HashSet<BucketId> _opened = [];
+    private readonly SplitAudit _splits = new(cluster, cluster[datacenter.Value]);
 
     /// <summary>What is watched; set once, before anything is asked for.</summary>
     public IReplicaStorage Inner { private get; set; } = null!;
@@ -107,6 +108,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
         foreach (var entry in append.Entries.Span)
         {
             bytes += MemoryAudit.WeightOf(entry);
+            _splits.Observe(bucket, entry);
         }
 
         cluster.Checks.Memory.ObserveLogged(datacenter, bytes);

@@ -3,6 +3,7 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Service;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
+using OrleansStore.Simulation.Workloads.Operator;
 using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Workloads;
@@ -23,7 +24,15 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
     private readonly List<string> _ending = [];
     private int _rounds;
 
-    public override void Prepare() => Cluster.Machines.PutKeyspace(new KeyspaceWish(Name) { Buckets = 2 });
+    /// <summary>Stores the first records before the faults, which would prevent most of these writes.</summary>
+    public override void Prepare()
+    {
+        var spec = new KeyspaceWish(Name) { Buckets = 2 };
+        Cluster.Machines.PutKeyspace(Cluster.Faults.Uses(SimFeatures.Policies) ? spec with { Policy = new SimPolicies(Cluster).Draw().Policy } : spec);
+        var writes = World.Outside.Start(() => Task.WhenAll(Enumerable.Range(8, 16).Select(KeepAsync)));
+        Cluster.Checks.Supervise(writes);
+        Cluster.Machines.RunUntil(() => writes.IsCompleted);
+    }
 
     public override void Finish()
     {
@@ -37,13 +46,13 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
 
     protected override async Task WorkAsync()
     {
-        while (!IsStopped)
+        await WriteEndingAsync($"{{ending-{++_rounds}}}/", isLarge: Cluster.Faults.Uses(SimFeatures.LargeValues));
+        await RepeatAsync(10_000, async () =>
         {
             await Task.WhenAll(Enumerable.Range(0, 8).Select(KeepAsync));
-            await WriteEndingAsync($"{{ending-{++_rounds}}}/", isLarge: _rounds == 1 && Cluster.Faults.Uses(SimFeatures.LargeValues));
+            await WriteEndingAsync($"{{ending-{++_rounds}}}/", isLarge: false);
             await TryCheckKeptAsync();
-            await World.Delay(World.Milliseconds(8_000));
-        }
+        });
     }
 
     private async Task KeepAsync(int number)
@@ -65,9 +74,9 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
         }
 
         var isSettled = true;
-        foreach (var numbers in Enumerable.Range(0, isLarge ? 64 : 12).Chunk(PutsPerTransaction))
+        foreach (var numbers in Enumerable.Range(0, isLarge ? 24 : 12).Chunk(PutsPerTransaction))
         {
-            var value = ClusterCalls.RandomBytes(isLarge ? 32 << 10 : 200, World.Random.NextUInt64());
+            var value = ClusterCalls.RandomBytes(isLarge ? 96 << 10 : 200, World.Random.NextUInt64());
             var puts = numbers.Select(
                 each => Operation.Put(StoreKey.FromText($"{prefix}{each}"), value, expiry: expiry, owner: kind == 1 ? lease.Owner : null));
             isSettled &= !IsStopped && await WriteAsync([.. puts]) != WriteStatus.OutcomeUnknown;

@@ -29,6 +29,32 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
 
     protected override async Task WorkAsync()
     {
+        List<Task> leases = [];
+        await Task.WhenAll(OwnInTurnAsync(), RepeatAsync(Cluster.Faults.IsLong ? 3_000 : 1_000, () =>
+        {
+            leases.Add(Cluster.IsHostile && Cluster.Faults.ClocksAgree ? RenewAtHalfTimeAsync() : Task.CompletedTask);
+            return Task.CompletedTask;
+        }));
+        await Task.WhenAll(leases);
+    }
+
+    /// <summary>Renews a lease just when its leader writes its end, and then relies on the whole time to live.</summary>
+    private async Task RenewAtHalfTimeAsync()
+    {
+        var lease = new LeaseId(new UInt128((ulong)number + 1, ++_lastMark));
+        if (await WriteAsync(Transaction.Of(Operation.Grant(lease, MaxTimeToLive), Guard.NotExists(lease.Key))) is { Status: WriteStatus.Applied })
+        {
+            await World.Delay((MaxTimeToLive * 0.48) + World.Milliseconds(200));
+            var sentAt = Now;
+            if (await AskAsync(lease.KeepAliveKey) == true)
+            {
+                Believe(lease, sentAt, MaxTimeToLive);
+            }
+        }
+    }
+
+    private async Task OwnInTurnAsync()
+    {
         while (!IsStopped)
         {
             await World.Delay(World.Milliseconds(1_000));

@@ -34,6 +34,7 @@ internal sealed class SiloCommands(SimCluster cluster)
             ( < 8, { IsReachable: false }) when hasSibling => ChangeAsync(machine, SiloChangeKind.Lost),
             ( < 7, { State: "draining" }) => ChangeAsync(machine, silo.MovesLeft == 0 ? SiloChangeKind.Remove : SiloChangeKind.Resume),
             ( < 7, { State: "active" }) when hasSibling => ChangeAsync(machine, SiloChangeKind.Drain),
+            (9, _) => GrowAsync(),
             _ => AddAsync(machine),
         };
     }
@@ -114,6 +115,15 @@ internal sealed class SiloCommands(SimCluster cluster)
         }
 
         cluster.Losses.EndApproval();
+    }
+
+    /// <summary>Adds a silo to each datacenter, so that their moves overlap.</summary>
+    private async Task GrowAsync()
+    {
+        foreach (var seed in cluster.Datacenters.DistinctBy(static each => each.Home).TakeWhile(_ => cluster.IsHostile))
+        {
+            await AddAsync(seed);
+        }
     }
 
     /// <summary>Restarts a silo if the store allows it, at a new address if the store has several silos in a datacenter.</summary>

@@ -1,8 +1,10 @@
+using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Silos;
 using OrleansStore.Simulation.Cluster;
+using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Workloads.Operator;
@@ -101,6 +103,7 @@ internal sealed class SimOperator(SimCluster cluster) : SimUser(cluster)
             var siblings = Topology.SilosIn(silo.Datacenter).Where(each => each != silo && !Cluster[each.Id.Value].IsDestroyed).ToList();
             var step = silo.State == SiloState.Lost ? RemoveAsync(machine)
                 : machine.IsDestroyed ? GiveUpAsync(machine, siblings)
+                : AsksForRestart(machine) ? RestartAsync(machine)
                 : machine.IsCrowded && !siblings.Exists(each => each.State == SiloState.Active && !Cluster[each.Id.Value].IsCrowded) ? RelieveAsync(machine)
                 : null;
             isNeeded |= step is not null;
@@ -109,6 +112,16 @@ internal sealed class SimOperator(SimCluster cluster) : SimUser(cluster)
 
         Cluster.Reached("disk full for good", Cluster.Datacenters.Any(static each => each.IsCrowded));
         return isNeeded || Cluster.Datacenters.Count != Topology.Silos.Length;
+    }
+
+    private static bool AsksForRestart(SimDatacenter machine) => machine.IsUp
+        && machine.Machine.Datacenter!.Store.Readiness.Reasons.Any(static each => each.Text.Contains(PeerLinks.StaleClockAdvice, StringComparison.Ordinal));
+
+    private Task RestartAsync(SimDatacenter machine)
+    {
+        machine.Crash(CrashLoss.Nothing);
+        machine.Start();
+        return World.Delay(Interval);
     }
 
     private async Task RemoveAsync(SimDatacenter lost)

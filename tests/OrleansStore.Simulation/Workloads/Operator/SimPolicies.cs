@@ -8,19 +8,23 @@ namespace OrleansStore.Simulation.Workloads.Operator;
 /// <summary>Changes the policy of the work keyspace at any moment: which datacenters vote, which only follow, and which is the witness.</summary>
 internal sealed class SimPolicies(SimCluster cluster) : SimUser(cluster)
 {
+    // Some states take a while to develop under one policy.
+    private readonly bool _isFixed = !cluster.Faults.IsLong && cluster.World.Random.Next(3) == 0;
+
     public override void Prepare() => Cluster.Machines.PutKeyspace(Draw());
 
     protected override Task WorkAsync() => RepeatAsync(2_000 + Next(Cluster.Faults.IsLong ? 10_000 : 5_000), async () =>
     {
         // The store refuses a policy that names a datacenter which has just been drained.
         var spec = Draw();
-        if (Cluster.IsHostile && (await Console.IssueAsync(new PutKeyspaceRequest(spec))).IsDone)
+        if (Cluster.IsHostile && !_isFixed && (await Console.IssueAsync(new PutKeyspaceRequest(spec))).IsDone)
         {
             Cluster.Reached(spec.Policy.Asynchronous is [] ? "policy changed" : "asynchronous datacenter");
         }
     });
 
-    private KeyspaceWish Draw()
+    /// <summary>Draws a policy for the work keyspace.</summary>
+    public KeyspaceWish Draw()
     {
         // A policy without datacenters leaves the placement to the ring.
         string[] all = Next(6) == 0 ? [] : [.. Cluster.Placement.Topology.Goal.Datacenters.Select(each => $"dc{each.Id.Value}").OrderBy(_ => Next(1000))];
