@@ -183,7 +183,9 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
     public async Task Import_SaysThatRevisionsMayFall_IfTheStoreIsNotUpgraded(int status, string code)
     {
         await using var server = new ScriptedServer(request =>
-            request.Target.StartsWith("/v1/revisions", StringComparison.Ordinal) ? ScriptedReply.Problem(status, code) : ScriptedReply.Put(1));
+            request.Target.StartsWith("/v1/revisions", StringComparison.Ordinal) ? ScriptedReply.Problem(status, code)
+            : request.Target.StartsWith("/v1/keyspaces", StringComparison.Ordinal) ? ScriptedReply.Problem(404, "not-found")
+            : ScriptedReply.Put(1));
 
         var imported = await new Ostore(server.Address).RunAsync("""{"key":"a","revision":7,"text":"1"}"""u8.ToArray(), default, "import", "-");
 
