@@ -129,7 +129,9 @@ internal sealed class DatacenterStatus(
         uplink.IsRemoved ? new(new StopAdvice(0, [], []))
         : uplink.WaitsFor.Length > 0 ? new(StopAdvice.Unknown($"The store is not formed: {uplink.WaitsFor}."))
         : Files!.AdviseStopAsync(
-            async () => AcceptorCheck.AddTo(await silo.AdviseStopAsync(), silo, uplink), isOnlySilo: uplink is not SharedUplink, CancellationToken.None);
+            async () => new AcceptorCheck(silo, uplink.Acceptors, silo.IsReachable).AddTo(await silo.AdviseStopAsync(), silo.Local),
+        isOnlySilo: uplink is not SharedUplink,
+        CancellationToken.None);
 
     public void PrepareToStop() => silo.PrepareToStop();
 

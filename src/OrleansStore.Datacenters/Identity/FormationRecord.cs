@@ -96,6 +96,10 @@ internal sealed record FormationRecord
     /// </summary>
     public RegisterState? Register { get; init; }
 
+    /// <summary>The folders that choose the next topology. Until a change has been attempted, these are the founders.</summary>
+    internal ImmutableArray<ReplicaId> Acceptors =>
+        Register?.Value.Acceptors ?? [.. Founders.Select(static founder => ReplicaId.Create(founder.Datacenter.Value, founder.Incarnation))];
+
     /// <summary>Whether the topology belongs to a store, as opposed to being proposed by the settings.</summary>
     public bool IsTopologyOfStore => Phase != FormationPhase.Empty || !Known.IsEmpty;
 

@@ -111,7 +111,7 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
             : [];
 
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.Acceptors"/>.</summary>
-    internal ImmutableArray<ReplicaId> Acceptors => _state.Record.Register?.Value.Acceptors ?? [];
+    internal ImmutableArray<ReplicaId> Acceptors => _state.Record.Acceptors;
 
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.PendingUpgrade"/>.</summary>
     internal string? PendingUpgrade => _upgrader.DescribePending();

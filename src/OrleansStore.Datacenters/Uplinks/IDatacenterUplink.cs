@@ -99,7 +99,7 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// </summary>
     string? PendingUpgrade { get; }
 
-    /// <summary>The folders that choose the next topology; empty until a change has been attempted.</summary>
+    /// <summary>The folders that choose the next topology.</summary>
     ImmutableArray<ReplicaId> Acceptors { get; }
 
     /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>

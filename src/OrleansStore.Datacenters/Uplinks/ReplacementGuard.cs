@@ -36,7 +36,7 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
             return new Goodbye(IsRefusal: false, $"{peer.Name} has an empty folder, and the store is checking that it can do without the former one");
         }
 
-        var advice = check.Advice.GetAwaiter().GetResult();
+        var advice = new AcceptorCheck(buckets, formation.Acceptors, IsRunning).AddTo(check.Advice.GetAwaiter().GetResult(), peer.Datacenter);
         if (advice.IsSafe)
         {
             return null;
@@ -57,6 +57,12 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
             $"{name} has an empty folder, and its former one may hold the last copy of writes. {(lasting ?? advice.Obstacles[0]).Text} " +
             $"Start {name} with its data, {remedy}");
     }
+
+    // Two empty folders must not wait for each other, because all silos together can change the topology.
+    private bool IsRunning(SiloId silo) => buckets.IsReachable(silo) || (_checks.TryGetValue(silo, out var check) && IsWaiting(check, silo));
+
+    private bool IsWaiting(Check check, SiloId silo) =>
+        buckets.Now - check.BeganAt < MaxAge && buckets.Topology.Members.Current(silo).Incarnation != check.Incarnation;
 
     private MemberIncarnation? FindKnown(PeerIdentity peer) => formation.Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter);
 

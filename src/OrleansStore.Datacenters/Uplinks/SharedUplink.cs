@@ -166,7 +166,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public async ValueTask<IEnumerable<SeenReplica>> ListReplicasAsync(BucketSilo own) => (await SharedReplicas.ReadAsync(own, _cluster)).All;
 
-    public ImmutableArray<ReplicaId> Acceptors => _record?.Register?.Value.Acceptors ?? [];
+    public ImmutableArray<ReplicaId> Acceptors => _record?.Acceptors ?? [];
 
     public string? PendingUpgrade => _record is { } record ? VersionReport.DescribePending(record, _environment.Program, _time.GetUtcNow()) : null;
 

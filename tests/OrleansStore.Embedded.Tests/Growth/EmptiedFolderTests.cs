@@ -31,6 +31,35 @@ public sealed class EmptiedFolderTests
         Assert.Equal("kept", Read(store, 2, Orders, "key"));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void EmptyFolder_IsNotAdmitted_WhileThatWouldFreezeTheTopology(bool hasFormerFolder)
+    {
+        // The only bucket is in three of the five datacenters, but all five vote on topologies.
+        using var store = new VirtualCluster(new() { Datacenters = 5, BucketCount = 1 });
+        var map = store[1].Buckets.Placement;
+        var numbers = store.Numbers.OrderBy(number => map.IsHeldBy(map.AllBuckets[0], VirtualCluster.IdOf(number))).ToList();
+        numbers[..2].ForEach(number => store.Kill(number));
+
+        var former = StartEmpty(store, numbers[2]);
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Contains("vote on topology changes", store[numbers[2]].Store.NotReadyReason, StringComparison.Ordinal);
+        if (hasFormerFolder)
+        {
+            store.Kill(numbers[2]);
+            store.MachineOf(numbers[2]).Disk = former;
+            store.Start(numbers[2]);
+        }
+        else
+        {
+            numbers[..2].ForEach(number => store.MachineOf(number).Wipe());
+            numbers[..2].ForEach(number => store.Start(number));
+        }
+
+        store.AwaitReady();
+        Assert.True(store.Run(numbers[2], () => store[numbers[2]].Store.PutKeyspaceAsync(new KeyspaceWish(Orders) { Buckets = 1 }, default).AsTask()).IsNew);
+    }
+
     [Fact]
     public void FormerFolder_CanReturn_IfAMajorityStartedEmpty()
     {

@@ -1,0 +1,29 @@
+using System.Collections.Immutable;
+using OrleansStore.Placement;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Replicas;
+
+namespace OrleansStore.Datacenters.Uplinks;
+
+/// <summary>Checks that the store could still change its topology if a silo lost its folder.</summary>
+/// <remarks>Without a majority of the acceptors, a change needs every silo. A dead silo could then not even be declared lost.</remarks>
+/// <param name="local">The silo that checks.</param>
+/// <param name="acceptors">The folders that vote on the next topology.</param>
+/// <param name="isRunning">Whether a silo runs, with any folder.</param>
+internal sealed class AcceptorCheck(BucketSilo local, ImmutableArray<ReplicaId> acceptors, Func<SiloId, bool> isRunning)
+{
+    public StopAdvice AddTo(StopAdvice advice, SiloId subject)
+    {
+        var silos = local.Placement.Topology.LivingSilos().Where(each => each.Id != subject).ToList();
+        var others = silos.Count(each => local.IsReachable(each.Id) && IsAcceptor(each.Id));
+        if (!advice.IsSafe || silos.Find(each => !isRunning(each.Id)) is not { } silent || !IsAcceptor(subject) || others > acceptors.Length / 2)
+        {
+            return advice;
+        }
+
+        var text = $"{silent.Name} cannot be reached, and only {others} of the {acceptors.Length} silos that vote on topology changes would be left.";
+        return advice with { Obstacles = [new StopObstacle(StopObstacle.Down, silent.Name, 0, text)] };
+    }
+
+    private bool IsAcceptor(SiloId silo) => acceptors.Contains(local.Topology.Members.Current(silo));
+}
