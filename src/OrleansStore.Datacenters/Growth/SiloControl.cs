@@ -84,9 +84,16 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
         var replaced = local.Placement.Topology.LivingSilos()
             .FirstOrDefault(each => registration.Name is { } name ? each.Name == name : _addresses.Describe(each) == registration.Address);
         var loss = replaced is null || registration.Store != StoreId.None ? Unchecked : await local.AdviseLossAsync(replaced.Id);
-        var next = await AgreeAsync(present => RulesOf(present, loss).Register(registration, local.Topology.Home, _addresses.Describe), cancellationToken);
+
+        // If the store waits for this very silo to agree on anything, a registration that changes nothing needs no agreement.
+        var known = local.Placement.Topology;
+        var next = replaced is not null && !agreement.ReachesAcceptors && ReferenceEquals(Register(known), known)
+            ? known
+            : await AgreeAsync(Register, cancellationToken);
         var silo = next.LivingSilos().First(each => _addresses.Describe(each) == registration.Address);
         return new SiloAdmission(silo.Id, silo.Name, TopologyText.Write(next));
+
+        Topology Register(Topology present) => RulesOf(present, loss).Register(registration, local.Topology.Home, _addresses.Describe);
     }
 
     /// <summary>Stores the address of this silo in the topology.</summary>

@@ -7,12 +7,18 @@ namespace OrleansStore.Datacenters.Topologies;
 /// <summary>Proposes topologies that any process can compute, and waits for the datacenters to adopt them.</summary>
 internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time)
 {
+    public const string ReplacementAdvice = "If a machine is gone for good, start a new one under its name and address.";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
 
     // If another silo holds the links, this one is not notified of a change that fails there.
     private static readonly TimeSpan ForeignChangeTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether a majority of the silos that vote on topologies can be reached.</summary>
+    public bool ReachesAcceptors => uplink.Acceptors is var acceptors
+        && uplink.Members.Count(each => silo.IsReachable(each.Datacenter) && acceptors.Contains(each.Replica)) > acceptors.Length / 2;
 
     /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
     public async Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)
@@ -27,6 +33,10 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
             catch (StoreException reason) when (reason.Code == ErrorCode.Throttled)
             {
                 await uplink.Changed.WaitAsync(next, ForeignChangeTimeout, cancellationToken);
+            }
+            catch (StoreException reason) when (reason.Code == ErrorCode.Unavailable && !uplink.IsRemoved && DescribeMissingAcceptors() is not "" and var text)
+            {
+                throw new StoreException(ErrorCode.Unavailable, reason.Message + text, isTransient: true, reason);
             }
         }
     }
@@ -75,8 +85,16 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new StoreException(
-                ErrorCode.OutcomeUnknown, "Too few datacenters answered in time. The change may still take effect. Try again.", isTransient: true);
+            var text = $"Too few datacenters answered in time. The change may still take effect. Try again.{DescribeMissingAcceptors()}";
+            throw new StoreException(ErrorCode.OutcomeUnknown, text, isTransient: true);
         }
+    }
+
+    private string DescribeMissingAcceptors()
+    {
+        var silent = uplink.Topology.LivingSilos().Where(each => !silo.IsReachable(each.Id)).Select(static each => each.Name).ToList();
+        return silent.Count == 0 || ReachesAcceptors
+            ? string.Empty
+            : $" The silos that vote on topology changes have no majority without {string.Join(", ", silent)}. {ReplacementAdvice}";
     }
 }

@@ -126,6 +126,27 @@ public sealed class RealCopiesTests
         AssertRecords(store);
     }
 
+    [Theory, InlineData(1), InlineData(2)]
+    public void SuccessorThatDiesEarlyInADrain_IsNamed_AndCanBeReplaced(int datacenters)
+    {
+        using var store = Create(datacenters, spares: 1);
+        var added = datacenters + 1;
+        store.AddSilo(added, seed: 1);
+        store.AwaitReady();
+        store.ChangeSilo(1, SiloChangeKind.Drain);
+        store.RunUntil(() => store[1].Uplink.Acceptors.Any(each => each.Datacenter == added));
+        Kill(store, added);
+
+        var refusal = Assert.Throws<StoreException>(() => store.ChangeSilo(1, SiloChangeKind.Resume));
+
+        Assert.Contains($"no majority without dc{added}. If a machine is gone", refusal.Message, StringComparison.Ordinal);
+        store.MachineOf(added).Wipe();
+        store.AddSilo(added, seed: 1);
+        store.AwaitBalance();
+        store.ChangeSilo(1, SiloChangeKind.Resume);
+        AssertRecords(store);
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public void EmptiedSilo_IsNotNeededForKeyspaces_WhenAnotherDatacenterFails(bool isDrained)
     {

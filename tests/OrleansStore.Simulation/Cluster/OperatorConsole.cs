@@ -1,3 +1,4 @@
+using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Access.Tables;
@@ -23,6 +24,9 @@ internal sealed class OperatorConsole(SimCluster cluster)
 
     /// <summary>The last refusal, for the report of an operator that does not finish.</summary>
     public string? LastRefusal { get; private set; }
+
+    /// <summary>Whether a refusal after the faults has advised replacing the machines that are gone.</summary>
+    public bool IsReplacementAdvised { get; private set; }
 
     /// <summary>The name under which a run counts a kind of request.</summary>
     public static string StateOf(Type request) => $"command {request.Name}";
@@ -55,6 +59,7 @@ internal sealed class OperatorConsole(SimCluster cluster)
         catch (StoreException refusal) when (refusal.IsTransient || Refusals.Contains(refusal.Code))
         {
             LastRefusal = describe() is { } change ? $"{change}: {refusal.Message}" : LastRefusal;
+            IsReplacementAdvised |= !cluster.IsHostile && refusal.Message.Contains(TopologyAgreement.ReplacementAdvice, StringComparison.Ordinal);
             if (refusal.Code == ErrorCode.OutcomeUnknown)
             {
                 cluster.Nemesis.Note($"unknown at dc{through.Number}: {describe()}");

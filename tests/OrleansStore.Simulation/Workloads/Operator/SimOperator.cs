@@ -20,6 +20,9 @@ internal sealed class SimOperator(SimCluster cluster) : SimUser(cluster)
 
     private Topology Topology => Cluster.Placement.Topology;
 
+    // With three datacenters that advice is a fault, because the topology must be able to change without any one silo.
+    private bool NeedsReplacements => Console.IsReplacementAdvised && Cluster.Faults.Datacenters < 3;
+
     /// <summary>The list of silos and the advice on stopping must be true of a store at rest.</summary>
     public override void Finish()
     {
@@ -97,7 +100,7 @@ internal sealed class SimOperator(SimCluster cluster) : SimUser(cluster)
     private async Task<bool> RepairAsync()
     {
         var isNeeded = false;
-        foreach (var silo in Topology.Silos)
+        foreach (var silo in Topology.Silos.OrderBy(each => !Cluster[each.Id.Value].IsDestroyed))
         {
             var machine = Cluster[silo.Id.Value];
             var siblings = Topology.SilosIn(silo.Datacenter).Where(each => each != silo && !Cluster[each.Id.Value].IsDestroyed).ToList();
@@ -108,6 +111,10 @@ internal sealed class SimOperator(SimCluster cluster) : SimUser(cluster)
                 : null;
             isNeeded |= step is not null;
             await (step ?? Task.CompletedTask);
+            if (machine.IsDestroyed && Topology.FindSilo(silo.Id) is { State: not SiloState.Lost } && NeedsReplacements)
+            {
+                machine.Renew();
+            }
         }
 
         Cluster.Reached("disk full for good", Cluster.Datacenters.Any(static each => each.IsCrowded));
