@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Routing;
 
@@ -26,8 +27,8 @@ internal static class LevelGate
             var left = Timeout - time.GetElapsedTime(started);
             if (changed is null || version.RisesAt is not null || left <= TimeSpan.Zero)
             {
-                throw status.StoreId == StoreId.None
-                    ? new StoreException(ErrorCode.Unavailable, "This silo has not found its store yet. Try again.", isTransient: true)
+                throw MayNotKnowLevel(status)
+                    ? new StoreException(ErrorCode.Unavailable, "This silo has not joined its store yet. Try again.", isTransient: true)
                     : new StoreException(
                         ErrorCode.NotUpgraded,
                         $"{subject} needs feature level {level}, but the data are at level {version.Level}. Finalize the upgrade first.");
@@ -36,4 +37,8 @@ internal static class LevelGate
             await changed.WaitAsync(next!, left, cancellationToken);
         }
     }
+
+    // A new folder learns the level from its peers, a moment after it has learned the id of the store.
+    private static bool MayNotKnowLevel(IStoreStatusSource status) =>
+        status.StoreId == StoreId.None || status.Readiness.Reasons.Any(static each => each.Code is ReadinessCodes.Opening or ReadinessCodes.Joining);
 }

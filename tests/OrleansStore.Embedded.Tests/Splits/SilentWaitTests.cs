@@ -39,6 +39,21 @@ public sealed class SilentWaitTests
     }
 
     [Fact]
+    public void NewSilo_DoesNotCallTheStoreOutdated_BeforeItHasStoredTheLevel()
+    {
+        using var store = new VirtualCluster(new() { Spares = 1 });
+        store.AddSilo(4, seed: 3);
+        var disk = new TaskCompletionSource();
+        store.DiskOf(4).Latency = _ => store.Find(4) is { } silo && silo.Uplink.StoreId != StoreId.None ? new ValueTask(disk.Task) : default;
+        store.RunUntil(() => store.Find(4) is { } silo && silo.Uplink.StoreId != StoreId.None);
+
+        var refusal = Assert.Throws<StoreException>(() => store.Execute(4, new AdvanceRevisionsRequest(0)));
+
+        Assert.Equal((ErrorCode.Unavailable, true), (refusal.Code, refusal.IsTransient));
+        disk.SetResult();
+    }
+
+    [Fact]
     public void Request_WaitsForTheLevelOfItsOwnSilo()
     {
         using var store = new StaleRouter { FeatureFloor = FeatureLevels.Coordination };
