@@ -371,7 +371,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             var seen = cluster.Datacenters.Select(datacenter => datacenter.Silo?.StatusOf(bucket)).Where(status => status is not null).ToList();
 
             // What a minority knows may be old: the others have started since, and have not had the bucket in memory.
-            if (seen.Count > wanted.Count / 2 && seen.MaxBy(status => status!.Value.Commit) is { Config: var config }
+            if (seen.Count > wanted.Count / 2 && seen.MaxBy(status => status!.Value.Applied) is { Config: var config }
                 && (config.IsJoint || !wanted.SetEquals(config.Voters) || !learners.SetEquals(config.Learners)))
             {
                 throw NotAlive(

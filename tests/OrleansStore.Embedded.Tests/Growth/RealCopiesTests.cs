@@ -126,6 +126,19 @@ public sealed class RealCopiesTests
         AssertRecords(store);
     }
 
+    [Fact]
+    public void DeadSilo_CanBeDeclaredLost_IfOnlyUnusedBucketsWereAssignedToIt()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, Spares = 1, BucketCount = Buckets });
+        store.Register(2, seed: 1);
+        Force(store, static topology => topology.Assign([(default, VirtualCluster.IdOf(2))]));
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+
+        store.ChangeSilo(2, SiloChangeKind.Lost);
+
+        Assert.Equal([Buckets, 0], store.AwaitBalance().Select(static silo => silo.Replicas));
+    }
+
     [Theory, InlineData(1), InlineData(2)]
     public void SuccessorThatDiesEarlyInADrain_IsNamed_AndCanBeReplaced(int datacenters)
     {

@@ -147,7 +147,10 @@ internal sealed class Rebalancer(
 
         // A replica that is not a founder and has never heard from a leader cannot act for its group.
         var canAct = hasLog || (placement.FoundersOf(bucket).Contains(topology.Local) && topology.HasFoundingIncarnation(bucket));
-        if (canAct && !loaded.IsAwake(bucket) && CountTargets(placement, bucket, reportOf, isSettled: false) > 0)
+
+        // A replica reports its voters only once it has been loaded. If the targets are dead, nothing else shows that the bucket is still here.
+        var mayKnowVoters = voters.IsEmpty && hosts.StatusOf(bucket) is null;
+        if (canAct && !loaded.IsAwake(bucket) && (mayKnowVoters || CountTargets(placement, bucket, reportOf, isSettled: false) > 0))
         {
             waker.OnUnsettled(bucket, hasLog, voters);
         }
