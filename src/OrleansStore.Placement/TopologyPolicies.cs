@@ -16,13 +16,6 @@ internal static class TopologyPolicies
         topology.FindKeyspace(keyspace) is { State: KeyspaceState.Active } found && topology.FindRestore(found.Id)?.Epoch != found.Changed
         && found.Rules.Versions.HasLock;
 
-    /// <summary>Returns the topology, unless deleting the keyspace would destroy locked files.</summary>
-    /// <exception cref="StoreException">The keyspace has object lock, and the caller has not asked to destroy such files.</exception>
-    public static Topology RequireDeletable(this Topology topology, string keyspace, bool destroysLockedFiles) =>
-        destroysLockedFiles || !topology.HasLockedFiles(keyspace) ? topology : throw new StoreException(
-            ErrorCode.PreconditionFailed,
-            $"The keyspace {keyspace} has S3 buckets with object lock. An administrator can delete it with --destroy-locked-files. Nothing was deleted.");
-
     /// <summary>Makes the topology of the next epoch with other rules for the default keyspace. The result needs feature level 5.</summary>
     public static Topology WithDefaultRules(this Topology topology, KeyspaceRules rules) =>
         topology.With(topology.KeyspaceSet with { Default = (rules, topology.Epoch.Next) });

@@ -1,7 +1,8 @@
-using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
