@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # infra/precompile.sh FOLDER: replaces the assemblies of a built program by ReadyToRun images, as a release has them.
-# A test process lives for seconds, so it would spend most of its processor time in the JIT compiler.
+# That saves about a third of the processor time of a start, and the tests start hundreds of servers.
 set -euo pipefail
 folder=$(realpath "${1:?give the folder of a built program}")
 work=$(mktemp -d)

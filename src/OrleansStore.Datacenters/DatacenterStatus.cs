@@ -130,8 +130,8 @@ internal sealed class DatacenterStatus(
         : uplink.WaitsFor.Length > 0 ? new(StopAdvice.Unknown($"The store is not formed: {uplink.WaitsFor}."))
         : Files!.AdviseStopAsync(
             async () => new AcceptorCheck(silo, uplink.Acceptors, silo.IsReachable).AddTo(await silo.AdviseStopAsync(), silo.Local),
-        isOnlySilo: uplink is not SharedUplink,
-        CancellationToken.None);
+            isOnlySilo: uplink is not SharedUplink,
+            CancellationToken.None);
 
     public void PrepareToStop() => silo.PrepareToStop();
 

@@ -49,10 +49,11 @@ public sealed class SuccessorTests
     }
 
     // The one that is away may know of a topology that the lost ones chose. The four that are replaced hold no bucket, and so join at once.
+    // Only survivors of release 0.4 admit them while one is away.
     [Fact]
     public void Topology_WaitsForEveryDatacenter_WhenMostAcceptorsAreLost()
     {
-        using var store = new VirtualCluster(new() { Datacenters = 7, BucketCount = 1 });
+        using var store = new VirtualCluster(new() { Datacenters = 7, BucketCount = 1, Program = new ProgramRelease(5, FeatureLevels.Trimming, "0.4.0") });
         Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
         var ring = store[1].Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray().Select(static datacenter => (int)datacenter.Value).ToList();
         var (replaced, asked) = (Enumerable.Range(1, 7).Except(ring).ToList(), store[ring[0]]);

@@ -185,7 +185,7 @@ public sealed class TableRecoveryTests : IDisposable
     {
         Create(datacenters: 1, scrubInterval: Often);
         Flip(1);
-        _store.RunUntil(() => WarningOf(1) is not null);
+        _store.RunUntil(() => _store.LogOf(1).Lines.Any(static line => line.Id == DamagedEvent));
 
         Assert.Contains("restore its records from a backup", WarningOf(1), StringComparison.Ordinal);
         Assert.Contains(nameof(ReadStatus.Unavailable), Assert.Throws<Xunit.Sdk.ContainsException>(() => AssertHasAll(1)).Message, StringComparison.Ordinal);
