@@ -17,7 +17,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     private const ulong Seed = 20_261_120;
     private const string FollowerCommits = "orleansstore_router_follower_commits_total";
 
-    [LinuxFact, Trait("Category", "Slow")]
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task History_IsLinearizable_WithSilosDelayTablesAndASplit()
     {
         FaultKind[] faults = [FaultKind.Partition, FaultKind.KillSilo, FaultKind.Split];
