@@ -30,6 +30,30 @@ public sealed class HibernationTests
         Assert.Equal(new Term(1), group[2].Core.Term);
     }
 
+    [Theory]
+    [InlineData(true, HibernationPhase.Asleep)]
+    [InlineData(false, HibernationPhase.Awake)]
+    public void Snapshot_WakesAFollower_UnlessTheHandshakeHasOvertakenIt(bool isOvertaken, HibernationPhase expected)
+    {
+        var group = new TestGroup(3);
+        var (leader, follower, before) = (group.Elect(1), group[2].Core, group.Now);
+        group.Tick(1);
+        Assert.True(leader.TryHibernate(group.Now, NoneDown));
+        group.Settle();
+
+        follower.Step(group.Now, new RaftMessage
+        {
+            Type = RaftMessageType.InstallSnapshot,
+            From = leader.Id,
+            To = follower.Id,
+            Term = leader.Term,
+            SentAt = isOvertaken ? before : group.Now,
+            Snapshot = new RaftSnapshot(new SnapshotMetadata(leader.CommitIndex, leader.Term, leader.Config), 1),
+        });
+
+        Assert.Equal(expected, follower.Hibernation);
+    }
+
     [Fact]
     public void Leader_DoesNotHibernate_WhenAReachableMemberLacksEntries()
     {

@@ -35,7 +35,7 @@ internal sealed class MessageDispatcher(
             return StepStatus.Accepted;
         }
 
-        if (IsDisruptiveVoteRequest(message))
+        if (IsDisruptiveVoteRequest(message) || IsOvertakenSnapshot(message))
         {
             return StepStatus.Accepted;
         }
@@ -65,6 +65,10 @@ internal sealed class MessageDispatcher(
         RaftMessageType.AppendResponse => message.Reject,
         _ => true,
     };
+
+    // Snapshots travel apart from other messages, so the handshake can overtake one. It would wake only this replica, which would then campaign.
+    private bool IsOvertakenSnapshot(in RaftMessage message) =>
+        message.Type == RaftMessageType.InstallSnapshot && !self.IsAwake && message.Term == self.Term && message.SentAt < self.LastLeaderSend;
 
     // Raft thesis, sections 4.2.3 and 6.4.1: a replica with an active leader or an active promise neither votes nor changes its term, unless that leader
     // requested the election.
