@@ -11,6 +11,6 @@ namespace OrleansStore.Service.Silos;
 /// <param name="IsStuck">Whether its group has no reachable majority, which a move needs.</param>
 internal sealed record PlannedReplica(BucketId Bucket, long Bytes, Vector2 Weight, bool IsArriving, bool IsRecent, bool IsStuck)
 {
-    /// <summary>An estimate of its size on disk.</summary>
+    /// <summary>An estimate of its size on disk, without compression.</summary>
     public long StoredBytes { get; init; }
 }

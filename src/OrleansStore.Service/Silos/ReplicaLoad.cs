@@ -6,7 +6,7 @@ namespace OrleansStore.Service.Silos;
 /// <param name="Rate">The requests and log entries per second, as a mean over five minutes.</param>
 internal readonly record struct ReplicaLoad(ulong Bucket, long Bytes, float Rate)
 {
-    /// <summary>The size of its snapshot and tables.</summary>
+    /// <summary>The size of its snapshot and tables, without compression.</summary>
     public long StoredBytes { get; init; }
 
     /// <summary>The reason why this leader has not split the bucket.</summary>

@@ -22,6 +22,12 @@ internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes,
     /// <summary>Whether its storage cannot measure free space, as is the case with a database.</summary>
     public bool IsSpaceUnknown { get; init; }
 
+    /// <summary>Whether it has run for less than five minutes.</summary>
+    public bool HasJustStarted { get; init; }
+
+    /// <summary>Whether some rates cover less than five minutes, because it has just started or received a replica.</summary>
+    public bool HasShortMeans { get; init; }
+
     public bool IsJoining { get; init; }
 
     /// <summary>The silos to which it has no link.</summary>

@@ -3,7 +3,7 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Silos;
 
-/// <summary>Plans the next moves between the silos of one datacenter: rebuilds, drains, relief of full disks, and then balance. Does no IO.</summary>
+/// <summary>Plans the next moves between the silos of one datacenter: rebuilds, drains, relief of full disks, alignment and balance. Does no IO.</summary>
 /// <remarks>Each move for balance lowers the sum of the squared sizes and loads, so the moves end as long as those stay the same.</remarks>
 internal sealed class SiloPlanner
 {
@@ -19,6 +19,21 @@ internal sealed class SiloPlanner
     // A move must gain this part of what it would gain if source and target differed by the mean.
     private const float MinGain = 0.02f;
 
+    // Among the moves with this part of the best gain, partners and leaders decide.
+    private const float SimilarGain = 0.5f;
+
+    // The followed datacenter may be as uneven as StartDeviation. Its assignment is adopted up to the first deviation, and kept up to the second.
+    private const float AlignDeviation = 0.15f;
+    private const float AlignedDeviation = 0.20f;
+
+    // Alignment alone is not worth copying more than this part of the datacenter's data.
+    private const float MaxAlignedShare = 1f / 3;
+
+    private readonly PlacementMap _map;
+    private readonly SiloPartners _partners;
+
+    // Means over different times differ whenever the load of the whole store has changed. Moves that followed them would never end.
+    private readonly bool _areLoadsComparable;
     private readonly List<(BucketId Bucket, SiloId Silo)> _moves = [];
 
     /// <param name="map">The placement.</param>
@@ -27,7 +42,9 @@ internal sealed class SiloPlanner
     /// <param name="isReachable">Whether a silo can be reached.</param>
     public SiloPlanner(PlacementMap map, DatacenterId datacenter, IReadOnlyDictionary<SiloId, SiloLoad> loads, Func<SiloId, bool> isReachable)
     {
+        (_map, _partners) = (map, new SiloPartners(map, datacenter));
         Shares = [.. map.Topology.SilosIn(datacenter).Select(silo => new SiloShare(silo, loads.GetValueOrDefault(silo.Id)))];
+        _areLoadsComparable = !Shares.Exists(static share => share.Load is { HasShortMeans: true });
         var receivers = Shares.FindAll(static share => share.CanReceive);
         var capacity = receivers.Sum(static share => (double)share.Load!.CapacityBytes);
         receivers.ForEach(share => share.Fair = (float)(share.Load!.CapacityBytes / capacity));
@@ -54,7 +71,7 @@ internal sealed class SiloPlanner
         {
             silent.WaitsFor = "It does not answer. Its replicas are rebuilt after --silo-absence, or at once after `ostore silo lost`.";
         }
-        else if (leaving.Count == 0)
+        else if (leaving.Count == 0 && !TryAlign())
         {
             var isMoving = Shares.Exists(static share => share.Replicas.Exists(static replica => replica.IsArriving));
             while (TryBalance(isMoving ? EndDeviation : StartDeviation))
@@ -74,12 +91,16 @@ internal sealed class SiloPlanner
 
     private static bool IsUneven(float source, float target, float deviation) => source > 1 && target < 1 && Math.Max(source - 1, 1 - target) > deviation;
 
+    // The margin is for silos that share a volume, and have measured it at different moments.
+    private static bool IsTooFull(SiloShare target, SiloShare source) => target.Load!.FilledShare > Math.Max(MaxFilledShare, source.Load!.FilledShare + 0.01);
+
     /// <summary>Returns the gain for each unit that moves. The absolute gain would take all busy buckets first, and leave the sizes uneven.</summary>
-    private static float GainOf(PlannedReplica replica, SiloShare source, SiloShare target)
+    private float GainOf(PlannedReplica replica, SiloShare source, SiloShare target)
     {
         // Loads change all the time, so a bucket that has just moved moves again only if that also evens out the sizes.
         var gain = -(source.CostOf(-replica.Weight) + target.CostOf(replica.Weight)) - (2 * MinGain * replica.Weight);
-        return replica.IsArriving || replica.IsStuck || (replica.IsRecent && gain.X <= 0) ? 0 : Vector2.Sum(gain) / replica.Weight.Length();
+        var mustEvenSizes = replica.IsRecent || !_areLoadsComparable;
+        return replica.IsArriving || replica.IsStuck || (mustEvenSizes && gain.X <= 0) ? 0 : Vector2.Sum(gain) / replica.Weight.Length();
     }
 
     private IEnumerable<(SiloShare Share, PlannedReplica Replica)> ListReplicas(
@@ -157,22 +178,52 @@ internal sealed class SiloPlanner
             : null;
     }
 
+    /// <summary>Follows the assignment of another datacenter, if that is even enough here and near the present one. Otherwise it returns false.</summary>
+    private bool TryAlign()
+    {
+        var places = (
+            from source in Shares
+            from replica in source.Replicas
+            let aligned = _partners.FindAligned(replica.Bucket)
+            select (Replica: replica, Source: source, Target: Shares.Find(share => share.Silo.Id == aligned) ?? source, Follows: aligned is not null)).ToList();
+        var misplaced = places.FindAll(static place => place.Target != place.Source);
+
+        // A move for load makes the loads incomparable. They must still count then, or that move would be undone.
+        var ignoresLoad = misplaced.Count == 0 ? !_areLoadsComparable : Shares.Exists(static share => share.Load is { HasJustStarted: true });
+        var deviation = Shares.Where(static share => share.CanReceive)
+            .Select(share => share.DeviationWith(places.Where(place => place.Target == share).Select(static place => place.Replica)))
+            .Max(each => (float?)Math.Max(each.X, ignoresLoad ? 0 : each.Y));
+        if (!places.Exists(static place => place.Follows) || deviation > (misplaced.Count > 0 ? AlignDeviation : AlignedDeviation)
+            || misplaced.Sum(static place => place.Replica.Weight.X) > MaxAlignedShare
+            || misplaced.Exists(static place => !place.Target.CanReceive || !place.Target.CanKeep(place.Replica) || IsTooFull(place.Target, place.Source)))
+        {
+            return false;
+        }
+
+        foreach (var (replica, source, target, _) in misplaced)
+        {
+            if (replica is { IsArriving: false, IsStuck: false } && target.HasFreeSlot && target.CanKeep(replica))
+            {
+                Move(replica, source, target);
+            }
+        }
+
+        return true;
+    }
+
     private bool TryBalance(float deviation)
     {
         var pairs =
             from source in Shares
             from target in Shares
             where source.CanReceive && target is { CanReceive: true, HasFreeSlot: true }
-            where IsUneven(source.Ratio.X, target.Ratio.X, deviation) || IsUneven(source.Ratio.Y, target.Ratio.Y, deviation)
+            where IsUneven(source.Ratio.X, target.Ratio.X, deviation) || (_areLoadsComparable && IsUneven(source.Ratio.Y, target.Ratio.Y, deviation))
             orderby Vector2.Sum(target.Ratio - source.Ratio)
             select (source, target);
         foreach (var (source, target) in pairs)
         {
             var useful = source.Replicas.FindAll(replica => GainOf(replica, source, target) > 0);
-
-            // The margin is for silos that share a volume, and have measured it at different moments.
-            var isFull = target.Load!.FilledShare > Math.Max(MaxFilledShare, source.Load!.FilledShare + 0.01);
-            if (!isFull && useful.Where(target.CanKeep).MaxBy(replica => GainOf(replica, source, target)) is { } best)
+            if (!IsTooFull(target, source) && Choose(useful.FindAll(target.CanKeep), source, target) is { } best)
             {
                 Move(best, source, target);
                 return true;
@@ -182,6 +233,24 @@ internal sealed class SiloPlanner
         }
 
         return false;
+    }
+
+    /// <summary>Chooses a useful move. It spreads the leaders of every datacenter, because the others will follow this one.</summary>
+    private PlannedReplica? Choose(List<PlannedReplica> useful, SiloShare source, SiloShare target)
+    {
+        if (!_partners.IsWanted)
+        {
+            return useful.MaxBy(replica => GainOf(replica, source, target));
+        }
+
+        var enough = SimilarGain * useful.Max(replica => (float?)GainOf(replica, source, target));
+        var (atSource, atTarget) = (source.Replicas.CountBy(LeaderOf).ToDictionary(), target.Replicas.CountBy(LeaderOf).ToDictionary());
+        return useful.Where(replica => GainOf(replica, source, target) >= enough).MaxBy(replica => (
+            _partners.GainOf(replica.Bucket, source.Silo.Id, target.Silo.Id),
+            (atSource[LeaderOf(replica)] / source.Fair) - (atTarget.GetValueOrDefault(LeaderOf(replica)) / target.Fair),
+            GainOf(replica, source, target)));
+
+        DatacenterId LeaderOf(PlannedReplica replica) => _map.DatacentersOf(replica.Bucket)[0];
     }
 
     private void Move(PlannedReplica replica, SiloShare source, SiloShare target)

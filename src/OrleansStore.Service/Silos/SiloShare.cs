@@ -61,6 +61,10 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     /// <summary>Returns how much its term in the sum of squares grows if it gets this much more.</summary>
     public Vector2 CostOf(Vector2 change) => ((2 * Held) + change) * change / Fair;
 
+    /// <summary>Returns how far its size and load would be from the fair ones if it held these replicas instead.</summary>
+    public Vector2 DeviationWith(IEnumerable<PlannedReplica> replicas) =>
+        Vector2.Abs((replicas.Aggregate(Vector2.Zero, static (sum, each) => sum + each.Weight) / Fair) - Vector2.One);
+
     public void Add(PlannedReplica replica)
     {
         Replicas.Add(replica);

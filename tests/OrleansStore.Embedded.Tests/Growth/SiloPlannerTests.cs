@@ -66,6 +66,22 @@ public sealed class SiloPlannerTests
     }
 
     [Fact]
+    public void ShortMeans_NeitherStartNorUndoMovesForLoad()
+    {
+        Balance();
+        Array.Fill(_rates, 1_000);
+        _rates[0] = 40_000;
+        var hasShortMeans = true;
+        _adjust = (_, load) => load with { HasShortMeans = hasShortMeans };
+        Assert.Equal(0, Balance());
+
+        hasShortMeans = false;
+        Assert.NotEqual(0, Balance());
+        hasShortMeans = true;
+        Assert.Equal(0, Balance());
+    }
+
+    [Fact]
     public void FullSilo_GetsNothing_AndTheOtherFourCopiesAtATime()
     {
         _adjust = static (silo, load) => silo.Name == "b" ? load with { FilledShare = 0.9 } : load;

@@ -20,6 +20,8 @@ internal sealed class LoadMeter(
 
     private volatile Dictionary<BucketId, Sample> _samples = [];
     private MonotonicTime _sampledAt;
+    private volatile int _samplesSinceStart;
+    private volatile int _samplesSinceArrival;
 
     public void Tick()
     {
@@ -36,13 +38,21 @@ internal sealed class LoadMeter(
             if (host.LastStatus is { } status && status.Config.IsVoter(topology.LocalReplica) && !topology.HasDeparted(host.Bucket))
             {
                 var total = host.Mailbox.ProcessedRequests + (long)status.Applied.Value;
-                samples[host.Bucket] = _samples.TryGetValue(host.Bucket, out var last)
-                    ? last.Add(total, elapsed)
-                    : new Sample(total, Count: 0, Rate: 0, RecentUntil: HasArrivedSinceStart(host.Bucket) ? clock.Now + RecentTime : default);
+                if (!_samples.TryGetValue(host.Bucket, out var last))
+                {
+                    // A replica that has not just arrived was idle until now, so its mean covers the same time as the others.
+                    var hasArrived = HasArrivedSinceStart(host.Bucket);
+                    _samplesSinceArrival = hasArrived ? 0 : _samplesSinceArrival;
+                    last = hasArrived ? new(total, [], Rate: 0, clock.Now + RecentTime) : new(total, new(new float[_samplesSinceStart]), Rate: 0, default);
+                }
+
+                samples[host.Bucket] = last.Add(total, elapsed);
             }
         }
 
         _samples = samples;
+        _samplesSinceStart = Math.Min(_samplesSinceStart + 1, MaxSamples);
+        _samplesSinceArrival = Math.Min(_samplesSinceArrival + 1, MaxSamples);
     }
 
     /// <exception cref="StoreException">The storage is not open.</exception>
@@ -60,6 +70,8 @@ internal sealed class LoadMeter(
             ReserveBytes = space.ReserveBytes,
             RewriteBytes = space.RewriteBytes,
             IsSpaceUnknown = space.VolumeBytes == 0,
+            HasJustStarted = _samplesSinceStart < MaxSamples,
+            HasShortMeans = _samplesSinceArrival < MaxSamples,
             IsJoining = topology.Members.IsJoining(topology.Local),
             Unreachable = [.. placement.Topology.Silos.Select(static silo => silo.Id).Where(silo => !peers.IsReachable(silo))],
         };
@@ -86,12 +98,18 @@ internal sealed class LoadMeter(
         };
     }
 
-    private readonly record struct Sample(long Total, int Count, float Rate, MonotonicTime RecentUntil)
+    /// <summary>The successive samples of a replica share the queue of its latest rates, which only ticks use.</summary>
+    private readonly record struct Sample(long Total, Queue<float> Rates, float Rate, MonotonicTime RecentUntil)
     {
         public Sample Add(long total, TimeSpan elapsed)
         {
-            var count = Math.Min(Count + 1, MaxSamples);
-            return new Sample(total, count, float.Lerp(Rate, (float)(Math.Max(0, total - Total) / elapsed.TotalSeconds), 1f / count), RecentUntil);
+            if (Rates.Count == MaxSamples)
+            {
+                Rates.Dequeue();
+            }
+
+            Rates.Enqueue((float)(Math.Max(0, total - Total) / elapsed.TotalSeconds));
+            return this with { Total = total, Rate = Rates.Average() };
         }
     }
 }
