@@ -69,7 +69,7 @@ public sealed record KeyspacePolicy
     /// <summary>The size up to which a file is kept in one record with its name, and not in blocks; 4 KiB by default.</summary>
     public int? InlineBytes { get; init; }
 
-    /// <summary>Whether new blocks of files are compressed; true by default.</summary>
+    /// <summary>Whether new blocks of files and tables are compressed; true by default.</summary>
     public bool? Compression { get; init; }
 
     /// <summary>The total size of files at which writes that add to it are refused. Writes of the last second may exceed it.</summary>

@@ -68,7 +68,7 @@ internal sealed record KeyspaceBody(
     /// <summary>The size up to which a file is kept in one record with its name.</summary>
     public int? InlineBytes { get; set => field = Limit(value); }
 
-    /// <summary>Whether new blocks of files are compressed.</summary>
+    /// <summary>Whether new blocks of files and tables are compressed.</summary>
     public bool? Compression { get; set => field = value ?? true; }
 
     /// <summary>The total size of files at which writes that add to it are refused.</summary>
@@ -130,7 +130,7 @@ internal sealed record KeyspaceBody(
 /// <param name="Records">With <c>usage=true</c>: how many records it has.</param>
 /// <param name="FileCopies">How many copies each block of a file has.</param>
 /// <param name="InlineBytes">The size up to which a file is kept in one record with its name.</param>
-/// <param name="Compression">Whether new blocks of files are compressed.</param>
+/// <param name="Compression">Whether new blocks of files and tables are compressed.</param>
 /// <param name="QuotaFileBytes">The total size of files at which writes that add to it are refused.</param>
 /// <param name="Files">With <c>usage=true</c>: how many files it has, if any.</param>
 /// <param name="FileBytes">With <c>usage=true</c>: the total size of its files, if it has any.</param>

@@ -38,7 +38,8 @@ internal sealed class PolicyOptions
     private readonly Option<string?> _inlineBytes = NewOption.Text(
         "--inline-bytes", "SIZE", "The size up to which a file is kept in one record with its name, at most 64KiB. Default: 4KiB.");
 
-    private readonly Option<string?> _compression = NewOption.Text("--compression", "on|off", "Whether new blocks of files are compressed. Default: on.");
+    private readonly Option<string?> _compression =
+        NewOption.Text("--compression", "on|off", "Whether new blocks of files and tables are compressed. Default: on.");
     private readonly Option<string?> _quotaFileBytes = NewOption.Text("--quota-file-bytes", "SIZE", "The limit for the total size of files, or none.");
 
     private readonly Option<string?> _splitBytes = NewOption.Text(

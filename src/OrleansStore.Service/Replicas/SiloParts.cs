@@ -94,7 +94,7 @@ internal sealed class SiloParts
         Learners = new LearnerCheck(Work, PeerPositions, localPositions, Waker, Loaded, Topology);
         EarlyElections = new EarlyElections(Topology, Cluster, Loaded, Waker);
         Space = new SpaceReclaimer(Storage, Loaded, Waker, gate, Work, Clock, logger);
-        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock, failures);
+        Tables = new TableUpkeep(Storage, TableBudget, options.Tables, TableThreads, Hosts, Loaded, Clock, failures, Topology);
         Eraser = new BucketEraser(Hosts, DueTimes, Topology, Storage, gate, Work, Clock);
         MoveWaker = new MoveWaker(Topology, Cluster, Hosts, gate, Waker, options.HibernateAfter);
         var departed = new DepartedReplicas(Hosts, Loaded, Topology, Storage, Clock);

@@ -113,7 +113,7 @@ internal sealed class BucketTables
         var firstFree = 0;
         for (var i = 0; i < chain.Length; i++)
         {
-            sizes[i] = new MergePolicy.Size(chain[i].Bytes, chain[i].Root.LiveBytes, chain[i].Root.Tombstones);
+            sizes[i] = new MergePolicy.Size(chain[i].UncompressedBytes, chain[i].Root.LiveBytes, chain[i].Root.Tombstones);
             firstFree = Merging.Contains(chain[i]) ? i + 1 : firstFree;
         }
 

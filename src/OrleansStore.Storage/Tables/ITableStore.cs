@@ -25,12 +25,15 @@ internal interface ITableStore
     /// <summary>Fixes <see cref="ITableSet.IsSlow"/>, for tests whose reads take no time. Null measures it.</summary>
     bool? IsSlowOverride { get; set; }
 
+    /// <summary>Decides, on any thread, whether a new table of a bucket is compressed. By default none is.</summary>
+    Func<BucketId, bool> Compresses { get; set; }
+
     /// <summary>Whether a bucket has so many tables that writes should wait for merges.</summary>
     bool IsBehind { get; }
 
     TableStatistics Statistics { get; }
 
-    /// <summary>Returns the size of the tables that the newest snapshot of a bucket refers to.</summary>
+    /// <summary>Returns the uncompressed size of the tables that the newest snapshot of a bucket refers to.</summary>
     long BytesOf(BucketId bucket);
 
     /// <summary>Raises <see cref="Damaged"/> for each bucket whose newest snapshot lacks a table, or has one that failed to load. It reads nothing.</summary>

@@ -55,7 +55,7 @@ internal static class MergePolicy
     private static double EstimateFullMerge(Size oldest, Size newest) =>
         Math.Max(newest.LiveBytes, 1) * Math.Max(1, (double)oldest.Bytes / Math.Max(oldest.LiveBytes, 1));
 
-    /// <summary>The stored size of a table, the estimated live bytes of the chain that ends with it, and its tombstones.</summary>
+    /// <summary>The uncompressed size of a table, the estimated live bytes of the chain that ends with it, and its tombstones.</summary>
     internal readonly record struct Size(long Bytes, long LiveBytes, long Tombstones = 0);
 
     /// <summary>The position of the oldest input of a merge, and estimates of the bytes that it writes and frees.</summary>

@@ -63,8 +63,9 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
 
     public List<Table> ListTables() => Locked(() => _buckets.Values.SelectMany(static bucket => bucket.Tables.Concat(bucket.Garbage)).ToList());
 
-    /// <summary>Returns the size of the largest committed chain, or null if no bucket has had tables.</summary>
-    public long? LargestBucketBytes() => Locked(() => _buckets.Values.Max(static bucket => (long?)bucket.Committed.Sum(static table => table.Bytes)));
+    /// <summary>Returns the uncompressed size of the largest committed chain, or null if no bucket has had tables.</summary>
+    public long? LargestBucketBytes() =>
+        Locked(() => _buckets.Values.Max(static bucket => (long?)bucket.Committed.Sum(static table => table.UncompressedBytes)));
 
     public int CountPendingMerges() => Locked(() =>
         _buckets.Values.Count(static bucket => bucket.Merging.Count > 0 || bucket.ChooseMerge(bucket.Committed, TableSpace.Unlimited) is not null));
@@ -155,7 +156,9 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
     public TableJob? StartRewrite(uint currentKeyId) => Locked(() =>
     {
         var free = _buckets.Values.SelectMany(static bucket => bucket.Current.Except(bucket.Merging));
-        return free.FirstOrDefault(table => table.IsSound && table.KeyId != currentKeyId) is { } outdated ? StartMerge([outdated], outdated.Bytes) : null;
+        return free.FirstOrDefault(table => table.IsSound && table.KeyId != currentKeyId) is { } outdated
+            ? StartMerge([outdated], outdated.UncompressedBytes)
+            : null;
     });
 
     /// <summary>Ends a job. Its table is durable, or null if the job has failed.</summary>

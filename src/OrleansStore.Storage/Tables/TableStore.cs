@@ -49,6 +49,8 @@ internal sealed class TableStore : ITableStore
         set => _context.Meter.IsSlowOverride = value;
     }
 
+    public Func<BucketId, bool> Compresses { get; set; } = static _ => false;
+
     public bool IsBehind => Catalog.IsBehind;
 
     public TableStatistics Statistics
@@ -61,7 +63,7 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    public long BytesOf(BucketId bucket) => Catalog.CommittedOf(bucket).Chain.Sum(static table => table.Bytes);
+    public long BytesOf(BucketId bucket) => Catalog.CommittedOf(bucket).Chain.Sum(static table => table.UncompressedBytes);
 
     /// <inheritdoc cref="TableCatalog.Attach"/>
     public void Attach(BucketId id, IEnumerable<TableName> listed, ulong? mark, ulong lastNumber) =>
@@ -303,8 +305,8 @@ internal sealed class TableStore : ITableStore
             ThrowIfClosed();
             await using var output = await _medium.CreateAsync(job.Name, job.ExpectedBytes);
             var seal = BlockSeal.Create(_context.Owner, job.Name, job.Key);
-            using var builder = new TableBuilder(seal, _options.BlockBytes);
-            var root = await write(new TableWriter(builder, output, cancellationToken));
+            using var builder = new TableBuilder(seal, _options.BlockBytes, Compresses(job.Name.Bucket));
+            var root = await write(new TableWriter(table, builder, output, cancellationToken));
             table.Load(root, seal, builder.Length);
         }
         catch

@@ -6,13 +6,13 @@ using OrleansStore.Tables;
 namespace OrleansStore.Storage.Tables;
 
 /// <summary>Streams the entries of a flush or a merge through a builder into a durable table.</summary>
-internal sealed class TableWriter(TableBuilder builder, ITableOutput output, CancellationToken cancellationToken)
+internal sealed class TableWriter(Table target, TableBuilder builder, ITableOutput output, CancellationToken cancellationToken)
 {
     public async ValueTask<TableRoot> FlushAsync(TableFlush flush)
     {
         foreach (var change in flush.Changes)
         {
-            builder.Add(change.Key.Span, change.Value.Span, change.Weight);
+            Add(change.Key.Span, change.Value.Span, change.Weight);
             if (builder.IsFull)
             {
                 await DrainAsync();
@@ -48,11 +48,20 @@ internal sealed class TableWriter(TableBuilder builder, ITableOutput output, Can
     {
         while (!builder.IsFull && cursor.MoveNext())
         {
-            builder.Add(cursor.Key, cursor.Value, cursor.Weight);
+            Add(cursor.Key, cursor.Value, cursor.Weight);
             weight += cursor.Weight;
         }
 
         return builder.IsFull;
+    }
+
+    private void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int weight)
+    {
+        builder.Add(key, value, weight);
+        if (weight >= 0)
+        {
+            target.Cache(key, value, wasRead: false);
+        }
     }
 
     private async ValueTask<TableRoot> CommitAsync(TableRoot root)

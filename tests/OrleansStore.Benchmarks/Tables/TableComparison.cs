@@ -45,7 +45,7 @@ internal static class TableComparison
         }
     }
 
-    /// <summary>Measures the time that compressed blocks would add to a get that misses the cache.</summary>
+    /// <summary>Measures the time that compressed blocks add to a get that misses the cache.</summary>
     private static async Task MeasureCompressionAsync()
     {
         var (random, block) = (new Random(1), new byte[4096]);

@@ -27,6 +27,7 @@ public sealed class RocksDbOracleTests : IDisposable
             await using var process = await StartAsync(isEncrypted);
             await bucket.LoadAsync(process.Storage);
             bucket.Store.CacheBytes = 256 << 10;
+        bucket.Store.Compresses = static _ => true;
             for (var round = 0; round < 10; round++)
             {
                 var removals = random.Next(70);

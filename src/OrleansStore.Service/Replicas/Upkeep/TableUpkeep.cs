@@ -1,3 +1,6 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Tables;
@@ -10,7 +13,7 @@ namespace OrleansStore.Service.Replicas.Upkeep;
 /// <summary>Keeps the tables of a silo within their budgets: it chooses the buckets to flush, sizes the cache, and starts merges. Only ticks use it.</summary>
 internal sealed class TableUpkeep(
     SiloStorage storage, TableBudget budget, BudgetOptions options, TableThreads threads, HostTable hosts, LoadedHosts loaded, SiloClock clock,
-    FailureReporter failures)
+    FailureReporter failures, SiloTopology topology)
 {
     // With one worker, the merge of a large bucket would let the small tables of all others pile up.
     private const int MergeWorkers = 2;
@@ -57,6 +60,7 @@ internal sealed class TableUpkeep(
         }
 
         tables.IsSlowOverride = options.IsSlow;
+        tables.Compresses = Compresses;
         tables.WorkDue += () => _isMergeDue = true;
         tables.Replaced += bucket => hosts.Find(bucket)?.Post(FollowMerges);
         tables.Damaged += OnDamaged;
@@ -65,6 +69,10 @@ internal sealed class TableUpkeep(
         tables.CheckChains();
         return tables;
     }
+
+    // Release 0.4 cannot read compressed tables, and an upgrade can be rolled back until it is finalized.
+    private bool Compresses(BucketId bucket) =>
+        topology is { Members.FeatureFloor: >= FeatureLevels.Growth, Placement: var map } && !map.Topology.RulesOf(map.KeyspaceOf(bucket)).SkipsCompression;
 
     private void OnDamaged(BucketId bucket, CorruptionException damage)
     {

@@ -10,7 +10,7 @@ namespace OrleansStore.Storage.Tables.Format;
 /// <remarks>
 /// <code>
 /// n bytes   the content                 } in one envelope, if the table is encrypted,
-/// 1         compression; reserved, 0    } with the place as associated data
+/// 1         compression: 0 none, 1 LZ4  } with the place as associated data
 /// 4         CRC32C of the place and of all bytes above, little-endian
 /// </code>
 /// The place is the text "store/datacenter/bucket/file name/table id", followed by the block's offset in 8 bytes.
@@ -18,6 +18,8 @@ namespace OrleansStore.Storage.Tables.Format;
 internal sealed class BlockSeal : IDisposable
 {
     private const int ChecksumBytes = sizeof(uint);
+    private const byte Uncompressed = 0;
+    private const byte Lz4 = 1;
 
     private readonly DataKey? _key;
     private readonly uint _seed;
@@ -58,9 +60,9 @@ internal sealed class BlockSeal : IDisposable
     }
 
     /// <summary>Seals a block in place. Its content lies between the space for the head and for the tail.</summary>
-    public void Seal(Span<byte> block, long offset, EnvelopeWriter writer)
+    public void Seal(Span<byte> block, long offset, bool isCompressed, EnvelopeWriter writer)
     {
-        block[^TailBytes] = 0;
+        block[^TailBytes] = isCompressed ? Lz4 : Uncompressed;
         if (_key is not null)
         {
             lock (_gate)
@@ -73,9 +75,9 @@ internal sealed class BlockSeal : IDisposable
         BinaryPrimitives.WriteUInt32LittleEndian(block[^ChecksumBytes..], ChecksumOf(block, offset));
     }
 
-    /// <summary>Verifies a stored block, decrypts it in place, and returns its content.</summary>
+    /// <summary>Verifies a stored block, decrypts it in place, and returns its content. Compressed content is expanded into the buffer.</summary>
     /// <exception cref="CorruptionException">The block is damaged, or belongs to another place.</exception>
-    public ArraySegment<byte> Unseal(ArraySegment<byte> block, long offset, string location)
+    public ArraySegment<byte> Unseal(ArraySegment<byte> block, long offset, string location, PooledBuffer buffer)
     {
         if (block.Count < HeadBytes + TailBytes || BinaryPrimitives.ReadUInt32LittleEndian(block.AsSpan(^ChecksumBytes)) != ChecksumOf(block, offset))
         {
@@ -91,9 +93,14 @@ internal sealed class BlockSeal : IDisposable
             }
         }
 
-        return block[^TailBytes] == 0
-            ? block[HeadBytes..^TailBytes]
-            : throw new StoreException(ErrorCode.UnsupportedFormat, $"{location} has compressed blocks, which this release cannot read.");
+        return block[^TailBytes] switch
+        {
+            Uncompressed => block[HeadBytes..^TailBytes],
+            Lz4 => BlockCompression.TryExpand(block[HeadBytes..^TailBytes], buffer)
+                ? buffer.Bytes
+                : throw new CorruptionException(location, offset, "an LZ4 block", "other bytes"),
+            var method => throw new StoreException(ErrorCode.UnsupportedFormat, $"{location} uses compression {method}, which this release cannot read."),
+        };
     }
 
     public void Dispose()

@@ -16,7 +16,7 @@ namespace OrleansStore.Storage.Tables.Format;
 /// </remarks>
 internal sealed class TableBuilder : IDisposable
 {
-    /// <summary>The usual limit for the stored size of a block. Tests use lower ones.</summary>
+    /// <summary>The usual limit for the size of a block before compression. Tests use lower ones.</summary>
     public const int MaxBlockBytes = 4096;
 
     private const int OutputBytes = 128 << 10;
@@ -26,6 +26,7 @@ internal sealed class TableBuilder : IDisposable
     private const int MinPartitionBlocks = 32;
 
     private readonly BlockSeal _seal;
+    private readonly BlockCompression? _compression;
     private readonly int _contentBytes;
     private readonly EnvelopeWriter _envelopes = new();
     private readonly PooledBuffer _output = new();
@@ -45,8 +46,9 @@ internal sealed class TableBuilder : IDisposable
     private long _tombstones;
     private long _weightBeforeBlock;
 
-    public TableBuilder(BlockSeal seal, int blockBytes)
+    public TableBuilder(BlockSeal seal, int blockBytes, bool compresses)
     {
+        _compression = compresses ? new BlockCompression() : null;
         (_seal, _contentBytes) = (seal, Math.Min(blockBytes, MaxBlockBytes) - seal.HeadBytes - seal.TailBytes);
         _data = new BlockBuilder(_output, RestartInterval);
         _index = new BlockBuilder(_indexBytes, RestartInterval);
@@ -102,7 +104,7 @@ internal sealed class TableBuilder : IDisposable
     public TableRoot Finish(long liveBytes, ImmutableArray<byte[]> floors)
     {
         FinishSection();
-        var root = new TableRoot(liveBytes, floors, [.. _sections]);
+        var root = new TableRoot(liveBytes, floors, [.. _sections]) { SavedBytes = _compression?.SavedBytes ?? 0 };
         _output.Append(root.Encode());
         var footer = new TableFooter(_seal.KeyId, _seal.TableId, SealBlock().Length);
         _output.Truncate(_finishedBytes);
@@ -114,6 +116,7 @@ internal sealed class TableBuilder : IDisposable
     public void Dispose()
     {
         _envelopes.Dispose();
+        _compression?.Dispose();
         _output.Dispose();
         _indexBytes.Dispose();
         _topBytes.Dispose();
@@ -131,7 +134,8 @@ internal sealed class TableBuilder : IDisposable
         if (_data.Count > 0)
         {
             _data.Finish();
-            var handle = SealBlock() with { WeightBefore = _weightBeforeBlock };
+            var isCompressed = _compression?.TryCompress(_output, _finishedBytes + _seal.HeadBytes) == true;
+            var handle = SealBlock(isCompressed) with { WeightBefore = _weightBeforeBlock };
             _index.Add(_data.LastKey, handle.Write(stackalloc byte[BlockHandle.MaxBytes]), _lastWeight);
             _weightBeforeBlock = _weight;
         }
@@ -162,11 +166,11 @@ internal sealed class TableBuilder : IDisposable
         }
     }
 
-    private BlockHandle SealBlock()
+    private BlockHandle SealBlock(bool isCompressed = false)
     {
         _output.Extend(_seal.TailBytes);
         var handle = new BlockHandle(Length, _output.Length - _finishedBytes, WeightBefore: 0);
-        _seal.Seal(_output.Bytes[_finishedBytes..], handle.Offset, _envelopes);
+        _seal.Seal(_output.Bytes[_finishedBytes..], handle.Offset, isCompressed, _envelopes);
         (_finishedBytes, Length) = (_output.Length, handle.End);
         _output.Extend(_seal.HeadBytes);
         return handle;

@@ -6,7 +6,7 @@ namespace OrleansStore.Storage.Tables.Format;
 /// <remarks>
 /// Numbers are varints, and each list and byte string starts with its length.
 /// <code>
-/// live bytes, floors, sections (first key, last key, weight, top index)
+/// live bytes, floors, sections (first key, last key, weight, top index), saved bytes (absent if 0)
 /// </code>
 /// </remarks>
 /// <param name="LiveBytes">The estimate of the newest flush that the table contains.</param>
@@ -17,10 +17,16 @@ internal sealed record TableRoot(long LiveBytes, ImmutableArray<byte[]> Floors, 
     /// <summary>The most tombstones that one scan can pass.</summary>
     public long Tombstones { get; } = Sections.Max(static section => (long?)section.Tombstones) ?? 0;
 
+    /// <summary>The bytes that compression has saved.</summary>
+    public long SavedBytes { get; init; }
+
     public static TableRoot Decode(ArraySegment<byte> bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count));
-        return new TableRoot(Number(), List(Bytes), List(() => new TableSection(Bytes(), Bytes(), Number(), Bytes())));
+        return new TableRoot(Number(), List(Bytes), List(() => new TableSection(Bytes(), Bytes(), Number(), Bytes())))
+        {
+            SavedBytes = reader.BaseStream.Position < bytes.Count ? Number() : 0,
+        };
 
         long Number() => reader.Read7BitEncodedInt64();
         byte[] Bytes() => reader.ReadBytes((int)Number());
@@ -45,6 +51,11 @@ internal sealed record TableRoot(long LiveBytes, ImmutableArray<byte[]> Floors, 
             Write(section.LastKey);
             writer.Write7BitEncodedInt64(section.Weight);
             Write(section.TopIndex);
+        }
+
+        if (SavedBytes > 0)
+        {
+            writer.Write7BitEncodedInt64(SavedBytes);
         }
 
         return stream.ToArray();

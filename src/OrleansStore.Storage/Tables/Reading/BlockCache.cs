@@ -1,10 +1,12 @@
 using OrleansStore.Storage.Tables.Format;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Storage.Tables.Reading;
 
 /// <summary>The verified and decrypted blocks of a silo's tables, evicted by the CLOCK algorithm. Safe for concurrent use.</summary>
 /// <remarks>
 /// An index block serves a hundred times as many keys as a data block, so data blocks are evicted first until they have only an eighth of the capacity.
+/// The copies of the <see cref="EntryCache"/> are next. They are made only while the cache is nearly full, because the blocks suffice until then.
 /// The next miss reuses the page and the buffer of an evicted block, so a full cache leaves no work for the garbage collector.
 /// </remarks>
 internal sealed class BlockCache
@@ -21,8 +23,10 @@ internal sealed class BlockCache
     private readonly LinkedList<Page> _indexClock = [];
     private readonly LinkedList<Page> _dataClock = [];
     private readonly Stack<Page> _free = [];
+    private readonly EntryCache _entries = new();
     private long _capacityBytes = 32 << 20;
     private long _dataBytes;
+    private long _pageBytes;
     private long _lastOwner;
 
     public long CapacityBytes
@@ -39,7 +43,7 @@ internal sealed class BlockCache
         }
     }
 
-    public long Bytes { get; private set; }
+    public long Bytes => _pageBytes + _entries.Bytes;
 
     public long Hits { get; private set; }
 
@@ -90,6 +94,31 @@ internal sealed class BlockCache
         }
     }
 
+    /// <summary>Decodes the copy of an entry, if there is one. A probe has no decoder, and does not count as a hit.</summary>
+    public bool TryFindEntry(Owner owner, ulong hash, ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry)
+    {
+        lock (_gate)
+        {
+            var isFound = _entries.TryFind(owner.Id, hash, key, out var value);
+            entry = isFound ? decode?.Invoke(key, value) : null;
+            Hits += entry is null ? 0 : 1;
+            return isFound;
+        }
+    }
+
+    /// <summary>Copies an entry that was read, or renews the copy of one that is being written to a new table.</summary>
+    public void PutEntry(Owner owner, ulong hash, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool wasRead)
+    {
+        lock (_gate)
+        {
+            if ((wasRead && Bytes > _capacityBytes - (_capacityBytes / MinDataShareDivisor)) || _entries.Contains(hash))
+            {
+                _entries.Put(owner.Id, hash, key, value);
+                Shrink();
+            }
+        }
+    }
+
     public void RemoveAll(Owner owner)
     {
         lock (_gate)
@@ -106,6 +135,12 @@ internal sealed class BlockCache
         while (Bytes > _capacityBytes)
         {
             var clock = _dataBytes > _capacityBytes / MinDataShareDivisor ? _dataClock : _indexClock;
+            if (clock == _indexClock && !_entries.IsEmpty)
+            {
+                _entries.Evict();
+                continue;
+            }
+
             var page = clock.First!.Value;
             if (page.WasUsed)
             {
@@ -132,7 +167,7 @@ internal sealed class BlockCache
     private void Account(Page page, int sign)
     {
         var bytes = sign * (page.Buffer.Capacity + PageOverheadBytes);
-        Bytes += bytes;
+        _pageBytes += bytes;
         _dataBytes += page.InClock.List == _dataClock ? bytes : 0;
     }
 

@@ -15,6 +15,7 @@ internal sealed class SectionCursor : IDisposable
     private readonly bool _isBackground;
     private readonly PooledBuffer _key = new();
     private readonly PooledBuffer _window = new();
+    private readonly PooledBuffer _expanded = new();
     private long _windowOffset;
     private int _readAheadBytes;
     private int _blocks;
@@ -92,6 +93,7 @@ internal sealed class SectionCursor : IDisposable
         _dataPage?.Dispose();
         (_indexPage, _dataPage) = (null, null);
         _window.Dispose();
+        _expanded.Dispose();
         _key.Dispose();
     }
 
@@ -159,6 +161,6 @@ internal sealed class SectionCursor : IDisposable
             (_windowOffset, _readAheadBytes) = (block.Offset, Math.Min(2 * _readAheadBytes, MaxReadAheadBytes));
         }
 
-        return _table.Unseal(_window.Bytes.Slice((int)(block.Offset - _windowOffset), block.Length), block.Offset);
+        return _table.Unseal(_window.Bytes.Slice((int)(block.Offset - _windowOffset), block.Length), block.Offset, _expanded);
     }
 }

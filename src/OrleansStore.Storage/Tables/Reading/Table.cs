@@ -1,6 +1,7 @@
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Tables.Format;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Storage.Tables.Reading;
 
@@ -28,6 +29,9 @@ internal sealed class Table(ReadContext context, TableName name, string location
     /// <summary>The stored size; 0 until the table is loaded.</summary>
     public long Bytes => _head?.Bytes ?? 0;
 
+    /// <summary>The size without compression. Space is planned by it, because a copy may not compress as well, and a snapshot is not compressed.</summary>
+    public long UncompressedBytes => Bytes + (_head?.Root.SavedBytes ?? 0);
+
     /// <summary>Null until the table is loaded.</summary>
     public uint? KeyId => _head?.Seal.KeyId;
 
@@ -53,6 +57,13 @@ internal sealed class Table(ReadContext context, TableName name, string location
     /// <inheritdoc cref="BlockCache.Find"/>
     public BlockCache.Page? FindCached(BlockHandle block, bool isProbe = false) => context.Cache.Find(_pages, block.Offset, isProbe);
 
+    /// <inheritdoc cref="BlockCache.TryFindEntry"/>
+    public bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry) =>
+        context.Cache.TryFindEntry(_pages, HashOf(key), key, decode, out entry);
+
+    /// <inheritdoc cref="BlockCache.PutEntry"/>
+    public void Cache(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool wasRead) => context.Cache.PutEntry(_pages, HashOf(key), key, value, wasRead);
+
     /// <summary>Returns a block from the cache, or reads it into the cache. The caller must dispose of the page.</summary>
     public BlockCache.Page Fetch(BlockHandle block, bool isIndex)
     {
@@ -70,7 +81,7 @@ internal sealed class Table(ReadContext context, TableName name, string location
     {
         var page = context.Cache.Rent();
         Read(block.Offset, page.Buffer.Extend(block.Length), isMetered);
-        page.Content = Unseal(page.Buffer.Bytes, block.Offset);
+        page.Content = Unseal(page.Buffer.Bytes, block.Offset, page.Buffer);
         return page;
     }
 
@@ -94,11 +105,11 @@ internal sealed class Table(ReadContext context, TableName name, string location
     }
 
     /// <inheritdoc cref="BlockSeal.Unseal"/>
-    public ArraySegment<byte> Unseal(ArraySegment<byte> block, long offset)
+    public ArraySegment<byte> Unseal(ArraySegment<byte> block, long offset, PooledBuffer buffer)
     {
         try
         {
-            return _head!.Seal.Unseal(block, offset, location);
+            return _head!.Seal.Unseal(block, offset, location, buffer);
         }
         catch (Exception failure) when (IsReadFailure(failure))
         {
@@ -116,6 +127,8 @@ internal sealed class Table(ReadContext context, TableName name, string location
 
     private static bool IsReadFailure(Exception failure) =>
         failure is CorruptionException or IOException or UnauthorizedAccessException or ObjectDisposedException;
+
+    private ulong HashOf(ReadOnlySpan<byte> key) => IndexBlock.HashOf(key) + name.Bucket.Packed;
 
     private Head LoadHead()
     {
@@ -145,7 +158,8 @@ internal sealed class Table(ReadContext context, TableName name, string location
             var seal = new BlockSeal(context.Owner, name, FindKey(footer.KeyId, offset), footer.TableId);
             (bytes, offset) = (new byte[footer.RootBytes], offset - footer.RootBytes);
             ReadExactly(lease.File, offset, bytes);
-            return new Head(TableRoot.Decode(seal.Unseal(bytes, offset, location)), seal, length);
+            using var buffer = new PooledBuffer();
+            return new Head(TableRoot.Decode(seal.Unseal(bytes, offset, location, buffer)), seal, length);
         }
         catch (Exception failure) when (IsReadFailure(failure))
         {

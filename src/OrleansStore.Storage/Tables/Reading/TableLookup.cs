@@ -30,6 +30,11 @@ internal static class TableLookup
                 continue;
             }
 
+            if (index is not null && table.TryFindCached(key, decode, out entry))
+            {
+                break;
+            }
+
             using var data = index is null ? null : Get(table, BlockReader.Seek(IndexBlock.EntriesOf(index.Content), key).Handle, isIndex: false);
             if (data is null)
             {
@@ -40,6 +45,11 @@ internal static class TableLookup
             if (found.Suffix.SequenceEqual(key[found.Shared..]))
             {
                 entry = found.Weight < 0 ? null : decode?.Invoke(key, found.Value);
+                if (entry is not null)
+                {
+                    table.Cache(key, found.Value, wasRead: true);
+                }
+
                 break;
             }
         }
