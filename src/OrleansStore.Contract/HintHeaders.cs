@@ -12,6 +12,9 @@ internal static class HintHeaders
     /// <summary>In the response to a liveness probe: the number of the silo. Clients only compare it with the leader's.</summary>
     public const string Datacenter = "OrleansStore-Datacenter";
 
+    /// <summary>In the response to a liveness probe: the numbers of the silos within 10 ms of this one, separated by spaces.</summary>
+    public const string Near = "OrleansStore-Near";
+
     /// <summary>
     /// If another silo leads the bucket of the request: its number, the number of the bucket, and the number of buckets, separated by spaces.
     /// </summary>

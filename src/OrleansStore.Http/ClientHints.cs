@@ -28,12 +28,13 @@ internal static class ClientHints
         }
     }
 
-    /// <summary>Names this silo, so that the client can tell which of its addresses reaches a leader.</summary>
+    /// <summary>Names this silo and those near it, so that the client can tell which of its addresses reaches a leader.</summary>
     public static void AddDatacenter(Exchange exchange)
     {
-        if (AreWanted(exchange) && exchange.Store.FindRoute(default) is { Local: var local })
+        if (AreWanted(exchange) && exchange.Store.FindRoute(default) is { Local: var local, Near: var near })
         {
             exchange.Response.Headers[HintHeaders.Datacenter] = local.Value.ToString(CultureInfo.InvariantCulture);
+            exchange.Response.Headers[HintHeaders.Near] = near.Count > 0 ? string.Join(' ', near.Select(static silo => silo.Value)) : null;
         }
     }
 

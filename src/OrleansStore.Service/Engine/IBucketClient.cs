@@ -32,6 +32,9 @@ public interface IBucketClient
     /// <summary>The round trip to the farthest silo without queueing; zero if none is distant.</summary>
     internal TimeSpan Distance => TimeSpan.Zero;
 
+    /// <summary>The other silos that are certainly not distant.</summary>
+    internal IReadOnlyList<SiloId> NearSilos => [];
+
     /// <summary>Whether a silo is so far away that saving a round trip to it is worth extra messages.</summary>
     internal bool IsDistant(SiloId silo) => false;
 

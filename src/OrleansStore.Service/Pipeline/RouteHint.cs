@@ -11,6 +11,9 @@ internal readonly record struct RouteHint(int BucketCount, DatacenterId Local, D
     /// <summary>The router's view of the keyspace; null for a single bucket.</summary>
     public PlacementMap? Map { get; init; }
 
+    /// <summary>The other silos that are certainly not distant.</summary>
+    public IReadOnlyList<SiloId> Near { get; init; } = [];
+
     /// <summary>The number of buckets that the keyspace was created with.</summary>
     public int FoundingCount => Map?.FoundingCount.Value ?? BucketCount;
 

@@ -454,6 +454,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     bool IBucketClient.IsDistant(SiloId silo) => _parts.Cluster.Distances.IsDistant(silo);
 
+    IReadOnlyList<SiloId> IBucketClient.NearSilos => _parts.Cluster.Distances.Near;
+
     void IBucketClient.CountLoad(KeyspaceId keyspace) => _parts.Loads.Count(keyspace);
 
     void IPeerHandler.OnBatchEnd() => _parts.Dispatcher.OnBatchEnd();

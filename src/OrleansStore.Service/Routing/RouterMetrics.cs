@@ -21,6 +21,7 @@ internal sealed class RouterMetrics : IDisposable
     private readonly Counter<long> _unknownOutcomes;
     private readonly Counter<long> _sessions;
     private readonly Histogram<double> _duration;
+    private long _hops;
 
     /// <summary>Creates the instruments.</summary>
     /// <param name="datacenter">A tag of every measurement: one process may hold several routers.</param>
@@ -33,6 +34,8 @@ internal sealed class RouterMetrics : IDisposable
         _requests = _meter.CreateCounter<long>("orleansstore.router.requests", "{request}", "Completed requests, by operation and status.");
         _retries = _meter.CreateCounter<long>("orleansstore.router.retries", "{copy}", "Attempts that had to be repeated, by verdict.");
         _redirects = _meter.CreateCounter<long>("orleansstore.router.redirects", "{copy}", "Attempts that reached a replica that is not the leader.");
+        _meter.CreateObservableCounter(
+            "orleansstore.router.hops", () => new Measurement<long>(Interlocked.Read(ref _hops), _datacenter), "{copy}", "Attempts that went to another silo.");
         _relays = _meter.CreateCounter<long>("orleansstore.router.relays", "{copy}", "Attempts that were relayed through a third datacenter.");
         _followerCommits = _meter.CreateCounter<long>(
             "orleansstore.router.follower_commits", "{request}", "Writes and votes that a follower in this datacenter answered before the leader.");
@@ -89,6 +92,8 @@ internal sealed class RouterMetrics : IDisposable
             _redirects.Add(1, _datacenter);
         }
     }
+
+    public void CountHop() => Interlocked.Increment(ref _hops);
 
     public void CountRelay() => _relays.Add(1, _datacenter);
 

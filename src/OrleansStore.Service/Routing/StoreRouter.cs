@@ -104,8 +104,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     RouteHint? IRequestExecutor.FindRoute(BucketId bucket)
     {
-        var map = _router.Map;
-        return new(map.BucketCount.Value, _router.Environment.Local, _router.Routes.FindLeader(bucket)) { Map = map };
+        var (map, environment) = (_router.Map, _router.Environment);
+        return new(map.BucketCount.Value, environment.Local, _router.Routes.FindLeader(bucket)) { Map = map, Near = environment.Client.NearSilos };
     }
 
     ValueTask IRequestExecutor.RefreshRoutesAsync(CancellationToken cancellationToken) => _router.Directory.CatchUpWithTopologyAsync(cancellationToken);

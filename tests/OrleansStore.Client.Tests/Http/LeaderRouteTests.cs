@@ -13,7 +13,9 @@ public sealed class LeaderRouteTests
     [InlineData(40, 55, true)]
     [InlineData(0.2, 10, false)]
     [InlineData(40, 80, false)]
-    public async Task Leader_IsChosen_OnlyIfItIsNotFarther(double nearest, double leader, bool isChosen)
+    [InlineData(40, 80, false, 3)]
+    [InlineData(40, 80, true, 3, 2)]
+    public async Task Leader_IsChosen_OnlyIfItIsNotFarther(double nearest, double leader, bool isChosen, params int[] near)
     {
         var time = new FakeTimeProvider();
         var list = new EndpointList(
@@ -22,7 +24,7 @@ public sealed class LeaderRouteTests
         var distances = new EndpointDistances(time, (endpoint, _) =>
         {
             time.Advance(TimeSpan.FromMilliseconds(endpoint.Index == 0 ? nearest : leader));
-            return new(endpoint.Index + 1);
+            return new(new ProbedSilo(endpoint.Index + 1, near));
         });
 
         distances.FindNear(list, list.All[0], datacenter: 2, TimeSpan.Zero);
@@ -32,6 +34,18 @@ public sealed class LeaderRouteTests
         Assert.Null(distances.FindNear(list, list.All[0], datacenter: 1, TimeSpan.Zero));
         list.All[1].Health.Fail(TimeSpan.Zero, isProbe: false, isConclusive: true, jitter: 0);
         Assert.Null(distances.FindNear(list, list.All[0], datacenter: 2, TimeSpan.Zero));
+    }
+
+    [Fact]
+    public async Task Writes_GoToANearLeader_BeforeItIsMeasured()
+    {
+        await using var first = Datacenter(1, ("OrleansStore-Leader", "2 0 1"), ("OrleansStore-Near", "x -1 99999999999 2"));
+        await using var second = Datacenter(2);
+        var (answer, probes) = (first.Script, 0);
+        first.Script = request => request.Method == "GET" && Interlocked.Increment(ref probes) > 1 ? ScriptedReply.Silence() : answer(request);
+        using var store = Scripted.Connect([first.Address, second.Address], time: new SteppedTime());
+
+        await Until.TrueAsync("a put goes to the leader", async () => await store.PutAsync() is WriteOutcome.Applied { Revision.Value: 2 });
     }
 
     [Fact]

@@ -23,5 +23,6 @@ public sealed class DistancesTests
         }
 
         Assert.Equal(isDistant, distances.IsDistant(peer));
+        Assert.Equal(milliseconds.Min() < 10, distances.Near.Contains(peer));
     }
 }

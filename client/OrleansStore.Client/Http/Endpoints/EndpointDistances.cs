@@ -4,8 +4,8 @@ namespace OrleansStore.Client.Http.Endpoints;
 
 /// <summary>The datacenter and the round-trip time of each endpoint, measured in the background while there are requests. Safe for concurrent use.</summary>
 /// <param name="time">The clock.</param>
-/// <param name="probe">Sends a cheap request, and returns the number of the datacenter that responded; null if none did.</param>
-internal sealed class EndpointDistances(TimeProvider time, Func<Endpoint, CancellationToken, ValueTask<int?>> probe)
+/// <param name="probe">Sends a cheap request, and returns the silo that responded; null if none did.</param>
+internal sealed class EndpointDistances(TimeProvider time, Func<Endpoint, CancellationToken, ValueTask<ProbedSilo?>> probe)
 {
     private const int ProbesPerEndpoint = 5;
 
@@ -33,15 +33,17 @@ internal sealed class EndpointDistances(TimeProvider time, Func<Endpoint, Cancel
             Measuring = MeasureAsync(list, now);
         }
 
-        if (!_distances.TryGetValue(preferred.Origin, out var nearest) || nearest.Datacenter == datacenter)
+        if (!_distances.TryGetValue(preferred.Origin, out var nearest) || nearest.Silo.Number == datacenter)
         {
             return null;
         }
 
+        // The client measures only under load, which distorts its round trips. A silo also knows those of quiet times.
+        var isNear = Array.IndexOf(nearest.Silo.Near, datacenter) >= 0;
         foreach (var endpoint in list.All)
         {
-            if (_distances.TryGetValue(endpoint.Origin, out var distance) && distance.Datacenter == datacenter
-                && distance.RoundTrip <= (nearest.RoundTrip * Tolerance) + Margin && endpoint.Health.ReadyAt(now) <= now)
+            if (_distances.TryGetValue(endpoint.Origin, out var distance) && distance.Silo.Number == datacenter
+                && (isNear || distance.RoundTrip <= (nearest.RoundTrip * Tolerance) + Margin) && endpoint.Health.ReadyAt(now) <= now)
             {
                 return endpoint;
             }
@@ -58,6 +60,12 @@ internal sealed class EndpointDistances(TimeProvider time, Func<Endpoint, Cancel
         var started = time.GetTimestamp();
         try
         {
+            // Near silos can be used as soon as they are identified.
+            if (_distances.IsEmpty)
+            {
+                await Task.WhenAll(list.All.Select(IdentifyAsync)).ConfigureAwait(false);
+            }
+
             // Measure one endpoint at a time, because concurrent probes would delay each other.
             foreach (var endpoint in list.All)
             {
@@ -73,27 +81,39 @@ internal sealed class EndpointDistances(TimeProvider time, Func<Endpoint, Cancel
         }
     }
 
-    private async Task MeasureAsync(Endpoint endpoint)
+    private async Task<ProbedSilo?> ProbeAsync(Endpoint endpoint)
     {
         using var end = new CancellationTokenSource(ProbeTimeout, time);
+        return await probe(endpoint, end.Token).ConfigureAwait(false);
+    }
 
+    private async Task IdentifyAsync(Endpoint endpoint)
+    {
+        if (await ProbeAsync(endpoint).ConfigureAwait(false) is { } silo)
+        {
+            _distances[endpoint.Origin] = new Distance(silo, RoundTrip: null);
+        }
+    }
+
+    private async Task MeasureAsync(Endpoint endpoint)
+    {
         // The previous result still counts, at a higher value, so that one measurement under load does not make an endpoint distant.
-        var best = _distances.TryGetValue(endpoint.Origin, out var previous) ? previous.RoundTrip * 2 : TimeSpan.MaxValue;
-        var datacenter = 0;
+        var best = (_distances.GetValueOrDefault(endpoint.Origin)?.RoundTrip * 2) ?? TimeSpan.MaxValue;
+        ProbedSilo? silo = null;
         for (var i = 0; i < ProbesPerEndpoint; i++)
         {
             var sentAt = time.GetTimestamp();
-            if (await probe(endpoint, end.Token).ConfigureAwait(false) is not { } number)
+            if ((silo = await ProbeAsync(endpoint).ConfigureAwait(false)) is null)
             {
                 Forget(endpoint);
                 return;
             }
 
-            (datacenter, best) = (number, time.GetElapsedTime(sentAt) is var took && took < best ? took : best);
+            best = time.GetElapsedTime(sentAt) is var took && took < best ? took : best;
         }
 
-        _distances[endpoint.Origin] = new Distance(datacenter, best);
+        _distances[endpoint.Origin] = new Distance(silo!, best);
     }
 
-    private sealed record Distance(int Datacenter, TimeSpan RoundTrip);
+    private sealed record Distance(ProbedSilo Silo, TimeSpan? RoundTrip);
 }

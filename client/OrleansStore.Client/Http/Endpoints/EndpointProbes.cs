@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Contract;
 
@@ -24,18 +23,15 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
         }
     }
 
-    /// <summary>Calls the liveness route, and returns the number of the datacenter; null if it is unreachable or runs an older release.</summary>
-    public async ValueTask<int?> IdentifyAsync(Endpoint endpoint, CancellationToken cancellationToken)
+    /// <summary>Calls the liveness route, and returns the silo that responds; null if it is unreachable or runs an older release.</summary>
+    public async ValueTask<ProbedSilo?> IdentifyAsync(Endpoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, endpoint.Address("/health/live"));
             request.Headers.TryAddWithoutValidation(HintHeaders.Request, "1");
             using var response = await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            return response.Headers.NonValidated.TryGetValues(HintHeaders.Datacenter, out var values)
-                && int.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
-                ? number
-                : null;
+            return ProbedSilo.Read(response.Headers);
         }
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or StoreException)
         {

@@ -18,6 +18,7 @@ internal sealed class Distances(Func<IReadOnlyList<LinkStatus>> readLinks)
 
     private readonly Dictionary<SiloId, (int Samples, TimeSpan Shortest)> _seen = [];
     private volatile FrozenSet<SiloId> _distant = [];
+    private volatile SiloId[] _near = [];
     private MonotonicTime? _nextSample;
     private long _longestTicks;
 
@@ -25,6 +26,9 @@ internal sealed class Distances(Func<IReadOnlyList<LinkStatus>> readLinks)
 
     /// <summary>The floor of the round trips to the farthest distant silo.</summary>
     public TimeSpan Longest => new(Volatile.Read(ref _longestTicks));
+
+    /// <summary>The silos that are certainly not distant. One short round trip proves that, because load only lengthens them.</summary>
+    public IReadOnlyList<SiloId> Near => _near;
 
     public bool IsDistant(SiloId silo) => _distant.Contains(silo);
 
@@ -47,6 +51,7 @@ internal sealed class Distances(Func<IReadOnlyList<LinkStatus>> readLinks)
 
         if (hasChanged)
         {
+            _near = [.. from each in _seen where each.Value.Shortest < MinRoundTrip select each.Key];
             _distant = [.. from each in _seen where each.Value.Samples == MinSamples && each.Value.Shortest >= MinRoundTrip select each.Key];
             Volatile.Write(ref _longestTicks, _distant.Select(silo => _seen[silo].Shortest.Ticks).DefaultIfEmpty().Max());
         }

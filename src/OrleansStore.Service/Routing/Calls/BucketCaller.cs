@@ -128,6 +128,11 @@ internal sealed class BucketCaller(
     private ValueTask<CallResult> SendAsync(RouteHop hop, RoutePlan plan, BucketRequest request, in RequestContext context, CancellationToken token)
     {
         var bucket = plan.Bucket;
+        if (hop.Target != client.Local)
+        {
+            metrics.CountHop();
+        }
+
         if (CommitRace.Suits(request) && plan.FindCommitter(hop) is { Value: > 0 } committer)
         {
             return _race.RunAsync(hop.Target, plan, request with { Nearby = committer }, context, token);
