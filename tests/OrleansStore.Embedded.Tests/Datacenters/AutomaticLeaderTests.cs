@@ -47,6 +47,20 @@ public sealed class AutomaticLeaderTests : IDisposable
         Assert.Equal(terms, Terms());
     }
 
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(65, false)]
+    public void Bursts_AddUp_UnlessAMinuteLiesBetweenThem(int pauseSeconds, bool follows)
+    {
+        for (var burst = 0; burst < 3; burst++)
+        {
+            _store.World.RunFor(TimeSpan.FromSeconds(pauseSeconds));
+            Load(seconds: 3, 2);
+        }
+
+        Assert.All(Buckets(), bucket => Assert.Equal(follows ? "dc2" : bucket.Primary, bucket.Leader));
+    }
+
     [Fact]
     public void Claim_Ends_WithItsDatacenter_OrAfterAQuietMinute()
     {

@@ -33,7 +33,7 @@ internal sealed class KeyspaceLoad(DatacenterId local)
     public DatacenterId Claimant { get; private set; }
 
     /// <summary>Whether there is nothing left to remember.</summary>
-    public bool IsIdle => Claimant == DatacenterId.None && _everywhere < 1;
+    public bool IsIdle => Claimant == DatacenterId.None && _everywhere < 1 && _windowsAhead == 0;
 
     /// <summary>Adds the report of any silo, including this one.</summary>
     public void Add(DatacenterId from, int requests, bool claimsLeaders)
@@ -55,8 +55,8 @@ internal sealed class KeyspaceLoad(DatacenterId local)
         var isBusy = _requestsInWindow >= MinRequests;
         _quietWindows = isBusy ? 0 : _quietWindows + 1;
 
-        // One quiet window is tolerated, because a late report counts for the next one.
-        _windowsAhead = _quietWindows > 1 || _here < ShareToClaim * _everywhere ? 0 : _windowsAhead + (isBusy ? 1 : 0);
+        // Quiet windows only pause the count, so that short bursts add up.
+        _windowsAhead = _quietWindows >= QuietWindowsToRelease || _here < ShareToClaim * _everywhere ? 0 : _windowsAhead + (isBusy ? 1 : 0);
         _windowsBehind = _here >= ShareToKeep * _everywhere ? 0 : _windowsBehind + (isBusy ? 1 : 0);
         (_here, _everywhere, _requestsInWindow) = (_here / 2, _everywhere / 2, 0);
         if (++_claimAge > ClaimLifetime)
