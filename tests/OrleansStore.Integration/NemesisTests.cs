@@ -17,7 +17,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     private const ulong Seed = 20_261_120;
     private const string FollowerCommits = "orleansstore_router_follower_commits_total";
 
-    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task History_IsLinearizable_WithSilosDelayTablesAndASplit()
     {
         FaultKind[] faults = [FaultKind.Partition, FaultKind.KillSilo, FaultKind.Split];
@@ -44,8 +44,10 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.Contains(tables, path => int.TryParse(Directory.GetParent(path)!.Name, out var bucket) && bucket is >= 8 and < 16);
     }
 
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public Task History_IsLinearizable_UnderKillsPartitionsAndDamage_OnOrleans() => History_IsLinearizable_UnderKillsPartitionsAndDamage(ServerEngine.Orleans);
+
     [LinuxTheory, Trait("Category", "Slow")]
-    [InlineData(ServerEngine.Orleans)]
     [InlineData(ServerEngine.Embedded)]
     public async Task History_IsLinearizable_UnderKillsPartitionsAndDamage(ServerEngine engine)
     {
