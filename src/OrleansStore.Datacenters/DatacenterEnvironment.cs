@@ -58,8 +58,9 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
         ReadMemory ?? (Scheduler is null ? new HeapWatch(Time, limitBytes).Read : static () => MemoryReading.Unlimited);
 
     /// <summary>Creates the environment for the links and cluster bootstrap (formation), which runs one task at a time.</summary>
-    public LinkEnvironment CreateLinkEnvironment() =>
-        new(Scheduler ?? new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, Time, Random, Logger);
+    public LinkEnvironment CreateLinkEnvironment() => Scheduler is null
+        ? new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, Time, Random, Logger) { Wakeups = LateWakeups.Shared }
+        : new(Scheduler, Time, Random, Logger);
 
     /// <summary>
     /// Creates the scheduler for long-running or blocking work, such as loading a bucket from its files. The caller disposes of it if it is disposable.

@@ -36,7 +36,7 @@ internal sealed class LinkConnection
         _maxFlushBytes = options.MaxFlushBytes;
         var wake = new TaskPipeScheduler(environment.Scheduler);
         var isBulk = linkClass == LinkClass.Bulk;
-        Queue = isBulk ? new SendQueue(options.BulkQueueBytes, 64 << 10, wake) : new SendQueue(options.ControlQueueBytes, 16 << 10, wake);
+        Queue = isBulk ? new SendQueue(options.BulkQueueBytes, 64 << 10, wake) : new SendQueue(options.ControlQueueBytes, 16 << 10, wake, environment.Wakeups);
         _rate = isBulk ? RateLimiter.PerSecond(options.BulkBytesPerSecond, options.BulkBurstBytes) : null;
     }
 
@@ -183,6 +183,7 @@ internal sealed class LinkConnection
 
             Queue.Consume(batch.End, bytes);
             CountSent(bytes);
+            _traffic.CountBatch();
             var flushed = await output.FlushAsync().Stay();
             if (flushed.IsCompleted || flushed.IsCanceled || _isClosed)
             {

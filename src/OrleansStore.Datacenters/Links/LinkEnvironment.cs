@@ -16,6 +16,9 @@ public sealed record LinkEnvironment(TaskScheduler Scheduler, TimeProvider Time,
     /// <summary>Returns the reason why a peer with a valid hello must not connect yet, or null if it may. Called on the scheduler.</summary>
     internal Func<PeerIdentity, Goodbye?> FindObjection { get; init; } = static _ => null;
 
+    /// <summary>Postpones control messages while the process is busy. It is null unless the scheduler runs on the thread pool.</summary>
+    internal LateWakeups? Wakeups { get; init; }
+
     internal MonotonicTime Now => new(Time.GetElapsedTime(0, Time.GetTimestamp()).Ticks);
 
     internal long WallTicks => (Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks;

@@ -26,6 +26,8 @@ internal sealed class LinkMetrics : IDisposable
         _meter.CreateObservableCounter(
             "orleansstore.links.refused", () => Observe(link => (long?)link.Traffic.Refused), "{payload}", "Payloads rejected because the queue was full.");
         _meter.CreateObservableCounter("orleansstore.links.sent", () => Observe(link => (long?)link.Traffic.Sent), "By", "Bytes sent.");
+        _meter.CreateObservableCounter(
+            "orleansstore.links.batches", () => Observe(link => (long?)link.Traffic.Batches), "{batch}", "Batches of messages sent.");
         _meter.CreateObservableCounter("orleansstore.links.received", () => Observe(link => (long?)link.Traffic.Received), "By", "Bytes received.");
         _meter.CreateObservableCounter(
             "orleansstore.links.connects", () => Observe(link => (long?)link.Traffic.Connects), "{connect}",

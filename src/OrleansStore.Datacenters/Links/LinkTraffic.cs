@@ -4,11 +4,14 @@ namespace OrleansStore.Datacenters.Links;
 internal sealed class LinkTraffic
 {
     private long _sent;
+    private long _batches;
     private long _received;
     private long _refused;
     private long _connects;
 
     public long Sent => Interlocked.Read(ref _sent);
+
+    public long Batches => Interlocked.Read(ref _batches);
 
     public long Received => Interlocked.Read(ref _received);
 
@@ -19,6 +22,8 @@ internal sealed class LinkTraffic
     public long Connects => Interlocked.Read(ref _connects);
 
     public void CountSent(long bytes) => Interlocked.Add(ref _sent, bytes);
+
+    public void CountBatch() => Interlocked.Increment(ref _batches);
 
     public void CountReceived(long bytes) => Interlocked.Add(ref _received, bytes);
 

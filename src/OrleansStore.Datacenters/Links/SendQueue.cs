@@ -10,6 +10,7 @@ internal sealed class SendQueue : IWakeable
 {
     private readonly Lock _gate = new();
     private readonly Pipe _pipe;
+    private readonly IWakeable _wakeup;
     private readonly int _maxBytes;
     private long _queuedBytes;
     private bool _isClosed;
@@ -17,8 +18,10 @@ internal sealed class SendQueue : IWakeable
     /// <param name="maxBytes">The maximum number of queued bytes, including headers.</param>
     /// <param name="segmentBytes">The size of the memory segments.</param>
     /// <param name="wake">The scheduler that resumes the reader. It must not run the reader inline, because the writer holds the lock.</param>
-    public SendQueue(int maxBytes, int segmentBytes, PipeScheduler wake)
+    /// <param name="late">Postpones the reader while the process is busy; null to wake it at once.</param>
+    public SendQueue(int maxBytes, int segmentBytes, PipeScheduler wake, LateWakeups? late = null)
     {
+        _wakeup = late?.For(this) ?? this;
         _maxBytes = maxBytes;
         _pipe = new Pipe(new PipeOptions(MemoryPool<byte>.Shared, wake, PipeScheduler.Inline, 0, 0, segmentBytes, useSynchronizationContext: false));
     }
@@ -53,7 +56,7 @@ internal sealed class SendQueue : IWakeable
             _pipe.Writer.Write(payload);
         }
 
-        WakeupScope.Wake(this);
+        WakeupScope.Wake(_wakeup);
         return true;
     }
 

@@ -4,7 +4,7 @@ namespace OrleansStore.Grains.Links;
 /// Decides which batches of a stream need an acknowledgement. The others are one-way calls, which need half as many messages. Not safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Acknowledgements bound the bytes in flight, and reveal a stream that the other end has lost. A quiet stream has every batch acknowledged.
+/// Acknowledgements bound the bytes in flight, and reveal a stream that the other end has lost. On a quiet link, every third heartbeat gets one.
 /// </remarks>
 internal sealed class AcknowledgementSchedule(TimeProvider time)
 {
@@ -12,7 +12,7 @@ internal sealed class AcknowledgementSchedule(TimeProvider time)
     public const int MaxBatches = 16;
 
     /// <summary>A batch is acknowledged if this time has passed since the last one that was.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(400);
 
     private long? _lastAt;
     private int _batches;

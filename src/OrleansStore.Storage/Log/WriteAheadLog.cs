@@ -19,10 +19,12 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     private readonly LogReader _reader;
     private readonly FullDiskRetry _retry;
     private readonly GroupCommitLoop _loop;
+    private readonly IWakeable _appendWakeup;
 
     private WriteAheadLog(LogEnvironment environment, SegmentFactory factory, RecoveredSegments recovered)
     {
         _environment = environment;
+        _appendWakeup = environment.Scheduler is DedicatedThreadScheduler ? LateWakeups.Shared.For(this) : this;
         TornTail = recovered.TornTail;
         _space = new LogSpace(environment, _signal);
         _queue = new AppendQueue(environment, _space);
@@ -84,7 +86,7 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
         var status = _queue.TryAppend(writer, append, token, sizeBytes);
         if (status == AppendStatus.Queued)
         {
-            WakeupScope.Wake(this);
+            WakeupScope.Wake(_appendWakeup);
         }
 
         return status;

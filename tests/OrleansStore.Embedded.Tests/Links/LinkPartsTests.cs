@@ -221,7 +221,7 @@ public sealed class LinkPartsTests
         listener.Start();
         listener.RecordObservableInstruments();
         Assert.Equal(
-            ["connects", "queued", "received", "refused", "round_trip", "sent", "skew", "state"],
+            ["batches", "connects", "queued", "received", "refused", "round_trip", "sent", "skew", "state"],
             values.Keys.Select(name => name["orleansstore.links.".Length..]).Order(StringComparer.Ordinal));
         Assert.True(values["orleansstore.links.sent"] > 0);
         Assert.True(values["orleansstore.links.state"] >= (int)LinkState.Up);

@@ -36,7 +36,7 @@ public sealed class ActorCallTests
     });
 
     [Fact]
-    public void Requests_AreBatched_WhileManyCallsAreInFlight() => _time.Run(async () =>
+    public void Requests_AreBatched_ForASecondAfterManyCallsWereInFlight() => _time.Run(async () =>
     {
         var lone = await LoneSilo.StartAsync(_time, gate: _actors);
         var calls = Enumerable.Range(0, ActorCalls.MaxInFlight + 1).Select(_ => CallAsync(lone)).ToArray();
@@ -45,7 +45,11 @@ public sealed class ActorCallTests
         _actors.Calls[0].SetResult(null);
         await calls[0];
         _ = CallAsync(lone);
-        Assert.Equal((ActorCalls.MaxInFlight + 1, 1), (_actors.Calls.Count, CountBatched(lone)));
+        Assert.Equal((ActorCalls.MaxInFlight, 2), (_actors.Calls.Count, CountBatched(lone)));
+
+        await Task.Delay(ActorCalls.BusyTime, _time);
+        _ = CallAsync(lone);
+        Assert.Equal((ActorCalls.MaxInFlight + 1, 2), (_actors.Calls.Count, CountBatched(lone)));
     });
 
     [Theory]

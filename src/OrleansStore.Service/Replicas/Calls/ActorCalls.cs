@@ -22,11 +22,15 @@ internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadRe
     /// </summary>
     public const int MaxInFlight = 4;
 
+    /// <summary>How long all requests are batched after that. The batches leave anyway, so each call beside them would be two extra messages.</summary>
+    public static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(1);
+
     private int _inFlight;
+    private volatile StrongBox<MonotonicTime>? _busyUntil;
 
     /// <summary>Whether a request should be sent to an actor. History requests are long polls, which continue while the replica is unloaded.</summary>
     public bool CanSend(StoreSilo? sibling, BucketRequest request, MonotonicTime now) =>
-        Volatile.Read(ref _inFlight) < MaxInFlight && request is not HistoryRequest && request.Deadline <= now + IBucketActors.MaxRequestTimeout
+        !IsBusy(now) && request is not HistoryRequest && request.Deadline <= now + IBucketActors.MaxRequestTimeout
         && actors.CanExecute && (sibling is null || actors.CanReach(sibling));
 
     /// <summary>Sends an encoded <see cref="ForwardedRequest"/>.</summary>
@@ -49,5 +53,15 @@ internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadRe
         {
             Interlocked.Decrement(ref _inFlight);
         }
+    }
+
+    private bool IsBusy(MonotonicTime now)
+    {
+        if (Volatile.Read(ref _inFlight) >= MaxInFlight)
+        {
+            _busyUntil = new(now + BusyTime);
+        }
+
+        return now < _busyUntil?.Value;
     }
 }
