@@ -91,8 +91,13 @@ internal sealed class SiloPlanner
 
     private static bool IsUneven(float source, float target, float deviation) => source > 1 && target < 1 && Math.Max(source - 1, 1 - target) > deviation;
 
-    // The margin is for silos that share a volume, and have measured it at different moments.
-    private static bool IsTooFull(SiloShare target, SiloShare source) => target.Load!.FilledShare > Math.Max(MaxFilledShare, source.Load!.FilledShare + 0.01);
+    /// <summary>Whether a silo can take all these replicas at once. Balancing would undo an alignment that stopped halfway, and it would begin again.</summary>
+    private static bool HasRoomToAlign(SiloShare target, PlannedReplica[] replicas)
+    {
+        var all = replicas[0] with { Bytes = replicas.Sum(static each => each.Bytes), StoredBytes = replicas.Sum(static each => each.StoredBytes) };
+        return target is { CanReceive: true, Load: { } load } && target.CanKeep(all)
+            && double.Lerp(load.FilledShare, 1, (double)all.StoredBytes / (load.FreeBytes + load.ReserveBytes)) <= MaxFilledShare;
+    }
 
     /// <summary>Returns the gain for each unit that moves. The absolute gain would take all busy buckets first, and leave the sizes uneven.</summary>
     private float GainOf(PlannedReplica replica, SiloShare source, SiloShare target)
@@ -195,14 +200,14 @@ internal sealed class SiloPlanner
             .Max(each => (float?)Math.Max(each.X, ignoresLoad ? 0 : each.Y));
         if (!places.Exists(static place => place.Follows) || deviation > (misplaced.Count > 0 ? AlignDeviation : AlignedDeviation)
             || misplaced.Sum(static place => place.Replica.Weight.X) > MaxAlignedShare
-            || misplaced.Exists(static place => !place.Target.CanReceive || !place.Target.CanKeep(place.Replica) || IsTooFull(place.Target, place.Source)))
+            || !misplaced.GroupBy(static place => place.Target, static place => place.Replica).All(static group => HasRoomToAlign(group.Key, [.. group])))
         {
             return false;
         }
 
         foreach (var (replica, source, target, _) in misplaced)
         {
-            if (replica is { IsArriving: false, IsStuck: false } && target.HasFreeSlot && target.CanKeep(replica))
+            if (replica is { IsArriving: false, IsStuck: false } && target.HasFreeSlot)
             {
                 Move(replica, source, target);
             }
@@ -223,7 +228,10 @@ internal sealed class SiloPlanner
         foreach (var (source, target) in pairs)
         {
             var useful = source.Replicas.FindAll(replica => GainOf(replica, source, target) > 0);
-            if (!IsTooFull(target, source) && Choose(useful.FindAll(target.CanKeep), source, target) is { } best)
+
+            // The margin is for silos that share a volume, and have measured it at different moments.
+            var isFull = target.Load!.FilledShare > Math.Max(MaxFilledShare, source.Load!.FilledShare + 0.01);
+            if (!isFull && Choose(useful.FindAll(target.CanKeep), source, target) is { } best)
             {
                 Move(best, source, target);
                 return true;

@@ -14,6 +14,7 @@ public sealed class SiloAlignmentTests
     private Topology _topology = Topology.Create(new TopologyDraft { Datacenters = [new(new(1), "a"), new(new(2), "b"), new(new(3), "c")] });
     private SplitMix64 _random = new(1);
     private int _moves;
+    private (long FreeBytes, double Filled) _space = (1_000 * Gibibyte, 0.5);
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
 
@@ -65,6 +66,19 @@ public sealed class SiloAlignmentTests
         _moves = 0;
         Settle();
         Assert.InRange(_moves, 0, 10);
+    }
+
+    [Theory]
+    [InlineData(20, 0.5, 8)]
+    [InlineData(20, 0.83, 0)]
+    [InlineData(5, 0.1, 0)]
+    public void Alignment_BeginsOnlyWithRoomForAllItsMoves(long freeGibibytes, double filled, int expectedMoves)
+    {
+        Grow();
+        var shares = CreatePlanner(home: 3).Shares;
+        _topology = _topology.Assign([.. Enumerable.Range(0, 8).Select(i => (shares[i % 2].Replicas[i].Bucket, shares[1 - (i % 2)].Silo.Id))]);
+        _space = (freeGibibytes * Gibibyte, filled);
+        Assert.Equal(expectedMoves, RunRound(home: 3));
     }
 
     [Fact]
@@ -121,7 +135,7 @@ public sealed class SiloAlignmentTests
         var map = PlacementMap.Create(_topology);
         return new SiloPlanner(map, VirtualCluster.IdOf(home), _topology.Silos.ToDictionary(static silo => silo.Id, Report), static _ => true);
 
-        SiloLoad Report(StoreSilo silo) => new(_topology.Epoch, _capacities.GetValueOrDefault(silo.Id, 1), 1_000 * Gibibyte, FilledShare: 0.5,
+        SiloLoad Report(StoreSilo silo) => new(_topology.Epoch, _capacities.GetValueOrDefault(silo.Id, 1), _space.FreeBytes, _space.Filled,
             [.. map.AllBuckets.Where(each => map.IsHeldBy(each, silo.Id)).Select(each => new ReplicaLoad(each.Packed, Gibibyte + (each.Number << 20), 0))]);
     }
 }
