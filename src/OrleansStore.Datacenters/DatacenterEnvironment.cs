@@ -52,6 +52,10 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>Returns whether the machine or container is short of memory.</summary>
     public bool IsMemoryShort() => IsMachineMemoryShort?.Invoke() ?? (Scheduler is null && _memory.IsShort());
 
+    /// <summary>The late wake-ups of the thread pool. All datacenters of a process share them, because two instances would wait for each other.</summary>
+    internal static LateWakeups PoolWakeups { get; } = new(
+        static () => ThreadPool.PendingWorkItemCount > 0, static item => ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false), TimeProvider.System);
+
     /// <summary>Creates a function that measures the available memory. In a simulated run, memory is unlimited.</summary>
     /// <param name="limitBytes">The memory limit of the process, or null for the limit that the runtime detects.</param>
     public Func<MemoryReading> CreateMemoryReader(long? limitBytes) =>
@@ -59,7 +63,7 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
 
     /// <summary>Creates the environment for the links and cluster bootstrap (formation), which runs one task at a time.</summary>
     public LinkEnvironment CreateLinkEnvironment() => Scheduler is null
-        ? new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, Time, Random, Logger) { Wakeups = LateWakeups.Shared }
+        ? new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, Time, Random, Logger) { Wakeups = PoolWakeups }
         : new(Scheduler, Time, Random, Logger);
 
     /// <summary>

@@ -45,7 +45,8 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
 
     public async ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions)
     {
-        var scheduler = _environment.Scheduler ?? (_logThread = new DedicatedThreadScheduler($"log of {_options.Datacenter}"));
+        var scheduler = _environment.Scheduler
+            ?? (_logThread = new DedicatedThreadScheduler($"log of {_options.Datacenter}") { Wakeups = DatacenterEnvironment.PoolWakeups });
         var opened = await _environment.InterceptStorage(
             completions, async target => _storage = await FileReplicaStorage.OpenAsync(_folder, _options.Storage, scheduler, _environment.Time, target));
         if (_storage!.TornTail is { } torn)

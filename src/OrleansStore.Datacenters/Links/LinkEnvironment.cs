@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Datacenters.Links;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using OrleansStore.Diagnostics;
+using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Datacenters.Links;
 

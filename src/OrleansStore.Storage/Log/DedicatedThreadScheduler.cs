@@ -27,6 +27,9 @@ public sealed class DedicatedThreadScheduler : TaskScheduler, IDisposable
     /// <inheritdoc/>
     public override int MaximumConcurrencyLevel => _threads.Length;
 
+    /// <summary>Postpones the wake-ups of a log on these threads while the process is busy; null to wake it at once.</summary>
+    internal LateWakeups? Wakeups { get; init; }
+
     /// <summary>Runs the queued tasks, then stops the threads. Dispose the scheduler's users first.</summary>
     public void Dispose()
     {

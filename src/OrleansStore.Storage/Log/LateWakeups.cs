@@ -1,4 +1,4 @@
-namespace OrleansStore;
+namespace OrleansStore.Storage.Log;
 
 /// <summary>Wakes consumers once the other work that is ready has run, so that their batches grow with the load. Safe for concurrent use.</summary>
 /// <remarks>
@@ -22,10 +22,6 @@ internal sealed class LateWakeups(Func<bool> hasReadyWork, Action<IThreadPoolWor
     private bool _isQueued;
     private long _since;
     private int _passes;
-
-    /// <summary>The instance of the thread pool. There is only one, because two would wait for each other. Simulations must not use it.</summary>
-    public static LateWakeups Shared { get; } = new(
-        static () => ThreadPool.PendingWorkItemCount > 0, static item => ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false), TimeProvider.System);
 
     /// <summary>Returns an object whose wake-ups reach a consumer by way of this one.</summary>
     public IWakeable For(IWakeable consumer) => new Proxy(this, consumer);

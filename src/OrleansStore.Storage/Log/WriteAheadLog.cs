@@ -24,7 +24,7 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     private WriteAheadLog(LogEnvironment environment, SegmentFactory factory, RecoveredSegments recovered)
     {
         _environment = environment;
-        _appendWakeup = environment.Scheduler is DedicatedThreadScheduler ? LateWakeups.Shared.For(this) : this;
+        _appendWakeup = environment.Scheduler is DedicatedThreadScheduler { Wakeups: { } late } ? late.For(this) : this;
         TornTail = recovered.TornTail;
         _space = new LogSpace(environment, _signal);
         _queue = new AppendQueue(environment, _space);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Service.Tests.Replicas;
 
