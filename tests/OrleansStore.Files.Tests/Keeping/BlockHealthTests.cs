@@ -3,6 +3,7 @@ using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Files.Keeping.Registry;
+using OrleansStore.Placement;
 using static OrleansStore.Files.Tests.Keeping.PlannerScene;
 
 namespace OrleansStore.Files.Tests.Keeping;
@@ -26,6 +27,16 @@ public sealed class BlockHealthTests
         var health = new BlockHealth([new BlockGroup(KeyspaceId.Default, CopiesOf(copies), 10, 4, 1000)], ViewOf(disks));
         Assert.Equal((atRisk, degraded, damaged, restorable),
             (health.CountAtRiskWithout(Dc(1)), health.Degraded, health.Damaged, health.CountRestorableIn(Dc(1))));
+    }
+
+    [Theory]
+    [InlineData("11 21", 0)]
+    [InlineData("11a 21", 10)]
+    public void LastCopyOnAnUnknownDisk_CountsForEachSiloThatMayHaveIt(string disks, long inFounder)
+    {
+        var view = ViewOf(disks, TopologyOf(2).PutSilos(new StoreSilo(Dc(3), Dc(1), "added")));
+        var health = new BlockHealth([new BlockGroup(KeyspaceId.Default, CopiesOf("12"), 10, 0, 1000)], view);
+        Assert.Equal((inFounder, 0, 10), (health.CountOnlyIn(Dc(1)), health.CountOnlyIn(Dc(2)), health.CountOnlyIn(Dc(3))));
     }
 
     [Fact]

@@ -78,6 +78,34 @@ public sealed class AddedSiloTests : IDisposable
     }
 
     [Fact]
+    public void BlocksOfARemovedSilo_AreRebuilt_AlthoughItsDiskHadNoRecord()
+    {
+        // The keepers stay idle until the silo has been removed.
+        var never = TimeSpan.FromHours(1);
+        var times = KeptStore.Times with { AbsenceTime = never };
+        using var store = new VirtualCluster(new() { Spares = 1, Blocks = KeptStore.OptionsFor(times: times with { TickInterval = never }) });
+        store.AddSilo(4, seed: 1);
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+        store.Put(4, "file", Content);
+        Assert.NotEmpty(store.CopyFilesOf(4));
+        Assert.Empty(store.RecordsOf(ContentKind.Disk));
+        store.Kill(4);
+        RestartFounders();
+        store.Await(null, () => Change(store, 4, SiloChangeKind.Lost));
+        store.Await(null, () => Change(store, 4, SiloChangeKind.Remove));
+
+        store.Configure(own => own with { Blocks = KeptStore.OptionsFor(times: times) });
+        RestartFounders();
+        store.Await(Blocks, () => store.CopyFilesOf(1).Count);
+
+        void RestartFounders()
+        {
+            Array.ForEach([1, 2, 3], number => store.Restart(number));
+            store.AwaitReady();
+        }
+    }
+
+    [Fact]
     public void SiloWithTheLastCopies_MayNeitherStop_NorBeDeclaredLost()
     {
         var store = Start(datacenters: 3, isEmpty: true);

@@ -1,5 +1,6 @@
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Files.Keeping.Health;
 
@@ -47,9 +48,9 @@ internal sealed class BlockHealth(IEnumerable<BlockGroup> groups, DiskView view)
     /// <summary>Counts the blocks that have an intact copy in a silo.</summary>
     public long CountIn(SiloId silo) => Count((copies, _) => HasIntactCopyIn(copies, silo));
 
-    /// <summary>Counts the blocks whose intact copies are all in one silo.</summary>
+    /// <summary>Counts the blocks whose intact copies may all be in one silo.</summary>
     public long CountOnlyIn(SiloId silo) =>
-        Count((copies, _) => !IsDamaged(copies) && copies.Places.All(place => view.IsDead(place) || view.DiskOf(place).Owner == silo));
+        Count((copies, _) => !IsDamaged(copies) && copies.Places.All(place => view.IsDead(place) || MayBeIn(view.DiskOf(place), silo)));
 
     /// <summary>Counts the blocks that have lost a copy in a silo and can get a new one. A block that cannot must not hold up a join forever.</summary>
     public long CountRestorableIn(SiloId silo) => Count((copies, policy) =>
@@ -57,6 +58,8 @@ internal sealed class BlockHealth(IEnumerable<BlockGroup> groups, DiskView view)
         && (view.FindSources(copies).Count == 0 || CopyPlanner.Plan(copies, policy, view) is { Targets.IsEmpty: false }));
 
     private bool IsDamaged(CopySet copies) => copies.Places.All(view.IsDead);
+
+    private bool MayBeIn(KnownDisk disk, SiloId silo) => disk.Owner == silo || (disk.Owner == SiloId.None && disk.Datacenter == view.Topology.HomeOf(silo));
 
     private bool HasIntactCopyIn(CopySet copies, SiloId silo) => copies.Places.Any(place => view.DiskOf(place).Owner == silo && !view.IsDead(place));
 

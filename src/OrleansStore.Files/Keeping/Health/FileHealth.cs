@@ -127,6 +127,13 @@ internal sealed partial class FileHealth(SiloId local, DiskRegistry registry, Ce
                 + "such a copy for 5 minutes, and a sweep deletes it within another minute. If the wait is longer, look for the error of block-sweep in "
                 + $"`ostore status --workers` at {name}.");
         }
+
+        // After the removal, only a record can show that a disk belonged to this silo, and is therefore lost.
+        var unrecorded = health.Places.Select(health.View.DiskOf).ExceptBy(registry.Records.Select(static record => record.Id), static disk => disk.Id);
+        foreach (var disk in unrecorded.Where(disk => disk.Owner == silo))
+        {
+            await registry.RegisterAsync(disk, cancellationToken);
+        }
     }
 
     /// <summary>Refuses to declare a silo lost that has the last intact copy of a block.</summary>

@@ -35,7 +35,7 @@ internal sealed class DiskView
 
     public KnownDisk DiskOf(CopyPlace place) => Find(place.Disk) ?? FollowTopology(new KnownDisk(place.Disk, place.Datacenter, string.Empty)
     {
-        Owner = Topology.SilosIn(place.Datacenter).ToList() switch { [] => place.Datacenter, [var only] => only.Id, _ => SiloId.None },
+        Owner = InferOwner(place.Datacenter),
         Presence = _unknown,
         IsSwept = false,
     });
@@ -62,6 +62,14 @@ internal sealed class DiskView
     public bool IsEquivalentTo(DiskView other) =>
         ReferenceEquals(Topology, other.Topology) && _unknown == other._unknown
         && Disks.Select(static disk => disk with { Weight = 0 }).SequenceEqual(other.Disks.Select(static disk => disk with { Weight = 0 }));
+
+    // A silo can die after its first block, and before its disk has a record. Its siblings are ruled out if they report their own disks.
+    private SiloId InferOwner(DatacenterId datacenter) => Topology.SilosIn(datacenter).ToList() switch
+    {
+        [] => datacenter,
+        [var only] => only.Id,
+        var silos => silos.FindAll(silo => !Disks.Any(disk => disk.Owner == silo.Id && disk.IsPresent)) is [var silent] ? silent.Id : SiloId.None,
+    };
 
     private KnownDisk FollowTopology(KnownDisk disk)
     {
