@@ -42,6 +42,11 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
     public async Task<ImmutableArray<SiloStatus>> ChangeAsync(SiloChange change, CancellationToken cancellationToken)
     {
         RequireServing();
+        if (change.Kind == SiloChangeKind.Remove && SiloRules.Find(local.Placement.Topology, change.Name) is { State: SiloState.Draining } drained)
+        {
+            await agreement.AwaitHandoverAsync(drained.Id, cancellationToken);
+        }
+
         var before = local.Placement.Topology;
         var subject = SiloRules.Find(before, change.Name);
         var loss = local.IsReachable(subject.Id) ? Unchecked : await local.AdviseLossAsync(subject.Id);
@@ -140,6 +145,8 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
             : behind is not null ? $"Before {silo.Name} can be removed, {behind.Name} must be reachable and know the latest topology."
             : local.Moves is not { IsComplete: true } moves || moves.Epoch != topology.Epoch
                 ? $"Replicas are still moving. {silo.Name} can be removed when they have arrived."
+            : agreement.DependsOn(silo.Id)
+                ? $"{silo.Name} still votes on topology changes, so it must run until another silo has taken over. {TopologyAgreement.ReplacementAdvice}"
             : null;
         if (obstacle is not null)
         {

@@ -36,7 +36,8 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         _peers = new PeerReports(history);
         _admission = new PeerAdmission(_state, history, _peers, program);
         _setup = new DataDirectorySetup(storage, _state, history, random, logger);
-        _register = new TopologyRegister(_state, history, new AcceptorSelector(_state, _peers), random);
+        AcceptorSelector = new AcceptorSelector(_state, _peers);
+        _register = new TopologyRegister(_state, history, AcceptorSelector, random);
         var outdated = new OutdatedDataHandler(storage, _state, history, _peers, _register, random, logger);
         _restores = new RestoreDetector(storage, _state, history, _peers, outdated, random, logger);
         _upgrader = new FeatureLevelUpgrader(_state, history, _peers, program, time, logger);
@@ -112,6 +113,8 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
 
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.Acceptors"/>.</summary>
     internal ImmutableArray<ReplicaId> Acceptors => _state.Record.Acceptors;
+
+    internal AcceptorSelector AcceptorSelector { get; }
 
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.PendingUpgrade"/>.</summary>
     internal string? PendingUpgrade => _upgrader.DescribePending();

@@ -12,6 +12,7 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(4);
 
     // If another silo holds the links, this one is not notified of a change that fails there.
     private static readonly TimeSpan ForeignChangeTimeout = TimeSpan.FromSeconds(1);
@@ -19,6 +20,20 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
     /// <summary>Whether a majority of the silos that vote on topologies can be reached.</summary>
     public bool ReachesAcceptors => uplink.Acceptors is var acceptors
         && uplink.Members.Count(each => silo.IsReachable(each.Datacenter) && acceptors.Contains(each.Replica)) > acceptors.Length / 2;
+
+    /// <summary>Whether a silo is one of so few acceptors that every change needs it.</summary>
+    public bool DependsOn(SiloId subject) => uplink.Acceptors is { Length: <= 2 } acceptors && acceptors.Contains(silo.Topology.Members.Current(subject));
+
+    /// <summary>Waits briefly until a drained silo has handed over its vote on topologies, and the moves were checked in the epoch that this takes.</summary>
+    public async Task AwaitHandoverAsync(SiloId drained, CancellationToken cancellationToken)
+    {
+        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < HandoverTimeout && IsPending();)
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+
+        bool IsPending() => silo.Moves is not { } moves || moves.Epoch != uplink.Topology.Epoch || (moves.IsComplete && DependsOn(drained));
+    }
 
     /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
     public async Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)

@@ -12,6 +12,20 @@ namespace OrleansStore.Datacenters.Uplinks;
 /// <param name="isRunning">Whether a silo runs, with any folder.</param>
 internal sealed class AcceptorCheck(BucketSilo local, ImmutableArray<ReplicaId> acceptors, Func<SiloId, bool> isRunning)
 {
+    /// <inheritdoc cref="Identity.Formation.AcceptorSelector.IsSpare"/>
+    public static bool? IsSpare(BucketSilo local, SiloId silo)
+    {
+        var map = local.Placement;
+        var siblings = map.Topology.Silos.Where(each => each.Id != silo && each.Datacenter == map.Topology.FindSilo(silo)?.Datacenter)
+            .Select(static each => each.Id).ToArray();
+        return siblings.Length == 0 ? false
+            : local.Moves?.Epoch != map.Topology.Epoch ? null
+            : !map.AllBuckets.Any(bucket => VotersOf(bucket).Contains(silo))
+                && map.AllBuckets.Any(bucket => VotersOf(bucket).ContainsAny(siblings) || map.SilosOf(bucket).ContainsAny(siblings));
+
+        ReadOnlySpan<SiloId> VotersOf(BucketId bucket) => local.Topology.LastKnownVoters(map, bucket);
+    }
+
     public StopAdvice AddTo(StopAdvice advice, SiloId subject)
     {
         var silos = local.Placement.Topology.LivingSilos().Where(each => each.Id != subject).ToList();

@@ -111,6 +111,7 @@ internal sealed class OwnUplink : IDatacenterUplink
     public void Start(IPeerHandler handler, BucketSilo buckets)
     {
         _guard = _program.LinkLevel >= PeerIdentity.GrowthLevel ? new ReplacementGuard(_formation, buckets) : null;
+        _formation.AcceptorSelector.IsSpare = silo => AcceptorCheck.IsSpare(buckets, silo);
         _links.Start(handler);
     }
 

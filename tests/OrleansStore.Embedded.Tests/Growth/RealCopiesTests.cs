@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
@@ -140,21 +141,50 @@ public sealed class RealCopiesTests
     }
 
     [Theory, InlineData(1), InlineData(2)]
-    public void SuccessorThatDiesEarlyInADrain_IsNamed_AndCanBeReplaced(int datacenters)
+    public void SuccessorThatDiesEarlyInADrain_CanBeDeclaredLost(int datacenters)
     {
         using var store = Create(datacenters, spares: 1);
         var added = datacenters + 1;
         store.AddSilo(added, seed: 1);
+        Hold(store, added, ".snap");
         store.AwaitReady();
         store.ChangeSilo(1, SiloChangeKind.Drain);
-        store.RunUntil(() => store[1].Uplink.Acceptors.Any(each => each.Datacenter == added));
+        store.World.RunFor(TimeSpan.FromSeconds(5));
         Kill(store, added);
 
-        var refusal = Assert.Throws<StoreException>(() => store.ChangeSilo(1, SiloChangeKind.Resume));
+        store.ChangeSilo(1, SiloChangeKind.Resume);
+        store.ChangeSilo(added, SiloChangeKind.Lost);
 
-        Assert.Contains($"no majority without dc{added}. If a machine is gone", refusal.Message, StringComparison.Ordinal);
-        store.MachineOf(added).Wipe();
-        store.AddSilo(added, seed: 1);
+        AssertRecords(store);
+    }
+
+    [Theory, InlineData(1), InlineData(2)]
+    public void DrainedAcceptor_HandsOver_BeforeItIsRemoved(int datacenters)
+    {
+        using var store = DrainFirst(datacenters);
+        var added = store[datacenters + 1];
+        store.RunUntil(() => added.Buckets.Moves is { IsComplete: true });
+
+        store.ChangeSilo(1, SiloChangeKind.Remove);
+
+        Assert.Contains(added.Buckets.Topology.LocalReplica, store[1].Uplink.Acceptors);
+    }
+
+    [Theory, InlineData(1), InlineData(2)]
+    public void DrainedAcceptor_ThatDiesBeforeItsHandover_IsNamed_AndCanBeReplaced(int datacenters)
+    {
+        using var store = DrainFirst(datacenters);
+        Hold(store, 1, FormationRecord.FileName);
+        store.AwaitBalance();
+        Kill(store, 1);
+
+        var removal = Assert.Throws<StoreException>(() => store.ChangeSilo(1, SiloChangeKind.Remove));
+        var loss = Assert.Throws<StoreException>(() => store.ChangeSilo(1, SiloChangeKind.Lost));
+
+        Assert.StartsWith("dc1 still votes on topology changes", removal.Message, StringComparison.Ordinal);
+        Assert.Contains("no majority without dc1. If a machine is gone", loss.Message, StringComparison.Ordinal);
+        store.MachineOf(1).Wipe();
+        store.AddSilo(1, seed: datacenters + 1);
         store.AwaitBalance();
         store.ChangeSilo(1, SiloChangeKind.Resume);
         AssertRecords(store);
@@ -262,6 +292,27 @@ public sealed class RealCopiesTests
         Force(store, static topology => topology.PutSilos(topology.Silos[2] with { State = SiloState.Draining }));
         Force(store, topology => topology.Assign(map.AllBuckets.Where(each => map.IsHeldBy(each, new(3))).Select(each => (each, VirtualCluster.IdOf(1)))));
         return store;
+    }
+
+    /// <summary>Returns a store in which all buckets of the first silo are about to arrive at a new one.</summary>
+    private static VirtualCluster DrainFirst(int datacenters)
+    {
+        var store = Create(datacenters, spares: 1);
+        store.Run(1, () => store[1].Silos.RecordAddressAsync("127.0.0.1:1", default));
+        store.AddSilo(datacenters + 1, seed: 1);
+        var copies = Hold(store, datacenters + 1, ".snap");
+        store.AwaitReady();
+        store.ChangeSilo(1, SiloChangeKind.Drain);
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+        copies.SetResult();
+        return store;
+    }
+
+    private static TaskCompletionSource Hold(VirtualCluster store, int silo, string partOfPath)
+    {
+        var release = new TaskCompletionSource();
+        store.DiskOf(silo).Latency = operation => operation.Path.Contains(partOfPath, StringComparison.Ordinal) ? new ValueTask(release.Task) : default;
+        return release;
     }
 
     private static void Force(VirtualCluster store, Func<Topology, Topology> change)

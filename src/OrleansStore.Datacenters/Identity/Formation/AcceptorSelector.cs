@@ -8,6 +8,9 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
 {
     private const int MaxPerDatacenter = 3;
 
+    /// <summary>Returns whether a silo votes in no bucket, while a sibling does or will; null if that is unknown.</summary>
+    public Func<SiloId, bool?> IsSpare { get; set; } = static _ => false;
+
     /// <summary>
     /// Returns the acceptors that will choose the topology after <paramref name="next"/>. For each of its datacenters, this is the folder that is currently an
     /// acceptor, or a new folder once that is a member and holds the current topology.
@@ -24,9 +27,16 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
             where current.IsAcceptor(member.Replica) || HoldsTopology(member)
             orderby !silo.IsServing, !current.IsAcceptor(member.Replica)
             select (Silo: silo, member.Replica)).ToList();
-        var found = TakeEvenly(candidates);
-        var staying = TakeEvenly(candidates.Where(each => !next.Find(each.Silo.Datacenter)!.IsDraining));
-        return [.. (staying.Count > 0 && ToleratedFailures(staying.Count) >= ToleratedFailures(found.Count) ? staying : found).Order()];
+        var chosen = Choose(next, candidates);
+        if (ToleratedFailures(chosen.Length) > 0)
+        {
+            return chosen;
+        }
+
+        // No change is possible without any one of so few acceptors. A spare silo, whose loss the buckets would survive, should not be among them.
+        var needed = candidates.Where(each => current.IsAcceptor(each.Replica) || IsSpare(each.Silo.Id) == false)
+            .OrderBy(each => IsSpare(each.Silo.Id) == true).ToList();
+        return needed.Count > 0 ? Choose(next, needed) : chosen;
     }
 
     /// <summary>Returns new acceptors for the current topology, if they should change and this datacenter should propose that; otherwise null.</summary>
@@ -62,6 +72,13 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
     }
 
     private static int ToleratedFailures(int acceptors) => (acceptors - 1) / 2;
+
+    private static ReplicaId[] Choose(Topology next, List<(StoreSilo Silo, ReplicaId Replica)> candidates)
+    {
+        var found = TakeEvenly(candidates);
+        var staying = TakeEvenly(candidates.Where(each => !next.Find(each.Silo.Datacenter)!.IsDraining));
+        return [.. (staying.Count > 0 && ToleratedFailures(staying.Count) >= ToleratedFailures(found.Count) ? staying : found).Order()];
+    }
 
     /// <summary>Takes equally many silos from each datacenter, so that the loss of a large one costs no more than that of a small one.</summary>
     private static List<ReplicaId> TakeEvenly(IEnumerable<(StoreSilo Silo, ReplicaId Replica)> candidates)

@@ -112,8 +112,11 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     public DatacenterId[]? VotersWhileMoving(BucketId bucket) => _voters.GetValueOrDefault(bucket);
 
     /// <summary>The voters of any bucket, as of the last check of the moves.</summary>
-    public ReadOnlySpan<SiloId> LastKnownVoters(BucketId bucket) =>
-        (VotersWhileMoving(bucket) ?? _likelyVoters.GetValueOrDefault(bucket)) is { } voters ? voters : Placement.SilosOf(bucket);
+    public ReadOnlySpan<SiloId> LastKnownVoters(BucketId bucket) => LastKnownVoters(Placement, bucket);
+
+    /// <summary>The same for a bucket of a given placement, which the present one may have deleted.</summary>
+    public ReadOnlySpan<SiloId> LastKnownVoters(PlacementMap map, BucketId bucket) =>
+        (VotersWhileMoving(bucket) ?? _likelyVoters.GetValueOrDefault(bucket)) is { } voters ? voters : map.SilosOf(bucket);
 
     public void AssumeVoters(BucketId bucket, SiloId[] voters) => _likelyVoters[bucket] = voters;
 
