@@ -18,15 +18,15 @@ internal static class FolderSurvey
         return Task.FromResult<byte[]>([Convert.ToByte(known != ReplicaId.None && known != folder)]);
     });
 
-    /// <summary>Whether all the given silos answer that they know no other folder of the same silo.</summary>
-    public static async Task<bool> IsFirstAsync(BucketSilo local, ReplicaId folder, IEnumerable<SiloId> silos)
+    /// <summary>Whether none of the given silos knows another folder of the same silo; null if that depends on one that does not answer.</summary>
+    public static async Task<bool?> IsFirstAsync(BucketSilo local, ReplicaId folder, IEnumerable<SiloId> silos)
     {
         var body = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(body, folder.Value);
-        var isFirst = true;
+        bool? isFirst = true;
         foreach (var call in silos.Select(silo => local.SiloCalls.CallAsync(silo, SiloTopic.Predecessor, body, CallTimeout)).ToList())
         {
-            isFirst &= await call is ({ Span: [0] }, null);
+            isFirst &= await call is (var reply, null) ? reply.Span is [0] : null;
         }
 
         return isFirst;

@@ -36,14 +36,19 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
             return new Goodbye(IsRefusal: false, $"{peer.Name} has an empty folder, and the store is checking that it can do without the former one");
         }
 
-        var advice = new AcceptorCheck(buckets, formation.Acceptors, IsRunning).AddTo(check.Advice.GetAwaiter().GetResult(), peer.Datacenter);
+        var (loss, isKnownSuccessor) = check.Advice.GetAwaiter().GetResult();
+        var advice = new AcceptorCheck(buckets, formation.Acceptors, IsRunning).AddTo(loss, peer.Datacenter);
         if (advice.IsSafe)
         {
             return null;
         }
 
         Begin(peer);
-        return Describe(peer.Name, advice);
+        return loss.IsSafe ? Postpone($"{peer.Name} has an empty folder, which cannot replace the former one yet. {advice.Obstacles[0].Text}")
+            : isKnownSuccessor ? Describe(peer.Name, advice)
+            : Postpone($"{peer.Name} has an empty folder, and waits until all other silos have confirmed that it replaces none with the last copy of writes");
+
+        static Goodbye Postpone(string reason) => new(IsRefusal: false, reason);
     }
 
     private static Goodbye Describe(string name, StopAdvice advice)
@@ -67,22 +72,25 @@ internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buck
     private MemberIncarnation? FindKnown(PeerIdentity peer) => formation.Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter);
 
     /// <summary>A silo's first folder replaces nothing. The other members must confirm that, because this one may have missed a predecessor.</summary>
-    private async Task<StopAdvice> AdviseAsync(PeerIdentity peer)
+    private async Task<Verdict> AdviseAsync(PeerIdentity peer)
     {
         // A folder that still joins may not have met the members that could tell.
         var members = formation.Members.Select(static member => member.Datacenter).Intersect(formation.Topology.LivingSilos().Select(static silo => silo.Id));
-        var isFirst = FindKnown(peer) is null && formation.Own.Phase == FormationPhase.Member
-            && await FolderSurvey.IsFirstAsync(buckets, ReplicaId.Create(peer.Datacenter.Value, peer.Incarnation), members);
-        return isFirst ? new StopAdvice(0, [], []) : await buckets.AdviseLossAsync(peer.Datacenter);
+        var isFirst = FindKnown(peer) is not null ? false
+            : formation.Own.Phase != FormationPhase.Member ? null
+            : await FolderSurvey.IsFirstAsync(buckets, ReplicaId.Create(peer.Datacenter.Value, peer.Incarnation), members);
+        return new Verdict(isFirst == true ? new StopAdvice(0, [], []) : await buckets.AdviseLossAsync(peer.Datacenter), IsKnownSuccessor: isFirst == false);
     }
 
     // A new topology may have deleted the keyspaces that were in the way.
     private bool IsCurrent(Check check, PeerIdentity peer) =>
         check.Incarnation == peer.Incarnation && buckets.Now - check.BeganAt < MaxAge
-        && (check.Epoch == buckets.Epoch || check.Advice is not { IsCompletedSuccessfully: true, Result.IsSafe: false });
+        && (check.Epoch == buckets.Epoch || check.Advice is not { IsCompletedSuccessfully: true, Result.Loss.IsSafe: false });
 
     private Check Begin(PeerIdentity peer) =>
         _checks[peer.Datacenter] = new Check(peer.Incarnation, buckets.Epoch, buckets.Now, AdviseAsync(peer));
 
-    private sealed record Check(ulong Incarnation, Epoch Epoch, MonotonicTime BeganAt, Task<StopAdvice> Advice);
+    private sealed record Check(ulong Incarnation, Epoch Epoch, MonotonicTime BeganAt, Task<Verdict> Advice);
+
+    private sealed record Verdict(StopAdvice Loss, bool IsKnownSuccessor);
 }

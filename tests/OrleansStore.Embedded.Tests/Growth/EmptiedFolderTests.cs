@@ -140,6 +140,23 @@ public sealed class EmptiedFolderTests
         Assert.Equal("kept", Read(store, 1, Orders, "key"));
     }
 
+    [Fact]
+    public void FirstFolder_IsNotToldToDeleteKeyspaces_WhileItWaitsForAMember()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2, Spares = 1 });
+        store.PutKeyspace(new KeyspaceWish(Orders) { Buckets = 1, Policy = new() { Synchronous = ["dc3"] } });
+        var join = Change(store, DatacenterChangeKind.Add, "dc4").Join!;
+        Put(store, 1, new KeyspaceWish(Orders) { Policy = new() { Synchronous = ["dc4"] } });
+        store.Kill(3);
+
+        store.Join(4, join);
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Contains("waits until all other silos have confirmed", store[4].Store.NotReadyReason, StringComparison.Ordinal);
+        store.Start(3);
+        store.AwaitReady();
+    }
+
     private static MemoryDisk StartEmpty(VirtualCluster store, int number)
     {
         var former = store.DiskOf(number);
