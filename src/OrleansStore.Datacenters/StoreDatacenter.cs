@@ -431,7 +431,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         {
             storage = await _home.OpenStorageAsync(_silo);
         }
-        catch (CorruptionException damage) when (_damage.TryRefill(damage))
+        catch (Exception damage) when (_damage.TryRefill(damage))
         {
             // No replica is loaded, so this datacenter casts no vote until it has rejoined.
             await _damage.Responded;

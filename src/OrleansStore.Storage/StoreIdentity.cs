@@ -51,7 +51,13 @@ public sealed record StoreIdentity
     {
         RequireEqual(file, "store id", StoreId.ToString(), storeId.ToString());
         RequireEqual(file, "datacenter", Datacenter, datacenter);
-        RequireEqual(file, "incarnation", $"{Incarnation}", $"{incarnation}");
+        if (incarnation != Incarnation)
+        {
+            // The disk may return blocks of this silo's earlier data. The inner exception has the silo repair that like other damage.
+            throw new StoreException(
+                ErrorCode.IdentityMismatch, $"{file} has incarnation {incarnation}, but this store has incarnation {Incarnation}.", isTransient: false,
+                new CorruptionException(file, 0, $"incarnation {Incarnation}", $"incarnation {incarnation}"));
+        }
     }
 
     internal static void RequireEqual(string file, string field, string expected, string actual)

@@ -44,6 +44,23 @@ public sealed class DamageTests
     }
 
     [Fact]
+    public void Datacenter_IsRefilled_IfItsLogHasBlocksOfAFormerIncarnation()
+    {
+        using var store = Create(3, Often);
+        var segment = store.DiskOf(3).Files().First(static file => Path.GetExtension(file.Path) == ".wal").Path;
+        var former = store.DiskOf(3).Content(segment);
+        Flip(store, 3, ".wal");
+        Supervise(store, 3);
+        store.Kill(3, CrashLoss.Nothing);
+
+        store.DiskOf(3).Put(segment, former);
+        Restart(store, 3);
+
+        Supervise(store, 3);
+        Assert.All(Keys, key => Assert.Equal(Value, Read(store, 3, Default, key, ReadConsistency.Eventual)));
+    }
+
+    [Fact]
     public void Datacenter_KeepsServing_WhileAnotherIsDown()
     {
         using var store = Create(3, Often);
