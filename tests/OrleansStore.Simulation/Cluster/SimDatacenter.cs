@@ -388,8 +388,9 @@ internal sealed class SimDatacenter
     [
         $"dc{Number}: {Replica}, {Disk.UsedBytes} + {Disk.ForeignBytes} of {Disk.CapacityBytes} bytes, {TableDamage} "
         + $"{string.Join(' ', Machine.Datacenter?.Store.Readiness.Reasons.Select(static each => each.Text) ?? ["down"])}",
+        $"  formation: epoch {Machine.Datacenter?.Uplink.Topology.Epoch}, acceptors {string.Join(' ', Machine.Datacenter?.Uplink.Acceptors ?? [])}",
         .. Machine.Log.Lines.Where(static line => line.Level >= LogLevel.Warning).TakeLast(3).Select(static line => $"  log: {line.Text}"),
-        .. IsCrowded ? Disk.Files().Select(static file => $"  file: {file.Path} {file.Bytes}") : [],
+        .. IsCrowded || TableDamage is not null ? Disk.Files().Select(static file => $"  file: {file.Path} {file.Bytes}") : [],
         .. Silo?.Placement.AllBuckets.Select(Describe) ?? [],
     ];
 

@@ -46,9 +46,9 @@ internal sealed record TableDamage(BucketId Bucket, string Path, bool IsMissing,
         return damage;
     }
 
-    /// <summary>Whether a path is that of a bucket's snapshot or table.</summary>
+    /// <summary>Whether a path is that of a bucket's snapshot or table. Data that a rejoin has set aside do not count.</summary>
     public static bool IsOf(BucketId bucket, string path, string ending) =>
-        path.EndsWith(ending, StringComparison.Ordinal) && path.Contains($"/{SnapshotNames.OfBucket(bucket)}/", StringComparison.Ordinal);
+        path.EndsWith(ending, StringComparison.Ordinal) && path.Contains($"/snapshots/{SnapshotNames.OfBucket(bucket)}/", StringComparison.Ordinal);
 
     /// <summary>Whether the bucket no longer depends on the table.</summary>
     public bool IsOver(MemoryDisk disk) => IsMissing ? HashSnapshots(disk, Bucket) != Snapshots : !disk.Files().Any(file => file.Path == Path);
