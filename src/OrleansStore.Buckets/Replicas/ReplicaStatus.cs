@@ -49,6 +49,9 @@ public readonly record struct ReplicaStatus(
     /// <inheritdoc cref="Splits.ReplicaSplit.LacksSpace"/>
     internal bool SplitLacksSpace { get; init; }
 
+    /// <inheritdoc cref="Splits.ReplicaSplit.RemainingBytes"/>
+    internal long SplitRemainingBytes { get; init; }
+
     /// <inheritdoc cref="BucketReplica.IsChangingMembers"/>
     internal bool IsChangingMembers { get; init; }
 
@@ -68,6 +71,7 @@ public readonly record struct ReplicaStatus(
         Splits = applied.State.Range.Splits,
         SplitStage = parts.Split.Stage,
         SplitLacksSpace = parts.Split.LacksSpace,
+        SplitRemainingBytes = parts.Split.RemainingBytes,
         IsChangingMembers = parts.Conditions.IsChangingMembers,
         ApplyWaitsFor = parts.ApplyGate.WaitsFor,
     };

@@ -101,7 +101,7 @@ internal sealed class SiloParts
         Rebalancer = new Rebalancer(Work, PeerPositions, localPositions, MoveWaker, Hosts, Loaded, departed, Topology, Clock);
         Settled = new SettledReplicas(Hosts, Rebalancer, MoveWaker, Topology, Storage);
         Statuses = new ReplicaStatuses(Hosts, Settled, Topology, Storage, gate, failures);
-        Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, options.CapacityBytes);
+        Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, SnapshotReceiver, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
         Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);

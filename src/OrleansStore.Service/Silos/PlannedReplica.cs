@@ -13,4 +13,7 @@ internal sealed record PlannedReplica(BucketId Bucket, long Bytes, Vector2 Weigh
 {
     /// <summary>An estimate of its size on disk, without compression.</summary>
     public long StoredBytes { get; init; }
+
+    /// <inheritdoc cref="ReplicaLoad.LacksSpace"/>
+    public bool LacksSpace { get; init; }
 }

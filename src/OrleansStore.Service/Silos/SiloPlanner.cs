@@ -67,6 +67,7 @@ internal sealed class SiloPlanner
         }
 
         Shares.FindAll(static share => share.Silo.IsServing && share.MissingBytes > 0).ForEach(Relieve);
+        Shares.FindAll(static share => share.Silo.IsServing).ForEach(Redirect);
         if (Shares.Find(static share => share is { Silo.IsServing: true, Load: null }) is { } silent && Shares.Count > 1)
         {
             silent.WaitsFor = "It does not answer. Its replicas are rebuilt after --silo-absence, or at once after `ostore silo lost`.";
@@ -132,7 +133,11 @@ internal sealed class SiloPlanner
                 Shares.FindAll(share => share.Silo.Id != silo && known.Any(each => each.Silo == share.Silo.Id)).ForEach(share => share.LeavingBytes += stored);
                 var isStuck = voters.Count(isReachable) <= voters.Length / 2 && !known.Any(static each => each.Load.Leads);
                 yield return (Shares.Find(share => share.Silo.Id == silo)!,
-                    new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck) { StoredBytes = stored });
+                    new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck)
+                    {
+                        StoredBytes = stored,
+                        LacksSpace = own.LacksSpace,
+                    });
             }
         }
     }
@@ -169,18 +174,38 @@ internal sealed class SiloPlanner
         var movable = source.Replicas.FindAll(each => !each.IsStuck && (isFull || !each.IsArriving));
         foreach (var replica in movable.OrderBy(static each => (!each.IsArriving, -each.StoredBytes)).TakeWhile(_ => source.MissingBytes > 0))
         {
-            var target = Shares.Where(share => share.CanReceive && share.CanKeep(replica)).MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
-            isBlocked |= target is null;
-            if (target is { HasFreeSlot: true })
-            {
-                Move(replica, source, target);
-            }
+            isBlocked |= !TryEvict(replica, source);
         }
 
         source.WaitsFor ??= source.MissingBytes <= 0 ? null
             : isBlocked ? "Its disk is nearly full, and no other silo of its datacenter has room for its buckets. Add a silo."
             : source.Replicas.Exists(static each => each.IsArriving) ? "Its disk is nearly full, which may stop the copies to it. Free space, or drain it."
             : null;
+    }
+
+    /// <summary>Moves the replicas whose copies a silo refuses. A large copy may not fit although the silo is clear of its reserve.</summary>
+    private void Redirect(SiloShare source)
+    {
+        foreach (var replica in source.Replicas.FindAll(static each => each is { LacksSpace: true, IsStuck: false }))
+        {
+            if (!TryEvict(replica, source))
+            {
+                source.WaitsFor ??= "Neither its disk nor another silo of its datacenter has room for the copy of a bucket. Free space, or add a silo.";
+            }
+        }
+    }
+
+    /// <summary>Returns whether a sibling has room for a replica, and moves it there unless the sibling is busy with other copies.</summary>
+    private bool TryEvict(PlannedReplica replica, SiloShare source)
+    {
+        var target = Shares.Where(share => share != source && share.CanReceive && share.CanKeep(replica))
+            .MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
+        if (target is { HasFreeSlot: true })
+        {
+            Move(replica, source, target);
+        }
+
+        return target is not null;
     }
 
     /// <summary>Follows the assignment of another datacenter, if that is even enough here and near the present one. Otherwise it returns false.</summary>
@@ -264,7 +289,7 @@ internal sealed class SiloPlanner
     private void Move(PlannedReplica replica, SiloShare source, SiloShare target)
     {
         source.Remove(replica);
-        target.Add(replica with { IsArriving = true });
+        target.Add(replica with { IsArriving = true, LacksSpace = false });
         _moves.Add((replica.Bucket, target.Silo.Id));
     }
 }

@@ -60,6 +60,32 @@ public sealed class WitnessTests
         Assert.Equal(applied, leader.State.Stateless.Held);
     }
 
+    [Fact]
+    public void NewWitness_GetsItsOwnRelease_IfThatOfAFormerOneWasPending()
+    {
+        var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
+        group.Elect(1);
+        var (leader, witness) = (group[1].Replica, new ReplicaId(3));
+        group[2].IsCut = true;
+        leader.FollowWitness(group.Time, witness, hasItsMembers: true);
+        group.Tick(2);
+        leader.FollowWitness(group.Time, ReplicaId.None, hasItsMembers: true);
+        group[2].IsCut = false;
+        group.Tick(20);
+        leader.ReportFilled(witness, leader.Applied);
+        group.Tick(2);
+
+        group[2].IsCut = true;
+        leader.FollowWitness(group.Time, witness, hasItsMembers: true);
+        group.Settle();
+        var appointed = leader.Applied;
+        group.Tick(2);
+        group[2].IsCut = false;
+        group.Tick(20);
+
+        Assert.Equal((witness, appointed), (leader.State.Stateless.Witness, leader.State.Stateless.Held));
+    }
+
     // As a voter it could be left alone with the witness, and neither would have the entries that it lacks.
     [Fact]
     public void Learner_IsNotCaughtUp_WhileItLacksWhatTheWitnessMayHaveDropped()

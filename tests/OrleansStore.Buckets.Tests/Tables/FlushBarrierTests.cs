@@ -94,7 +94,7 @@ public sealed class FlushBarrierTests
     {
         var replica = ReceiveDeletes(isOverrun: true);
         CompleteFlush(replica);
-        replica.Split.Prepare(default, default, canFlush: false);
+        replica.Split.Prepare(default, default, maxUnflushedBytes: null);
         replica.Flush();
 
         Assert.InRange(replica.Tables.FlushableBytes, 120 * ValueBytes, 140 * ValueBytes);

@@ -1,4 +1,6 @@
+using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -12,6 +14,10 @@ public sealed class FullSiloTests
     // The disks of the tests have a reserve of 4 GiB. The log refuses entries below a quarter of it, and snapshots fail below an eighth.
     private const long BelowReserve = 2L << 30;
     private const long BelowEverything = 64 << 20;
+
+    // A bucket of these values is several times as large as this reserve.
+    private const long SmallReserve = 256 << 10;
+    private static readonly string Large = new('x', 100_000);
 
     [Theory]
     [InlineData(1, BelowReserve, true)]
@@ -42,6 +48,61 @@ public sealed class FullSiloTests
 
         Assert.Equal([3, 0, 3], store.Cluster.AwaitBalance().Select(static silo => silo.Replicas));
         store.AssertAll("old");
+    }
+
+    [Fact]
+    public void Sibling_TakesACopy_ThatDoesNotFitOnASiloAboveItsReserve()
+    {
+        using var store = new SplittingStore(datacenters: 2, usesTables: false, new() { Synchronous = ["dc1"] }, spares: 1, SmallReserve);
+        store.WriteAll(Large);
+        store.LeaveFree(2, 2 * SmallReserve);
+        store.Cluster.PutKeyspace(new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        var reason = store.Cluster.ListSilos()[1].WaitsFor;
+
+        store.Cluster.AddSilo(3, seed: 2);
+
+        store.Cluster.AwaitBalance();
+        store.AssertAll(Large);
+        Assert.Contains("room for the copy of a bucket", reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void AddedSilo_ReplacesADamagedReplica_ThatHasNoSpaceForItsRepair()
+    {
+        using var store = new SplittingStore(spares: 1);
+        var disk = store.Cluster.DiskOf(3);
+        store.WriteAll(new string('x', 500));
+        store.LeaveFree(3, BelowEverything);
+        store.Cluster.Stop(3);
+        disk.Files().Where(static file => file.Path.EndsWith(".table", StringComparison.Ordinal)).ToList().ForEach(file => disk.Remove(file.Path));
+        store.Cluster.Start(3);
+        store.Cluster.RunUntil(() => store.Cluster.Find(3)?.Buckets.StatusOf(store.Parent) is { RepairIndex: not null });
+
+        store.Cluster.AddSilo(4, seed: 3);
+
+        Assert.Equal([3, 3, 0, 3], store.Cluster.AwaitBalance().Select(static silo => silo.Replicas));
+        store.Cluster.RunUntil(() => store.Cluster[3].Store.Readiness.Reasons.All(static each => each.Code != ReadinessCodes.RecordsDamaged));
+    }
+
+    // The leader cannot commit the split until other files have taken half of the second voter's reserve.
+    [Fact]
+    public void PreparedSplit_NeedsOnlyAPartOfTheReserve()
+    {
+        using var store = new SplittingStore(datacenters: 2, usesTables: false, reserveBytes: SmallReserve);
+        var (disk, log) = (store.Cluster.DiskOf(2), new TaskCompletionSource());
+        store.WriteAll(Large);
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(2));
+        store.Cluster.DiskOf(1).Latency = operation => operation.Path.EndsWith(".wal", StringComparison.Ordinal)
+            && store.StatusOf(1, store.Parent)!.Value.SplitStage == SplitStage.Prepared ? new ValueTask(log.Task) : default;
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(2, store.Parent) is { } status && status.LastIndex > status.Commit);
+
+        disk.ForeignBytes = disk.CapacityBytes - disk.UsedBytes - (SmallReserve / 2);
+        log.SetResult();
+
+        store.Cluster.RunUntil(() => store.StatusOf(2, store.Parent) is { Splits: 1 } or { SplitLacksSpace: true });
+        Assert.Equal(1, store.StatusOf(2, store.Parent)!.Value.Splits);
     }
 
     [Fact]

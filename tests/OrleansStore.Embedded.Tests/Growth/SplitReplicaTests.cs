@@ -87,6 +87,25 @@ public sealed class SplitReplicaTests
     }
 
     [Fact]
+    public void LeavingVoter_GetsASnapshotOfTheParent_AfterTheChildHasMovedAway()
+    {
+        using var store = new SplittingStore(datacenters: 4, policy: new() { Synchronous = ["dc1", "dc2", "dc3"] });
+        store.HoldSnapshots(store.Child, 3);
+        store.HoldSnapshots(store.Parent, 4);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        store.Cluster.Kill(3);
+        "abcde".ToList().ForEach(letter => store.WriteAll(new string(letter, 1_000)));
+        Put(store.Cluster, 1, new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2", "dc4"] } });
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Child)!.Value.Config.Members.All(static member => member.Datacenter != 3));
+
+        store.Cluster.Start(3);
+        store.HoldSnapshots(store.Child, 3);
+
+        store.Cluster.RunUntil(() => store.Cluster.Find(3)?.Buckets.StatusOf(store.Parent)?.Splits == 1);
+    }
+
+    [Fact]
     public void Voter_WithAnEmptyChild_ElectsTheOneThatHasIt()
     {
         using var store = new SplittingStore();

@@ -13,13 +13,14 @@ internal sealed class SplittingStore : IDisposable
     public const string Name = "orders";
     public const int Records = 24;
 
-    public SplittingStore(int datacenters = 3, bool usesTables = true, KeyspacePolicy? policy = null, int spares = 0)
+    public SplittingStore(int datacenters = 3, bool usesTables = true, KeyspacePolicy? policy = null, int spares = 0, long? reserveBytes = null)
     {
         Cluster = new VirtualCluster(new()
         {
             Datacenters = datacenters,
             Spares = spares,
             BucketCount = 1,
+            Storage = reserveBytes is { } bytes ? new() { MinReserveBytes = bytes, MaxReserveBytes = bytes, ZeroAheadBytes = 4_096 } : new(),
             Buckets = new() { Tables = usesTables ? new() { ChangeBytes = 2_048 } : new(), MinSnapshotLogBytes = 1_024, TrailingLogBytes = 0 },
         });
         Cluster.PutKeyspace(new KeyspaceWish(Name) { Buckets = 2, Primary = "dc1", Policy = policy ?? new() });

@@ -33,6 +33,9 @@ internal sealed class ReplicaConditions
     /// <summary>Whether the placement takes the bucket away from one of its voters. Unlike <see cref="IsChangingMembers"/>, followers know this too.</summary>
     public bool IsMoving { get; set; }
 
+    /// <summary>The voters and learners from which the placement takes the bucket away.</summary>
+    public ReplicaId[] Leaving { get; set; } = [];
+
     /// <summary>Whether the keyspace has local reads, so that a follower in use keeps a read lease.</summary>
     public bool ReadsLocally { get; set; }
 

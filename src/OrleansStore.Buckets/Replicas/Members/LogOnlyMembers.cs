@@ -27,7 +27,8 @@ internal sealed class LogOnlyMembers(
     // Invariant: one element for each member that the applied state lists as unfilled.
     private readonly List<Refill> _refills = [];
 
-    // The members that wait for a repair. No change is made meanwhile, because it might drop the last intact copy.
+    // The members that wait for a repair. No change is made while one of them is to stay, because it might drop the last intact copy. One that is
+    // leaving is replaced instead, because its disk may have no room for the repair.
     private ReplicaId[] _damaged = [];
 
     // The last change of the log-only members that this replica proposed.
@@ -42,7 +43,8 @@ internal sealed class LogOnlyMembers(
     /// <inheritdoc cref="BucketReplica.CanChangeMembers"/>
     public bool CanChangeMembers =>
         core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake } && !applied.State.IsHollow && applied.Term == core.Term && !core.HasNewerConfig
-        && !core.Config.IsJoint && _damaged.Length == 0 && (_lastChange.Term != core.Term || _lastChange.Index <= applied.Index);
+        && !core.Config.IsJoint && !_damaged.AsSpan().ContainsAnyExcept(conditions.Leaving)
+        && (_lastChange.Term != core.Term || _lastChange.Index <= applied.Index);
 
     /// <summary>Whether a leader's ticks have a member to fill, or entries to release on the witness.</summary>
     public bool HasWork => _refills.Count > 0 || (Listed.Witness != ReplicaId.None && (_releaseAt is not null || IsReleaseDue));
@@ -162,7 +164,7 @@ internal sealed class LogOnlyMembers(
         }
 
         _refills.ForEach(Fill);
-        if (Listed.Witness != ReplicaId.None)
+        if (Listed.Witness != ReplicaId.None && _damaged.Length == 0)
         {
             ReleaseWitnessLog();
         }
@@ -222,7 +224,9 @@ internal sealed class LogOnlyMembers(
     {
         if (IsReleaseDue)
         {
-            (_releaseAt, _releaseTerm, _bytesSinceRelease) = (_releaseAt ?? applied.Index, core.Term, 0);
+            // A release that is pending from an earlier term or witness may end before the log of this witness begins.
+            var pending = _releaseTerm == core.Term ? _releaseAt : null;
+            (_releaseAt, _releaseTerm, _bytesSinceRelease) = (pending ?? applied.Index, core.Term, 0);
         }
 
         var held = applied.Index;

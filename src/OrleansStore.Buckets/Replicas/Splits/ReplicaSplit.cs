@@ -20,15 +20,13 @@ namespace OrleansStore.Buckets.Replicas.Splits;
 internal sealed class ReplicaSplit(
     RaftCore core, AppliedState applied, ReplicaClock clock, PendingSplit pending, SnapshotKeeper snapshots, ReplicaEffects effects)
 {
-    private const long MaxUnflushedBytes = 2 << 20;
-
     // A leader repeats its request while it still wants the split.
     private static readonly TimeSpan WantedFor = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private (HashRange Range, MonotonicTime Until) _wanted;
     private MonotonicTime _retryAt;
-    private bool _mayFlush;
+    private long? _maxUnflushedBytes;
     private bool _lackedSpace;
 
     // The last order, and the state that it divides. Invariant: both are set from the stage Preparing on.
@@ -43,6 +41,9 @@ internal sealed class ReplicaSplit(
     /// <summary>Whether the split is committed, and the last attempt to divide the state has found the disk too full.</summary>
     public bool LacksSpace => _lackedSpace && pending.IsDue;
 
+    /// <summary>An upper estimate of the disk space that a prepared split needs after its commit; 0 in other stages.</summary>
+    public long RemainingBytes => Stage == SplitStage.Prepared ? applied.State.Tables.FlushableBytes : 0;
+
     public bool IsActive => Stage != SplitStage.None || IsPending;
 
     /// <summary>The last entry that may be applied. The split waits until the child is durable, so that no later state of the parent outlives it.</summary>
@@ -51,15 +52,15 @@ internal sealed class ReplicaSplit(
     /// <summary>Starts the preparation, or keeps it for some more seconds.</summary>
     /// <param name="range">The hashes of the bucket before the split.</param>
     /// <param name="now">The time.</param>
-    /// <param name="canFlush">Whether the storage has tables.</param>
-    public void Prepare(HashRange range, MonotonicTime now, bool canFlush)
+    /// <param name="maxUnflushedBytes">It begins with a flush if the changes in memory exceed this. Null if the storage has no tables.</param>
+    public void Prepare(HashRange range, MonotonicTime now, long? maxUnflushedBytes)
     {
         if (applied.State.IsHollow || applied.State.Range.Splits == range.Splits)
         {
             _wanted = (range, now + WantedFor);
             if (Stage == SplitStage.None && now >= _retryAt)
             {
-                (Stage, _mayFlush) = (SplitStage.Flushing, canFlush);
+                (Stage, _maxUnflushedBytes) = (SplitStage.Flushing, maxUnflushedBytes);
             }
         }
     }
@@ -132,9 +133,9 @@ internal sealed class ReplicaSplit(
     // A busy bucket always has new changes, so it flushes only once.
     private void FlushOrPrepare()
     {
-        if (_mayFlush && applied.State is { FeatureLevel: >= FeatureLevels.Tables, Tables.FlushableBytes: > MaxUnflushedBytes })
+        if (applied.State.FeatureLevel >= FeatureLevels.Tables && applied.State.Tables.FlushableBytes > _maxUnflushedBytes)
         {
-            _mayFlush = false;
+            _maxUnflushedBytes = null;
             snapshots.RequestTables();
         }
         else

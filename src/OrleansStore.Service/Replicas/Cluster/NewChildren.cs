@@ -52,9 +52,11 @@ internal sealed class NewChildren
     }
 
     /// <summary>A snapshot replaces a member's undivided records. It must have the child first, from its own split or from the child's leader.</summary>
+    /// <remarks>A member that is leaving may never get the child, so a majority is enough then, as for its removal.</remarks>
     public bool AllowsSnapshot(PlacementMap map, BucketId bucket, BucketReplica leader, ReplicaId recipient) =>
         FindHolders(map, bucket, leader) is not { } holders || holders.Contains(new SiloId(recipient.Datacenter))
-        || (!leader.Config.IsVoter(recipient) && leader.State.Stateless.Contains(recipient));
+        || (!leader.Config.IsVoter(recipient) && leader.State.Stateless.Contains(recipient))
+        || (!map.IsHeldBy(bucket, new SiloId(recipient.Datacenter)) && AllowsMove(map, bucket, leader));
 
     /// <summary>A member that is removed from the parent may never apply the split, so a majority must have the child's records first.</summary>
     public bool AllowsMove(PlacementMap map, BucketId bucket, BucketReplica leader) => FindHolders(map, bucket, leader) is not { } holders

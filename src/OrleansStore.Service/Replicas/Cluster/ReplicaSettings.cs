@@ -47,7 +47,8 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.IsMemoryShort = view.IsMemoryShort;
         replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
         replica.Conditions.ReadsLocally = FindPolicy(topology.Placement) is { Rules.ReadsLocally: true };
-        replica.Conditions.IsMoving = config.Voters.Any(voter => !topology.Placement.IsHeldBy(bucket, new SiloId(voter.Datacenter)));
+        replica.Conditions.Leaving = [.. config.Members.Where(member => !topology.Placement.IsHeldBy(bucket, new SiloId(member.Datacenter)))];
+        replica.Conditions.IsMoving = replica.Conditions.Leaving.Any(config.IsVoter);
         replica.MayLead = view.MayLead;
         replica.FeatureFloor = view.FeatureFloor;
         replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);

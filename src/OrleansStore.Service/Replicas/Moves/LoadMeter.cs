@@ -3,6 +3,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Resources;
+using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Splits;
 using OrleansStore.Service.Silos;
 
@@ -11,7 +12,7 @@ namespace OrleansStore.Service.Replicas.Moves;
 /// <summary>Measures the size and the load of the local replicas, without waking any. Safe for concurrent use.</summary>
 internal sealed class LoadMeter(
     HostTable hosts, SettledReplicas settled, SiloTopology topology, PeerFeatures peers, SiloStorage storage, SiloClock clock, SplitDriver splits,
-    long? capacityBytes)
+    SnapshotReceiver snapshots, long? capacityBytes)
 {
     // Sixty samples cover five minutes.
     private const int MaxSamples = 60;
@@ -89,6 +90,7 @@ internal sealed class LoadMeter(
         {
             StoredBytes = halves.Sum(storage.StoredBytesOf),
             SplitWaitsFor = splits.ObstacleOf(bucket),
+            LacksSpace = Array.Exists(halves, snapshots.LacksSpaceFor),
             Leads = status?.Role == RaftRole.Leader,
             IsRecent = sample == default ? HasArrivedSinceStart(bucket) : clock.Now < sample.RecentUntil,
             IsArriving = placement.LearnersOf(bucket).Contains(topology.Local)

@@ -19,11 +19,18 @@ internal sealed class SnapshotReceiver(
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
+    // A leader repeats its offer within this time.
+    private static readonly TimeSpan MaxRefusalAge = TimeSpan.FromSeconds(30);
+
     private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
+    private readonly ConcurrentDictionary<BucketId, (long Bytes, MonotonicTime At)> _refusals = new();
     private MonotonicTime _nextProgress;
     private long _receivedBytes;
 
     public long ReceivedBytes => Volatile.Read(ref _receivedBytes);
+
+    /// <summary>Whether a snapshot of a bucket was refused recently, and the disk still has no room for it.</summary>
+    public bool LacksSpaceFor(BucketId bucket) => _refusals.TryGetValue(bucket, out var refusal) && !storage.Opened.Snapshots.HasRoomFor(refusal.Bytes);
 
     /// <param name="from">The sending datacenter.</param>
     /// <param name="offer">The offer.</param>
@@ -31,7 +38,7 @@ internal sealed class SnapshotReceiver(
     public void OnOffer(DatacenterId from, SnapshotOffer offer, SnapshotRecipient? recipient)
     {
         var (bucket, transfer, snapshot) = (offer.Snapshot.Bucket, offer.TransferId, offer.Snapshot);
-        if (recipient is null || work.IsStopping || !storage.Opened.Snapshots.HasRoomFor(loader.SpaceFor(snapshot)) || !HasMemoryFor(snapshot)
+        if (recipient is null || work.IsStopping || !CheckRoomFor(snapshot) || !HasMemoryFor(snapshot)
             || offer.To != recipient.Id || offer.From != topology.Members.Current(from) || WouldDropDescendants(offer, recipient))
         {
             // The snapshot is unwanted, or there is no space for it. The remaining space is reserved for the log (invariant "a failed fsync is final").
@@ -92,6 +99,11 @@ internal sealed class SnapshotReceiver(
         }
 
         _nextProgress = now + ProgressInterval;
+        foreach (var outdated in _refusals.Where(each => now - each.Value.At > MaxRefusalAge))
+        {
+            _refusals.TryRemove(outdated);
+        }
+
         foreach (var reception in _receptions.Values.Where(static each => each.NextOffset == each.Snapshot.SizeBytes))
         {
             Acknowledge(reception, reception.NextOffset);
@@ -122,6 +134,19 @@ internal sealed class SnapshotReceiver(
             ? !status.Stateless.Contains(recipient.Id)
                 && ((offer.Epoch > map.Topology.Epoch && status.RecordBytes > 0) || !topology.Children.AllowsDrop(map, bucket, topology.Local, status))
             : storage.FoundAtStart.ContainsKey(bucket) && (offer.Epoch > map.Topology.Epoch || map.RangeOf(bucket).Splits > 0);
+    }
+
+    private bool CheckRoomFor(SnapshotDescriptor snapshot)
+    {
+        var bytes = loader.SpaceFor(snapshot);
+        if (storage.Opened.Snapshots.HasRoomFor(bytes))
+        {
+            _refusals.TryRemove(snapshot.Bucket, out _);
+            return true;
+        }
+
+        _refusals[snapshot.Bucket] = (bytes, _nextProgress);
+        return false;
     }
 
     /// <summary>If memory is critical, a snapshot must be no larger than the one that it replaces.</summary>

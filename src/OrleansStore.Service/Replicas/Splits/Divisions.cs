@@ -11,6 +11,10 @@ namespace OrleansStore.Service.Replicas.Splits;
 /// <summary>Runs at most one <see cref="Division"/> for each local replica. Safe for concurrent use.</summary>
 internal sealed class Divisions(SplitServices services, IActivationGate gate)
 {
+    // Changes in memory are divided after the commit, while requests wait. The split cannot be refused then, so they must also fit well into the reserve.
+    private const long MaxUnflushedBytes = 2 << 20;
+    private const int UnflushedReserveDivisor = 8;
+
     // A request to prepare is answered after this time at the latest, so that the leader renews those of the other voters.
     private static readonly TimeSpan MaxAnswerDelay = TimeSpan.FromMilliseconds(250);
 
@@ -62,9 +66,12 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
         services.Hosts.GetOrAdd(bucket)?.Post(new HostInput.Visit(replica =>
         {
             replica?.Wake(services.Clock.Read());
-            replica?.Split.Prepare(range, services.Clock.Now, canFlush: services.Storage.Opened.Tables is not null);
+            replica?.Split.Prepare(range, services.Clock.Now, FindUnflushedLimit());
         }));
-        return [await services.StageChanged.TryWaitUntilAsync(IsReady, MaxAnswerDelay, CancellationToken.None) ? (byte)1 : (byte)0];
+        var isReady = await services.StageChanged.TryWaitUntilAsync(IsReady, MaxAnswerDelay, CancellationToken.None);
+        return services.Hosts.StatusOf(bucket) is { SplitRemainingBytes: > 0 and var remaining } && !services.Storage.Opened.Snapshots.HasRoomFor(remaining)
+            ? throw RefuseForSpace(remaining)
+            : [Convert.ToByte(isReady)];
 
         bool IsReady() => services.Hosts.StatusOf(bucket) is { } status
             && (status.Splits > range.Splits || ((status.IsHollow || status.Splits == range.Splits) && StageOf(bucket) >= SplitStage.Prepared));
@@ -100,6 +107,16 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
         services.StageChanged.Set();
     }
 
+    private static StoreException RefuseForSpace(long bytes) =>
+        new(ErrorCode.DiskFull, $"It needs {ByteText.Of(bytes)} more disk space. Free some, or add a silo to its datacenter.");
+
+    private long? FindUnflushedLimit() => services.Storage.Opened switch
+    {
+        { Tables: null } => null,
+        { Statistics.Space: { MinReserveBytes: > 0 } space } => Math.Min(MaxUnflushedBytes, space.MinReserveBytes / UnflushedReserveDivisor),
+        _ => MaxUnflushedBytes,
+    };
+
     private SplitStage StageOf(BucketId bucket) =>
         services.Hosts.Find(bucket) is { State: HostState.Active, LastStatus: { } status } ? status.SplitStage : SplitStage.None;
 
@@ -122,8 +139,7 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
             var free = space.AvailableBytes - (_admitted.Count == 0 ? space.MinReserveBytes : space.ReserveBytes + _admitted.Values.Sum(each => each.Bytes));
             if (space.VolumeBytes > 0 && bytes > free)
             {
-                throw new StoreException(
-                    ErrorCode.DiskFull, $"It needs {ByteText.Of(bytes - free)} more disk space. Free some, or add a silo to its datacenter.");
+                throw RefuseForSpace(bytes - free);
             }
 
             _admitted[bucket] = (bytes, now);
