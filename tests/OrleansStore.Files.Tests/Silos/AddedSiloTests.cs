@@ -19,6 +19,7 @@ public sealed class AddedSiloTests : IDisposable
 {
     private const int Blocks = 24;
     private static readonly byte[] Content = KeptStore.Bytes(Blocks * KeptStore.Block);
+    private static readonly TimeSpan Never = TimeSpan.FromHours(1);
 
     private readonly RestoreScene _scene = new();
 
@@ -78,23 +79,28 @@ public sealed class AddedSiloTests : IDisposable
     }
 
     [Fact]
+    public void BlocksOfAWipedSilo_AreRebuilt_AlthoughItsDiskHadNoRecord()
+    {
+        using var store = CreateWithUnrecordedDisk();
+
+        Array.ForEach([1, 2, 3, 4], number => store.Kill(number));
+        store.MachineOf(4).Wipe();
+        store.Configure(own => own with { Blocks = KeptStore.OptionsFor(times: KeptStore.Times with { AbsenceTime = Never }) });
+        Array.ForEach([1, 2, 3, 4], number => store.Start(number));
+
+        store.Await(Blocks, () => store.CopyFilesOf(1).Count + store.CopyFilesOf(4).Count);
+    }
+
+    [Fact]
     public void BlocksOfARemovedSilo_AreRebuilt_AlthoughItsDiskHadNoRecord()
     {
-        // The keepers stay idle until the silo has been removed.
-        var never = TimeSpan.FromHours(1);
-        var times = KeptStore.Times with { AbsenceTime = never };
-        using var store = new VirtualCluster(new() { Spares = 1, Blocks = KeptStore.OptionsFor(times: times with { TickInterval = never }) });
-        store.AddSilo(4, seed: 1);
-        store.World.RunFor(TimeSpan.FromSeconds(15));
-        store.Put(4, "file", Content);
-        Assert.NotEmpty(store.CopyFilesOf(4));
-        Assert.Empty(store.RecordsOf(ContentKind.Disk));
+        using var store = CreateWithUnrecordedDisk();
         store.Kill(4);
         RestartFounders();
         store.Await(null, () => Change(store, 4, SiloChangeKind.Lost));
         store.Await(null, () => Change(store, 4, SiloChangeKind.Remove));
 
-        store.Configure(own => own with { Blocks = KeptStore.OptionsFor(times: times) });
+        store.Configure(own => own with { Blocks = KeptStore.OptionsFor(times: KeptStore.Times with { AbsenceTime = Never }) });
         RestartFounders();
         store.Await(Blocks, () => store.CopyFilesOf(1).Count);
 
@@ -182,6 +188,19 @@ public sealed class AddedSiloTests : IDisposable
             store.Put(1, "file", Content);
         }
 
+        return store;
+    }
+
+    /// <summary>Returns a store whose fourth silo has blocks. Its keepers are idle, so they have written no disk record.</summary>
+    private static VirtualCluster CreateWithUnrecordedDisk()
+    {
+        var times = KeptStore.Times with { AbsenceTime = Never, TickInterval = Never };
+        var store = new VirtualCluster(new() { Spares = 1, Blocks = KeptStore.OptionsFor(times: times) });
+        store.AddSilo(4, seed: 1);
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+        store.Put(4, "file", Content);
+        Assert.NotEmpty(store.CopyFilesOf(4));
+        Assert.Empty(store.RecordsOf(ContentKind.Disk));
         return store;
     }
 }

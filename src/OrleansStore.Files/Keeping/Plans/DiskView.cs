@@ -36,7 +36,7 @@ internal sealed class DiskView
     public KnownDisk DiskOf(CopyPlace place) => Find(place.Disk) ?? FollowTopology(new KnownDisk(place.Disk, place.Datacenter, string.Empty)
     {
         Owner = InferOwner(place.Datacenter),
-        Presence = _unknown,
+        Presence = _unknown != Presence.JustLeft && DoAllSiblingsReport(place.Datacenter) ? Presence.LongAway : _unknown,
         IsSwept = false,
     });
 
@@ -68,8 +68,13 @@ internal sealed class DiskView
     {
         [] => datacenter,
         [var only] => only.Id,
-        var silos => silos.FindAll(silo => !Disks.Any(disk => disk.Owner == silo.Id && disk.IsPresent)) is [var silent] ? silent.Id : SiloId.None,
+        var silos => silos.FindAll(silo => !Reports(silo)) is [var silent] ? silent.Id : SiloId.None,
     };
+
+    // A disk without a record has no owner then, so a silo that has come back without it could not declare it lost.
+    private bool DoAllSiblingsReport(DatacenterId datacenter) => Topology.SilosIn(datacenter).ToList() is { Count: > 1 } silos && silos.TrueForAll(Reports);
+
+    private bool Reports(StoreSilo silo) => Disks.Any(disk => disk.Owner == silo.Id && disk.IsPresent);
 
     private KnownDisk FollowTopology(KnownDisk disk)
     {
