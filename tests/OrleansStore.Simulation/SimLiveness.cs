@@ -388,20 +388,15 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         var holders = cluster.Datacenters.Where(each => map.IsHeldBy(bucket, each.Id)).ToList();
         var commit = holders.Max(each => each.Silo?.StatusOf(bucket)?.Commit);
 
-        // The voters look for lagging learners every two seconds.
-        var learners = holders.FindAll(each => map.LearnersOf(bucket).Contains(each.Id));
-        cluster.World.Poll(() => !learners.Exists(each => each.Silo?.StatusOf(bucket)?.Commit < commit), 2 * Quiet);
-        foreach (var holder in holders)
+        // The voters look for lagging learners every two seconds, and a replica that has just been repaired is being loaded again.
+        if (!cluster.World.Poll(() => !holders.Exists(HasOtherRecords), 2 * Quiet) && holders.Find(HasOtherRecords) is { } wrong)
         {
-            if (holder.Silo?.StatusOf(bucket) is { } status
-                && (status.IsHollow != (holder.Id == map.WitnessOf(bucket)) || (map.LearnersOf(bucket).Contains(holder.Id) && status.Commit < commit)))
-            {
-                throw new SimulationViolationException(
-                    new Violation(
-                        VerifiedProperty.Keyspaces,
-                        $"bucket {bucket} of dc{holder.Number} has other records than its policy wants, at commit {commit}: {status}"));
-            }
+            var text = $"bucket {bucket} of dc{wrong.Number} has other records than its policy wants, at commit {commit}: {wrong.Silo!.StatusOf(bucket)}";
+            throw new SimulationViolationException(new Violation(VerifiedProperty.Keyspaces, text));
         }
+
+        bool HasOtherRecords(SimDatacenter holder) => holder.Silo?.StatusOf(bucket) is { } status
+            && (status.IsHollow != (holder.Id == map.WitnessOf(bucket)) || (map.LearnersOf(bucket).Contains(holder.Id) && status.Commit < commit));
     }
 
     private static SimulationViolationException NotAlive(string what) => new(new Violation(VerifiedProperty.Liveness, what));

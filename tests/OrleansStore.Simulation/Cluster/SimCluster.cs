@@ -240,7 +240,12 @@ internal sealed class SimCluster : IDisposable
         Links = new LinkOptions { MaxClockSkew = TimeSpan.FromSeconds(Faults.ClocksAgree ? 1 : Faults.ClocksAreDaysOff ? 3 : 60) },
         Buckets = new SiloOptions
         {
-            Raft = new RaftOptions { Id = new ReplicaId(1), MaxAppendBytes = Faults.Uses(SimFeatures.SingleEntries) ? 1 : 256 * 1024 },
+            Raft = new RaftOptions
+            {
+                Id = new ReplicaId(1),
+                MaxAppendBytes = Faults.Uses(SimFeatures.SingleEntries) ? 1 : 256 * 1024,
+                MaxUncommittedBytes = Faults.MinReserveBytes > 0 ? Faults.MinReserveBytes / 10 : 16 << 20,
+            },
             Limits = Faults.Limits,
             HibernateAfter = TimeSpan.FromMilliseconds(Faults.HibernateAfterMs),
             MaxAwakeBuckets = Faults.MaxAwakeBuckets,
@@ -256,7 +261,8 @@ internal sealed class SimCluster : IDisposable
         },
         Storage = new StorageOptions
         {
-            SegmentBytes = SegmentBytes, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
+            SegmentBytes = SegmentBytes, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096,
+            MinReserveBytes = Faults.MinReserveBytes,
         },
     };
 }

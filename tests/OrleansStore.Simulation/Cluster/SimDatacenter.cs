@@ -239,6 +239,7 @@ internal sealed class SimDatacenter
     }
 
     /// <summary>Forgets a damaged table once its bucket has been copied again or has left. Until then, a ready silo must report a missing one.</summary>
+    /// <remarks>A replica that its group lists as log-only counts as no copy, so it needs no table.</remarks>
     public void ReviewTables()
     {
         if (TableDamage is not { } damage || Silo is not { } silo || silo.FailureOf(damage.Bucket) is not null)
@@ -252,14 +253,19 @@ internal sealed class SimDatacenter
             TableDamage = null;
         }
         else if (damage.IsMissing && IsReady && silo.Placement.Contains(damage.Bucket) && silo.Placement.IsHeldBy(damage.Bucket, Id)
+            && silo.StatusOf(damage.Bucket)?.Stateless.Contains(Replica) != true
             && !Machine.Datacenter!.Store.Readiness.Reasons.Any(static each => each.Code == ReadinessCodes.RecordsDamaged))
         {
             _cluster.Checks.Report(new Violation(VerifiedProperty.Copies, $"dc{Number} is ready and reports no damage, although it lacks {damage.Path}"));
         }
     }
 
-    /// <summary>Lets other programs take all space but between a half and one and a half times the reserve, which is 5 % of the disk.</summary>
-    public void Crowd() => Disk.ForeignBytes = Math.Max(0, _capacityBytes - Disk.UsedBytes - (_capacityBytes * (25 + _cluster.World.Random.Next(50)) / 1000));
+    /// <summary>Lets other programs take all space but between a half and one and a half times the reserve.</summary>
+    public void Crowd()
+    {
+        var reserve = Math.Max(_capacityBytes / 20, _cluster.Faults.MinReserveBytes);
+        Disk.ForeignBytes = Math.Max(0, _capacityBytes - Disk.UsedBytes - (reserve * (25 + _cluster.World.Random.Next(50)) / 50));
+    }
 
     /// <summary>Makes the disk large and removes the files of other programs.</summary>
     public void Enlarge() => (Disk.ForeignBytes, Disk.CapacityBytes, _capacityBytes) = (0, Unlimited, Unlimited);

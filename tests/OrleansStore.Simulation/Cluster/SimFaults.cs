@@ -100,6 +100,9 @@ internal sealed class SimFaults
     /// <summary>What routers go by: a client can ask for less time than its request is remembered.</summary>
     public RouterOptions Router => Uses(SimFeatures.ShortRetention) ? new() { Limits = Limits, MaxTimeout = KeyRetention * 0.75 } : new();
 
+    /// <summary>The store assumes that a tenth of its disk reserve holds the uncommitted entries of a bucket. With large values, 5 % would not.</summary>
+    public long MinReserveBytes => Uses(SimFeatures.LargeValues) && Uses(SimFeatures.SmallDisks) ? 4 << 20 : 0;
+
     public static SimFaults Draw(ulong seed)
     {
         var random = new SplitMix64(~seed);
