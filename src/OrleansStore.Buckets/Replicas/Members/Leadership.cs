@@ -10,6 +10,9 @@ internal sealed class Leadership(
 {
     private MonotonicTime _lastHandOverAt;
 
+    // Since when this leader has had neither records nor a successor.
+    private (Term Term, MonotonicTime Since) _stuck;
+
     /// <summary>
     /// Campaigns if this replica is first in the campaign order, unless a campaign is running. A new campaign would discard the votes in flight, so requests
     /// that arrive faster than votes would keep the group without a leader.
@@ -75,10 +78,26 @@ internal sealed class Leadership(
             successor = core.FindSuccessor();
         }
 
+        if (successor == ReplicaId.None && applied.State.IsHollow)
+        {
+            successor = FindLongerLog();
+        }
+
         if (successor != ReplicaId.None)
         {
             _lastHandOverAt = clock.Now;
             core.TransferLeadership(clock.Now, successor);
         }
+    }
+
+    /// <summary>Returns another log-only voter, if a voter with records needs entries from before this leader's log. A witness keeps them.</summary>
+    private ReplicaId FindLongerLog()
+    {
+        // A new leader does not know the positions of the others yet.
+        _stuck = _stuck.Term == core.Term ? _stuck : (core.Term, clock.Now);
+        var others = core.Config.Voters.Where(voter => voter != core.Id && !conditions.Unreachable.Contains(voter));
+        return clock.Now - _stuck.Since >= stallTimeout && others.Except(core.Stateless).Any(voter => core.MatchIndexOf(voter) < core.CatchUpIndex)
+            ? others.FirstOrDefault(voter => core.MatchIndexOf(voter) == core.LastEntry.Index)
+            : ReplicaId.None;
     }
 }
