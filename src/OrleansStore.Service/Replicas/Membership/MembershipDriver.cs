@@ -12,12 +12,15 @@ namespace OrleansStore.Service.Replicas.Membership;
 /// <param name="maxWaitAwake">How long a group stays awake while it waits for a copy slot or for the target datacenter.</param>
 internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopology topology, CopySlots slots, TimeSpan maxWaitAwake)
 {
+    private static readonly TimeSpan TransferRetryDelay = TimeSpan.FromSeconds(5);
+
     // The configuration that was found to match the topology under the last view.
     private GroupConfig? _settledConfig;
 
     // Since when this leader has waited for a copy slot or for the target datacenter; null if it is not waiting.
     private MonotonicTime? _waitingSince;
     private bool _holdsSlot;
+    private MonotonicTime _nextTransferAt;
 
     /// <summary>Makes the next step check the members again, because the view has changed.</summary>
     public void Invalidate() => _settledConfig = null;
@@ -67,7 +70,7 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
 
         if (change is null && replica.CanChangeMembers && !wanted.Contains(topology.Local))
         {
-            MakeWayForSibling(replica, view, view.Current(placement.SiloOf(bucket, topology.Home)));
+            MakeWayForSibling(replica, time, view, view.Current(placement.SiloOf(bucket, topology.Home)));
         }
 
         // A group that has waited for long may sleep. The silo wakes it again when it is its turn.
@@ -104,13 +107,23 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         && (view.Epoch != known.Epoch || config.Members.Any(member => member.Datacenter > known.LastDatacenter.Value));
 
     /// <summary>Hands over once the new silo of this datacenter has its copy, because only another leader can exchange the two voters.</summary>
-    private void MakeWayForSibling(BucketReplica replica, ClusterView view, ReplicaId sibling)
+    private void MakeWayForSibling(BucketReplica replica, ReplicaTime time, ClusterView view, ReplicaId sibling)
     {
         var config = replica.Config;
-        if (sibling != id && config.IsMember(sibling) && replica.IsCaughtUp(sibling))
+        if (sibling == id || !config.IsMember(sibling) || !replica.IsCaughtUp(sibling))
         {
-            replica.PreferredLeader = config.Voters.Except(view.FindUnreachable(config))
-                .FirstOrDefault(voter => voter != id && !replica.State.Stateless.Contains(voter), replica.PreferredLeader);
+            return;
+        }
+
+        var successor = config.Voters.Except(view.FindUnreachable(config)).Where(voter => voter != id && !replica.State.Stateless.Contains(voter))
+            .OrderBy(replica.Spared.Contains).FirstOrDefault();
+        replica.PreferredLeader = successor == ReplicaId.None ? replica.PreferredLeader : successor;
+
+        // The core never prefers a voter that is short of space or memory, but the exchange needs little of either.
+        if (replica.Spared.Contains(successor) && time.Now >= _nextTransferAt && replica.IsCaughtUp(successor))
+        {
+            _nextTransferAt = time.Now + TransferRetryDelay;
+            replica.TransferLeadership(time, successor);
         }
     }
 
