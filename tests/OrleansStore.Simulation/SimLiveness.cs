@@ -147,13 +147,18 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     private void RunUntilBalancedAndQuiet()
     {
         var end = cluster.World.Time + (3 * (Patience + MaxParking));
-        for (var epoch = Epoch.None; epoch != cluster.Placement.Topology.Epoch;)
+        for (var (epoch, preferred) = (Epoch.None, 0); epoch != cluster.Placement.Topology.Epoch || CountPreferredLeaders() > preferred;)
         {
             AwaitSettled();
-            epoch = cluster.World.Time < end ? cluster.Placement.Topology.Epoch : throw NotAlive("the topology keeps changing");
+            epoch = cluster.World.Time < end ? cluster.Placement.Topology.Epoch : throw NotAlive("the topology or the leaders keep changing");
             RunUntilQuiet();
+            preferred = CountPreferredLeaders();
             cluster.World.RunFor(Quiet);
         }
+
+        // A repaired replica gets its leadership back only some seconds later.
+        int CountPreferredLeaders() => cluster.Buckets.Count(
+            bucket => cluster[cluster.Placement.SilosOf(bucket)[0].Value] is var first && first.Silo?.StatusOf(bucket)?.Leader == first.Replica);
     }
 
     private void CheckOrphans()

@@ -50,20 +50,6 @@ public sealed class FullSiloTests
         store.AssertAll("old");
     }
 
-    [Theory, InlineData(2), InlineData(3)]
-    public void Leader_IsDrained_WhileAnotherVoterIsFull(int datacenters)
-    {
-        using var store = new SplittingStore(datacenters, spares: 1);
-        store.LeaveFree(2, BelowReserve);
-        store.Cluster.AddSilo(datacenters + 1, seed: 1);
-        store.Cluster.AwaitReady();
-
-        store.Cluster.ChangeSilo(1, SiloChangeKind.Drain);
-
-        store.Cluster.RunUntil(() => store.Cluster[1].Buckets.Topology.Departed.Count() == 3);
-        store.AssertAll("old");
-    }
-
     [Fact]
     public void Sibling_TakesACopy_ThatDoesNotFitOnASiloAboveItsReserve()
     {

@@ -9,7 +9,9 @@ internal sealed class Leadership(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, TimeSpan stallTimeout)
 {
     private MonotonicTime _lastHandOverAt;
-    private (Term Term, MonotonicTime Since) _tenure;
+
+    // Since when this leader has had neither records nor a successor.
+    private (Term Term, MonotonicTime Since) _stuck;
 
     /// <summary>
     /// Campaigns if this replica is first in the campaign order, unless a campaign is running. A new campaign would discard the votes in flight, so requests
@@ -70,18 +72,13 @@ internal sealed class Leadership(
             return;
         }
 
-        _tenure = _tenure.Term == core.Term ? _tenure : (core.Term, clock.Now);
-        var isNew = clock.Now - _tenure.Since < stallTimeout;
-
-        // A member that is leaving may have handed over in order to be replaced.
-        var successor = core.IsSpared && core.FindRelief() is var relief && !(isNew && conditions.Leaving.Contains(relief)) ? relief : ReplicaId.None;
+        var successor = core.IsSpared ? core.FindRelief() : ReplicaId.None;
         if (successor == ReplicaId.None && (writes.IsStalledFor(stallTimeout) || !core.MayLead || core.Stateless.Contains(core.Id)))
         {
             successor = core.FindSuccessor();
         }
 
-        // A new leader does not know the positions of the others yet.
-        if (successor == ReplicaId.None && applied.State.IsHollow && !isNew)
+        if (successor == ReplicaId.None && applied.State.IsHollow)
         {
             successor = FindLongerLog();
         }
@@ -96,8 +93,10 @@ internal sealed class Leadership(
     /// <summary>Returns another log-only voter, if a voter with records needs entries from before this leader's log. A witness keeps them.</summary>
     private ReplicaId FindLongerLog()
     {
+        // A new leader does not know the positions of the others yet.
+        _stuck = _stuck.Term == core.Term ? _stuck : (core.Term, clock.Now);
         var others = core.Config.Voters.Where(voter => voter != core.Id && !conditions.Unreachable.Contains(voter));
-        return others.Except(core.Stateless).Any(voter => core.MatchIndexOf(voter) < core.CatchUpIndex)
+        return clock.Now - _stuck.Since >= stallTimeout && others.Except(core.Stateless).Any(voter => core.MatchIndexOf(voter) < core.CatchUpIndex)
             ? others.FirstOrDefault(voter => core.MatchIndexOf(voter) == core.LastEntry.Index)
             : ReplicaId.None;
     }

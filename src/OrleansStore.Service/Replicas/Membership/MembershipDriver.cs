@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus.Membership;
+using OrleansStore.Placement;
 using OrleansStore.Service.Replicas.Cluster;
 
 namespace OrleansStore.Service.Replicas.Membership;
@@ -12,7 +13,7 @@ namespace OrleansStore.Service.Replicas.Membership;
 /// <param name="maxWaitAwake">How long a group stays awake while it waits for a copy slot or for the target datacenter.</param>
 internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopology topology, CopySlots slots, TimeSpan maxWaitAwake)
 {
-    private static readonly TimeSpan TransferRetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(5);
 
     // The configuration that was found to match the topology under the last view.
     private GroupConfig? _settledConfig;
@@ -20,7 +21,9 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
     // Since when this leader has waited for a copy slot or for the target datacenter; null if it is not waiting.
     private MonotonicTime? _waitingSince;
     private bool _holdsSlot;
-    private MonotonicTime _nextTransferAt;
+
+    // Since when this leader has tried to hand over, so that a sibling can replace it.
+    private (Term Term, ReplicaId Sibling, MonotonicTime Since) _handover;
 
     /// <summary>Makes the next step check the members again, because the view has changed.</summary>
     public void Invalidate() => _settledConfig = null;
@@ -52,12 +55,7 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         var (witness, hasItsMembers) = (view.Current(placement.WitnessOf(bucket)), MembershipStep.IsSettled(config, wanted, view, learners));
         replica.FollowWitness(time, witness, hasItsMembers);
 
-        // Propose one change at a time. Repeated proposals would only lengthen the log, and then no replica could take over from a leader whose disk is full. A
-        // leader that may lack its records leaves the change to its successor, because it could end up as the only voter.
-        var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(id) || HasUnknownMember(config, view)
-            || !topology.Children.AllowsMove(placement, bucket, replica)
-            ? null
-            : MembershipStep.Next(config, wanted, view, member => CanTakeOver(replica, view, member), id, learners);
+        var change = FindChange(replica, view, placement, kept: id);
         if (change is not null && (!MembershipStep.Moves(config, change) || TryBeginCopy(replica, time, view, change.Changes[0].Id)))
         {
             replica.ProposeConfigChange(time, change);
@@ -70,7 +68,7 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
 
         if (change is null && replica.CanChangeMembers && !wanted.Contains(topology.Local))
         {
-            MakeWayForSibling(replica, time, view, view.Current(placement.SiloOf(bucket, topology.Home)));
+            MakeWayForSibling(replica, time, view, placement);
         }
 
         // A group that has waited for long may sleep. The silo wakes it again when it is its turn.
@@ -101,29 +99,37 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
     private static bool IsCopying(BucketReplica replica, ClusterView view) =>
         replica.Config.Learners.Any(learner => view.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner));
 
+    // Propose one change at a time. Repeated proposals would only lengthen the log, and then no replica could take over from a leader whose disk is full. A
+    // leader that may lack its records leaves the change to its successor, because it could end up as the only voter.
+    private ConfigChange? FindChange(BucketReplica replica, ClusterView view, PlacementMap map, ReplicaId kept) =>
+        !replica.CanChangeMembers || replica.State.Stateless.Contains(id) || HasUnknownMember(replica.Config, view)
+            || !topology.Children.AllowsMove(map, bucket, replica)
+            ? null
+            : MembershipStep.Next(replica.Config, map.SilosOf(bucket), view, member => CanTakeOver(replica, view, member), kept, map.LearnersOf(bucket));
+
     // A leader that does not know the datacenter of a member could give that datacenter a second vote.
     private bool HasUnknownMember(GroupConfig config, ClusterView view) =>
         topology.Placement.Topology is var known
         && (view.Epoch != known.Epoch || config.Members.Any(member => member.Datacenter > known.LastDatacenter.Value));
 
-    /// <summary>Hands over once the new silo of this datacenter has its copy, because only another leader can exchange the two voters.</summary>
-    private void MakeWayForSibling(BucketReplica replica, ReplicaTime time, ClusterView view, ReplicaId sibling)
+    /// <summary>Hands over once the new silo of this datacenter has its copy, so that the next leader exchanges the two voters.</summary>
+    /// <remarks>If no other voter can lead, this leader makes the exchange itself. That costs the group an election.</remarks>
+    private void MakeWayForSibling(BucketReplica replica, ReplicaTime time, ClusterView view, PlacementMap placement)
     {
-        var config = replica.Config;
+        var (config, sibling) = (replica.Config, view.Current(placement.SiloOf(bucket, topology.Home)));
         if (sibling == id || !config.IsMember(sibling) || !replica.IsCaughtUp(sibling))
         {
             return;
         }
 
-        var successor = config.Voters.Except(view.FindUnreachable(config)).Where(voter => voter != id && !replica.State.Stateless.Contains(voter))
-            .OrderBy(replica.Spared.Contains).FirstOrDefault();
-        replica.PreferredLeader = successor == ReplicaId.None ? replica.PreferredLeader : successor;
-
-        // The core never prefers a voter that is short of space or memory, but the exchange needs little of either.
-        if (replica.Spared.Contains(successor) && time.Now >= _nextTransferAt && replica.IsCaughtUp(successor))
+        replica.PreferredLeader = config.Voters.Except(view.FindUnreachable(config)).OrderBy(replica.Spared.Contains)
+            .FirstOrDefault(voter => voter != id && !replica.State.Stateless.Contains(voter), replica.PreferredLeader);
+        var term = replica.Status.Term;
+        _handover = (_handover.Term, _handover.Sibling) == (term, sibling) ? _handover : (term, sibling, time.Now);
+        if (time.Now - _handover.Since >= HandoverTimeout && FindChange(replica, view, placement, kept: ReplicaId.None) is { } exchange
+            && exchange.Changes[0] == new MemberChange(ConfigChangeType.AddVoter, sibling))
         {
-            _nextTransferAt = time.Now + TransferRetryDelay;
-            replica.TransferLeadership(time, successor);
+            replica.ProposeConfigChange(time, exchange);
         }
     }
 

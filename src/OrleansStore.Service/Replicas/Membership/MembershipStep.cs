@@ -9,7 +9,7 @@ namespace OrleansStore.Service.Replicas.Membership;
 /// <remarks>
 /// <para>A wiped datacenter returns as a new incarnation, without the votes and entries of the old one. It becomes a voter only when it has caught up, and the
 /// same step removes the old one. So the required majority never exceeds the voters that can respond.</para>
-/// <para>After a ring change, the new replica replaces a departing one in the same way. The leader is never removed: it hands over first, and its successor
+/// <para>After a ring change, the new replica replaces a departing one in the same way. A given leader is not removed: it hands over first, and its successor
 /// removes it. A permanently lost replica is replaced first, so that the group can survive another loss.</para>
 /// </remarks>
 internal static class MembershipStep
