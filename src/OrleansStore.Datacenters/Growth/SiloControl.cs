@@ -19,6 +19,8 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
     : ISiloControl
 {
     private static readonly TimeSpan AdviceTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConfirmationPause = TimeSpan.FromMilliseconds(100);
     private static readonly StopAdvice Unchecked = StopAdvice.Unknown("Its state has just changed.");
 
     private readonly DatacenterAddresses _addresses = new(options, local.Placement.Topology);
@@ -61,7 +63,13 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
             await files.RequireOtherCopiesAsync(subject.Id, cancellationToken);
         }
 
-        return await ListAsync(change.IsDryRun ? next : await AgreeAsync(Apply, cancellationToken));
+        var after = change.IsDryRun ? next : await AgreeAsync(Apply, cancellationToken);
+        if (change.Kind == SiloChangeKind.Lost && (!change.IsDryRun || subject.State == SiloState.Lost))
+        {
+            await ConfirmLossAsync(subject, cancellationToken);
+        }
+
+        return await ListAsync(after);
 
         // The checks of a removal hold only for the epoch in which they were made.
         Topology Apply(Topology present) =>
@@ -133,6 +141,23 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
         if (silo.State != SiloState.Lost && loads.Keys.Where(other => !loads[other].Unreachable.Contains(silo.Id)).ToList() is [var linked, ..])
         {
             throw new StoreException(ErrorCode.Unsafe, $"{silo.Name} is running, because {topology.NameOf(linked)} reaches it. Drain it instead.");
+        }
+    }
+
+    /// <summary>Checks again once a lost silo is locked out. It may have returned during the agreement, and a bucket may depend on it since.</summary>
+    private async Task ConfirmLossAsync(StoreSilo silo, CancellationToken cancellationToken)
+    {
+        for (var end = local.Now + ConfirmationTimeout; await local.AdviseLossAsync(silo.Id) is { IsSafe: false } loss;)
+        {
+            if (local.Now >= end)
+            {
+                throw new StoreException(
+                    ErrorCode.OutcomeUnknown,
+                    $"{silo.Name} is declared lost, but some buckets may still need it. {loss.Obstacles[0].Text} Keep its folder, and repeat this command. "
+                    + $"If they do need it, run `ostore silo resume {silo.Name}` and start it.");
+            }
+
+            await Task.Delay(ConfirmationPause, local.Time, cancellationToken);
         }
     }
 

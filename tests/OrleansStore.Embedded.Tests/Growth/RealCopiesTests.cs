@@ -140,6 +140,34 @@ public sealed class RealCopiesTests
         Assert.Equal([Buckets, 0], store.AwaitBalance().Select(static silo => silo.Replicas));
     }
 
+    [Fact]
+    public void Loss_IsNotConfirmed_IfTheSiloHasReturnedAndBecomeNeededMeanwhile()
+    {
+        using var store = Create(datacenters: 3, spares: 1);
+        store.PutKeyspace(new KeyspaceWish("orders") { Buckets = 16, Primary = "dc1", Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } });
+        store.AddSilo(4, seed: 2);
+        store.AwaitBalance();
+        store.Cut(4);
+        store.RunUntil(() => store.Running.All(number => number == 4 || !store[number].Buckets.IsReachable(VirtualCluster.IdOf(4))));
+        Put(store, 1, new KeyspaceWish("orders") { Policy = new() { Synchronous = ["dc1", "dc2"] } });
+        store.World.RunFor(TimeSpan.FromSeconds(2));
+        var agreement = Hold(store, 3, FormationRecord.FileName);
+        var loss = store.Begin(3, () => store[3].Silos.ChangeAsync(new SiloChange("dc4", SiloChangeKind.Lost), default));
+        store.World.RunFor(TimeSpan.FromSeconds(1));
+        store.Heal(4);
+        store.RunUntil(() => store[1].Buckets.Moves is { IsComplete: true });
+        store.Cut(4);
+        store.RunUntil(() => !store[3].Buckets.IsReachable(VirtualCluster.IdOf(4)));
+        agreement.SetResult();
+
+        Assert.Contains("may still need it", Assert.Throws<StoreException>(() => store.Finish(loss)).Message, StringComparison.Ordinal);
+
+        store.Run(3, () => store[3].Silos.ChangeAsync(new SiloChange("dc4", SiloChangeKind.Resume), default));
+        store.Heal(4);
+        store.AwaitBalance();
+        AssertRecords(store);
+    }
+
     [Theory, InlineData(1), InlineData(2)]
     public void SuccessorThatDiesEarlyInADrain_CanBeDeclaredLost(int datacenters)
     {
