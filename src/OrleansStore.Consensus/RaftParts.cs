@@ -40,8 +40,8 @@ internal sealed class RaftParts
         Status = new ReplicationStatus(Self, Log, Tracker, Preferences);
 
         var pendingConfig = new PendingConfigChange(Log, Tracker);
-        Successors = new SuccessorFinder(Self, Log, Tracker, Preferences, pendingConfig);
         Transfer = new LeadershipTransfer(Self, Log, Tracker, ElectionTimer, lease, holders, appends, Outbox);
+        Successors = new SuccessorFinder(Self, Log, Tracker, Preferences, pendingConfig, Transfer);
         var preferredLeader = new PreferredLeaderPolicy(options, Preferences, pendingConfig, Successors, Transfer);
         Proposer = new Proposer(options, Self, Log, Tracker, pendingConfig, Transfer, holders, appends, Outbox);
         Offers = new CommitOfferer(Self, Log, Tracker, pendingConfig, holders, Outbox);

@@ -17,6 +17,9 @@ internal sealed class LeadershipTransfer(
     /// <summary>The target of the current transfer; <see cref="ReplicaId.None"/> if there is none.</summary>
     public ReplicaId Target { get; private set; }
 
+    /// <summary>The last transfer that was started. It has failed if it has ended and this replica still leads in its term.</summary>
+    public (Term Term, ReplicaId Target) LastAttempt { get; private set; }
+
     public bool IsInProgress => Target != ReplicaId.None;
 
     /// <summary>Starts a transfer on a leader. A follower forwards the request to its leader.</summary>
@@ -44,7 +47,7 @@ internal sealed class LeadershipTransfer(
 
         // The transfer gets a whole election timeout.
         electionTimer.Restart();
-        Target = target;
+        (Target, LastAttempt) = (target, (self.Term, target));
         if (!TryHandOver(member))
         {
             appends.Send(member);

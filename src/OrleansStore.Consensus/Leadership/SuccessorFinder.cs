@@ -5,7 +5,8 @@ using OrleansStore.Consensus.State;
 namespace OrleansStore.Consensus.Leadership;
 
 /// <summary>Chooses the target of a leadership transfer.</summary>
-internal sealed class SuccessorFinder(ReplicaState self, RaftLog log, ProgressTracker tracker, LeaderPreferences preferences, PendingConfigChange pendingConfig)
+internal sealed class SuccessorFinder(
+    ReplicaState self, RaftLog log, ProgressTracker tracker, LeaderPreferences preferences, PendingConfigChange pendingConfig, LeadershipTransfer transfer)
 {
     /// <inheritdoc cref="RaftCore.FindSuccessor"/>
     public ReplicaId FindImmediateSuccessor()
@@ -32,7 +33,7 @@ internal sealed class SuccessorFinder(ReplicaState self, RaftLog log, ProgressTr
             foreach (var member in tracker.Members)
             {
                 var canLead = !preferences.LowPriority.Contains(member.Id) && CanTakeOverSoon(member.Id);
-                found = canLead && (found == ReplicaId.None || member.Id == preferences.Preferred) ? member.Id : found;
+                found = canLead && (found == ReplicaId.None || RankOf(member.Id) > RankOf(found)) ? member.Id : found;
             }
         }
 
@@ -46,5 +47,8 @@ internal sealed class SuccessorFinder(ReplicaState self, RaftLog log, ProgressTr
     private bool IsActiveFullReplica(Progress member) =>
         member.Id != self.Id && !preferences.LogOnly.Contains(member.Id) && member is { RecentActive: true, State: ProgressState.Replicate };
 
-    private int RankOf(ReplicaId member) => (preferences.LowPriority.Contains(member) ? 0 : 2) + (member == preferences.Preferred ? 1 : 0);
+    // A voter that has just failed to take over may not be allowed to lead, for example because of its clock.
+    private int RankOf(ReplicaId member) => !transfer.IsInProgress && transfer.LastAttempt == (self.Term, member)
+        ? -1
+        : (preferences.LowPriority.Contains(member) ? 0 : 2) + (member == preferences.Preferred ? 1 : 0);
 }

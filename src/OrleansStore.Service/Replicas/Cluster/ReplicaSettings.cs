@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
+using OrleansStore.Service.Peers;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas.Cluster;
@@ -102,7 +103,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         // During a move to a sibling, the leader stays until it has sent the copy, which then does not cross between datacenters.
         if (!ring.Contains(topology.Placement.SiloOf(bucket, topology.Home)))
         {
-            foreach (var datacenter in ring)
+            foreach (var datacenter in ring.ToArray().OrderBy(each => view.ConditionOf(each) != DatacenterCondition.None))
             {
                 if (IsEligible(datacenter))
                 {

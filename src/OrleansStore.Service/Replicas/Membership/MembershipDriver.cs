@@ -22,8 +22,8 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
     private MonotonicTime? _waitingSince;
     private bool _holdsSlot;
 
-    // Since when this leader has tried to hand over, so that a sibling can replace it.
-    private (Term Term, ReplicaId Sibling, MonotonicTime Since) _handover;
+    // Since when this leader has tried to hand over in order to be removed.
+    private (Term Term, MonotonicTime Since) _handover;
 
     /// <summary>Makes the next step check the members again, because the view has changed.</summary>
     public void Invalidate() => _settledConfig = null;
@@ -68,7 +68,8 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
 
         if (change is null && replica.CanChangeMembers && !wanted.Contains(topology.Local))
         {
-            MakeWayForSibling(replica, time, view, placement);
+            MakeWayForSibling(replica, view, view.Current(placement.SiloOf(bucket, topology.Home)));
+            LeaveIfOverdue(replica, time, view, placement);
         }
 
         // A group that has waited for long may sleep. The silo wakes it again when it is its turn.
@@ -113,25 +114,35 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
         && (view.Epoch != known.Epoch || config.Members.Any(member => member.Datacenter > known.LastDatacenter.Value));
 
     /// <summary>Hands over once the new silo of this datacenter has its copy, so that the next leader exchanges the two voters.</summary>
-    /// <remarks>If no other voter can lead, this leader makes the exchange itself. That costs the group an election.</remarks>
-    private void MakeWayForSibling(BucketReplica replica, ReplicaTime time, ClusterView view, PlacementMap placement)
+    private void MakeWayForSibling(BucketReplica replica, ClusterView view, ReplicaId sibling)
     {
-        var (config, sibling) = (replica.Config, view.Current(placement.SiloOf(bucket, topology.Home)));
-        if (sibling == id || !config.IsMember(sibling) || !replica.IsCaughtUp(sibling))
+        if (sibling != id && replica.Config.IsMember(sibling) && replica.IsCaughtUp(sibling))
         {
-            return;
-        }
-
-        replica.PreferredLeader = config.Voters.Except(view.FindUnreachable(config)).OrderBy(replica.Spared.Contains)
-            .FirstOrDefault(voter => voter != id && !replica.State.Stateless.Contains(voter), replica.PreferredLeader);
-        var term = replica.Status.Term;
-        _handover = (_handover.Term, _handover.Sibling) == (term, sibling) ? _handover : (term, sibling, time.Now);
-        if (time.Now - _handover.Since >= HandoverTimeout && FindChange(replica, view, placement, kept: ReplicaId.None) is { } exchange
-            && exchange.Changes[0] == new MemberChange(ConfigChangeType.AddVoter, sibling))
-        {
-            replica.ProposeConfigChange(time, exchange);
+            replica.PreferredLeader = ListSuccessors(replica, view).OrderBy(replica.Spared.Contains).FirstOrDefault(replica.PreferredLeader);
         }
     }
+
+    /// <summary>Has this leader remove itself if no voter takes over, for example because of a full disk or a wrong clock. That costs an election.</summary>
+    private void LeaveIfOverdue(BucketReplica replica, ReplicaTime time, ClusterView view, PlacementMap placement)
+    {
+        // The group needs another candidate than the one that has failed to take over.
+        if (FindChange(replica, view, placement, kept: ReplicaId.None) is not { } change
+            || (change.Changes[0].Type != ConfigChangeType.AddVoter && ListSuccessors(replica, view).Count() < 2))
+        {
+            _handover = default;
+        }
+        else if (_handover.Term != replica.Status.Term)
+        {
+            _handover = (replica.Status.Term, time.Now);
+        }
+        else if (time.Now - _handover.Since >= HandoverTimeout)
+        {
+            replica.ProposeConfigChange(time, change);
+        }
+    }
+
+    private IEnumerable<ReplicaId> ListSuccessors(BucketReplica replica, ClusterView view) =>
+        replica.Config.Voters.Except(view.FindUnreachable(replica.Config)).Where(voter => voter != id && !replica.State.Stateless.Contains(voter));
 
     private bool TryBeginCopy(BucketReplica replica, ReplicaTime time, ClusterView view, ReplicaId newcomer) =>
         view.IsReachable(new DatacenterId(newcomer.Datacenter)) && TryTakeSlot() && replica.TryExpect(time, newcomer);
