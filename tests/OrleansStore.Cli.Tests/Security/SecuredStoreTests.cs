@@ -21,7 +21,8 @@ public sealed class SecuredStoreTests
         ostore access mode on --timeout 60s
 
         # The command under the lock acts as the user of the lock, although the environment has the root token.
-        ostore lock orders/1 --token-file shop.token -- sh -c 'cd /; ostore put orders/1 paid && { ostore put other x; [ $? = 8 ]; }'
+        ostore lock orders/1 --token-file shop.token -- \
+          sh -c 'cd /; ostore put orders/1 paid --timeout 60s && { ostore put other x --timeout 60s; [ $? = 8 ]; }'
         ostore explain get orders/1 > hops; grep -q 'replica dc1' hops
         ostore explain get orders/1 --token-file shop.token > hops 2> hint; grep -q 'right monitor' hint; exits 1 grep -q replica hops
         exits 8 ostore export --prefix orders/ --token-file shop.token 2> refused

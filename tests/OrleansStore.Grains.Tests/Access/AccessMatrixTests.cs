@@ -127,7 +127,13 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         var calls = GrainCall.GrainInterfaces.Append(typeof(IStoreRouter)).SelectMany(GrainCall.AllOf).Where(call => !Local.Contains(call.Operation)).ToList();
         cluster.Audit.Clear();
 
-        var results = await Task.WhenAll(calls.Select(call => RunAsync(call, caller, token, isInSilo, lease, upload.Id)));
+        // Some calls of peers time out after a second, so they must not queue behind the first calls of all other methods.
+        calls = [.. calls.OrderBy(IsForPeers)];
+        List<string> results = [];
+        foreach (var batch in calls.GroupBy(IsForPeers))
+        {
+            results.AddRange(await Task.WhenAll(batch.Select(call => RunAsync(call, caller, token, isInSilo, lease, upload.Id))));
+        }
 
         Assert.InRange(calls.Count, 80, int.MaxValue);
         var mismatches = calls.Zip(results).Where(each => each.Second != Expect(each.First, caller, isInSilo));
