@@ -31,6 +31,14 @@ public sealed class OverviewTests(ConsoleFixture console)
         await using var tab = await console.OpenAsync("overview");
         await using var dying = await console.OpenAsync("overview", datacenter: 2);
         await dying.SeeAsync("The store is healthy");
+
+        // The page asks for the other addresses when it opens, and a datacenter announces its own only after its start.
+        await Until.TrueAsync("the page knows the address of dc1", async () =>
+        {
+            var response = await dying.Page.RunAndWaitForResponseAsync(() => dying.Page.ReloadAsync(), "**/v1/endpoints*");
+            return (await response.TextAsync()).Contains(console.Store.Clients[0].Address.Authority, StringComparison.Ordinal);
+        });
+        await dying.SeeAsync("The store is healthy");
         try
         {
             await console.Store[2].KillAsync();
