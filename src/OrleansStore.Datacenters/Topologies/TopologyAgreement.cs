@@ -24,7 +24,7 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
     /// <summary>Whether a silo is one of so few acceptors that every change needs it.</summary>
     public bool DependsOn(SiloId subject) => uplink.Acceptors is { Length: <= 2 } acceptors && acceptors.Contains(silo.Topology.Members.Current(subject));
 
-    /// <summary>Waits briefly until a drained silo has handed over its vote on topologies, and the moves were checked in the epoch that this takes.</summary>
+    /// <summary>Waits briefly until a drained silo has handed over its vote on topologies, and the moves have been checked in the new epoch.</summary>
     public async Task AwaitHandoverAsync(SiloId drained, CancellationToken cancellationToken)
     {
         for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < HandoverTimeout && IsPending();)

@@ -90,7 +90,7 @@ internal sealed class Leadership(
         }
     }
 
-    /// <summary>Returns another log-only voter, if a voter with records needs entries from before this leader's log. A witness keeps them.</summary>
+    /// <summary>Returns a voter that is up to date, if one with records needs entries from before this leader's log. A witness keeps them.</summary>
     private ReplicaId FindLongerLog()
     {
         // A new leader does not know the positions of the others yet.

@@ -33,7 +33,7 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
             return chosen;
         }
 
-        // No change is possible without any one of so few acceptors. A spare silo, whose loss the buckets would survive, should not be among them.
+        // With one or two acceptors, every change needs each of them. A spare silo, whose loss the buckets would survive, should not be among them.
         var needed = candidates.Where(each => current.IsAcceptor(each.Replica) || IsSpare(each.Silo.Id) == false)
             .OrderBy(each => IsSpare(each.Silo.Id) == true).ToList();
         return needed.Count > 0 ? Choose(next, needed) : chosen;
