@@ -12,13 +12,24 @@ public sealed partial class ReadmeTests(ReplicatedStoreFixture real) : IClassFix
     [LinuxFact]
     public async Task Tour_GoesAsItSays()
     {
-        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md");
+        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md").FindAll(static each => !HasDelay(each.Line));
         Assert.True(lines.Count > 40, $"only {lines.Count} lines were found");
         using var folder = new TestFolder();
         var output = await RunAsync(folder, lines);
         Assert.Equal([0, 1, 255], await File.ReadAllBytesAsync(Path.Combine(folder.Path, "1.raw")));
         Assert.Contains("operations/s", output);
     }
+
+    [LinuxFact, Trait("Category", "Long")]
+    public async Task Tour_VerifiesDistantDatacenters()
+    {
+        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md").FindAll(static each => HasDelay(each.Line));
+        using var folder = new TestFolder();
+
+        Assert.Contains("Linearizable, and no acknowledged write lost.", await RunAsync(folder, lines));
+    }
+
+    private static bool HasDelay(string line) => line.Contains(" --delay ", StringComparison.Ordinal);
 
     private async Task<string> RunAsync(TestFolder folder, List<(string Line, int Exit)> lines)
     {

@@ -44,10 +44,8 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.Contains(tables, path => int.TryParse(Directory.GetParent(path)!.Name, out var bucket) && bucket is >= 8 and < 16);
     }
 
-    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
-    public Task History_IsLinearizable_UnderKillsPartitionsAndDamage_OnOrleans() => History_IsLinearizable_UnderKillsPartitionsAndDamage(ServerEngine.Orleans);
-
-    [LinuxTheory, Trait("Category", "Slow")]
+    [LinuxTheory, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [InlineData(ServerEngine.Orleans)]
     [InlineData(ServerEngine.Embedded)]
     public async Task History_IsLinearizable_UnderKillsPartitionsAndDamage(ServerEngine engine)
     {

@@ -93,6 +93,7 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
         };
         start.Environment["PATH"] = PathOf("tools") + Path.PathSeparator + start.Environment["PATH"];
         start.Environment["OSTORE_ENDPOINTS"] = MovePorts("http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103");
+        start.Environment["DOTNET_TC_CallCounting"] = "0"; // The servers live too briefly to gain from compiling a method again.
         start.Environment["no_proxy"] = "127.0.0.1,localhost";
         start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
         start.Environment["AWS_CONFIG_FILE"] = start.Environment["AWS_SHARED_CREDENTIALS_FILE"] = PathOf("no-aws-settings");
