@@ -12,7 +12,7 @@ public sealed partial class ReadmeTests(ReplicatedStoreFixture real) : IClassFix
     [LinuxFact]
     public async Task Tour_GoesAsItSays()
     {
-        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md").FindAll(static each => !HasDelay(each.Line));
+        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md").FindAll(static each => !StartsDatacenters(each.Line));
         Assert.True(lines.Count > 40, $"only {lines.Count} lines were found");
         using var folder = new TestFolder();
         var output = await RunAsync(folder, lines);
@@ -21,15 +21,15 @@ public sealed partial class ReadmeTests(ReplicatedStoreFixture real) : IClassFix
     }
 
     [LinuxFact, Trait("Category", "Long")]
-    public async Task Tour_VerifiesDistantDatacenters()
+    public async Task Tour_VerifiesItsOwnDatacenters()
     {
-        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md").FindAll(static each => HasDelay(each.Line));
+        var lines = LinesOf("client", "OrleansStore.Cli", "TOUR.md").FindAll(static each => StartsDatacenters(each.Line));
         using var folder = new TestFolder();
 
         Assert.Contains("Linearizable, and no acknowledged write lost.", await RunAsync(folder, lines));
     }
 
-    private static bool HasDelay(string line) => line.Contains(" --delay ", StringComparison.Ordinal);
+    private static bool StartsDatacenters(string line) => line.Contains(" --faults ", StringComparison.Ordinal);
 
     private async Task<string> RunAsync(TestFolder folder, List<(string Line, int Exit)> lines)
     {
