@@ -13,6 +13,8 @@ namespace OrleansStore.Buckets.Splits;
 /// <param name="history">The events of this half.</param>
 internal sealed class TableHalf(HashRange child, HistoryShare history)
 {
+    private const int TypicalRemovalBytes = 64;
+
     /// <summary>The totals of the records, once the changes have been enumerated.</summary>
     public RecordTotals Totals { get; private set; }
 
@@ -28,6 +30,28 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         var changes = Enum.GetValues<TableSection>().Where(static section => section < TableSection.Events).SelectMany(section => Copy(source, section))
             .Concat(HistoryEntries.ListChanges(events, HistoryEntries.Summarize(events), begun: default, new ArrayBufferWriter<byte>()));
         return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []);
+    }
+
+    /// <summary>Returns a flush on top of the source that removes the other half's records. It needs little space, but keeps all events.</summary>
+    /// <inheritdoc cref="ToTableFlush"/>
+    public TableFlush ToRemovals(ITableSet source, StoredTotals whole)
+    {
+        var changes = Enum.GetValues<TableSection>().Where(static section => section <= TableSection.RecordsByOwner)
+            .SelectMany(section => RemoveOthers(source, section));
+        var bytes = TypicalRemovalBytes * ((long)whole.Records.Count + whole.Records.Expiring + whole.Records.Owned) / 2;
+        return new TableFlush(source, changes, bytes, whole.LiveBytes - (whole.Records.Bytes / 2), HistoryEntries.FloorsOf(whole.Compacted));
+    }
+
+    private IEnumerable<TableChange> RemoveOthers(ITableSet source, TableSection section)
+    {
+        using var cursor = source.Seek([(byte)section]);
+        while (cursor.MoveNext())
+        {
+            if (!TryCount(section, new PackedRecord(StoredItems<ByKey>.Decode(cursor.Key, cursor.Value))))
+            {
+                yield return new TableChange(cursor.Key.ToArray(), Value: default, Weight: -1);
+            }
+        }
     }
 
     private IEnumerable<TableChange> Copy(ITableSet source, TableSection section)

@@ -124,6 +124,7 @@ public sealed class FlushTests
             if (random.Chance(10))
             {
                 Assert.Equal(HashHalves(expected), HashHalves(state));
+                Assert.Equal(HashHalves(expected), HashHalves(state, parentKeepsTables: true));
             }
 
             var range = NextRange(random);
@@ -150,7 +151,7 @@ public sealed class FlushTests
     }
 
     /// <summary>Splits a copy of a state, and returns the hashes of the halves after their first flush.</summary>
-    private static (ulong Parent, ulong Child) HashHalves(BucketState state)
+    private static (ulong Parent, ulong Child) HashHalves(BucketState state, bool parentKeepsTables = false)
     {
         var (kept, moved) = HistoryShare.Of(state, default);
         var (parent, child) = new StateSplit(state, default).Run(default, Divide(kept), Divide(moved));
@@ -159,7 +160,8 @@ public sealed class FlushTests
         TableHalf? Divide(HistoryShare share)
         {
             var half = state.HasTables ? new TableHalf(default(HashRange).Child, share) : null;
-            half?.Pin = new ListTables(half.ToTableFlush(state.Tables.Current!, state.Tables.Totals)).TakeFirstPin();
+            var (tables, totals) = (state.Tables.Current!, state.Tables.Totals);
+            half?.Pin = new ListTables(parentKeepsTables && share == kept ? half.ToRemovals(tables, totals) : half.ToTableFlush(tables, totals)).TakeFirstPin();
             return half;
         }
 

@@ -3,6 +3,7 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
+using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Growth;
@@ -171,6 +172,34 @@ public sealed class FullSiloTests
         store.LeaveFree(1, (512 << 20) + 30_000);
 
         store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { Splits: 1 });
+    }
+
+    // The crash discards the prepared halves, and other files take their space.
+    [Fact]
+    public void CommittedSplit_NeedsSpaceOnlyForItsChild()
+    {
+        using var store = new SplittingStore(datacenters: 1, reserveBytes: SmallReserve);
+        var (disk, random) = (store.Cluster.DiskOf(1), new Random(1));
+        var value = random.GetString("abcdefghijklmnopqrstuvwxyz", 50_000);
+        store.WriteAll(value);
+        store.WriteAll(value);
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(2));
+        var bytes = store.Cluster[1].Buckets.Storage.Tables!.BytesOf(store.Parent);
+        store.HoldSnapshots(store.Child, 1);
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { ApplyWaitsFor: "split" });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        store.Cluster.Kill(1);
+        disk.Fails = operation => operation.Kind == DiskOperationKind.Write && operation.Path.Contains(".table", StringComparison.Ordinal);
+        store.Cluster.Start(1);
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        store.LeaveFree(1, bytes);
+        Assert.Equal(0, store.StatusOf(1, store.Parent)!.Value.Splits);
+
+        disk.Fails = null;
+
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { Splits: 1 });
+        store.AssertAll(value);
     }
 
     [Fact]

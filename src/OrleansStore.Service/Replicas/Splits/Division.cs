@@ -6,6 +6,7 @@ using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Storage;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Service.Replicas.Splits;
 
@@ -68,16 +69,44 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
         if (order.Tables is not null)
         {
             // The parent's result depends on the leases in the other half. If the child exists, that half is only a temporary table of the parent.
-            _halves.Kept = await WriteAsync(bucket, order.History.Kept);
-            _halves.Moved = await WriteAsync(NeedsChild ? _child : bucket, order.History.Moved);
+            // A committed split cannot be refused for lack of space, so the parent then keeps its tables, unless it must drop inherited events.
+            var keepsTables = order.Commit is not null && order.History.Kept.WholeFrom <= order.Totals.Compacted.Next;
+            _halves.Kept = await WriteAsync(order, bucket, order.History.Kept, keepsTables);
+            _halves.Moved = await WriteAsync(order, NeedsChild ? _child : bucket, order.History.Moved, keepsTables: !NeedsChild);
         }
+    }
 
-        Task<TableHalf> WriteAsync(BucketId owner, HistoryShare history) => services.Threads.Work.CallBlockingAsync(async () =>
+    private Task<TableHalf> WriteAsync(SplitOrder order, BucketId owner, HistoryShare history, bool keepsTables)
+    {
+        return services.Threads.Work.CallBlockingAsync(async () =>
         {
-            var half = new TableHalf(range.Child, history);
-            half.Pin = await services.Storage.Opened.Tables!.FlushAsync(owner, half.ToTableFlush(order.Tables.Tables, order.Totals), services.Work.Stopping);
+            var (half, storage) = (new TableHalf(range.Child, history), services.Storage.Opened);
+            var flush = Describe(half);
+            if (order.Commit is not null && !storage.Snapshots.HasRoomFor(flush.ExpectedBytes))
+            {
+                // The bucket can neither serve nor move until it is divided, so an estimate must not stop it.
+                flush = flush with { ExpectedBytes = Measure(Describe(new TableHalf(range.Child, history))) };
+            }
+
+            half.Pin = await storage.Tables!.FlushAsync(owner, flush, services.Work.Stopping);
             return half;
         });
+
+        TableFlush Describe(TableHalf half) =>
+            keepsTables ? half.ToRemovals(order.Tables!.Tables, order.Totals) : half.ToTableFlush(order.Tables!.Tables, order.Totals);
+    }
+
+    /// <summary>Sums the keys and values of a flush, and stops as soon as they exceed the free space.</summary>
+    private long Measure(TableFlush flush)
+    {
+        var (bytes, freeBytes) = (0L, services.Storage.Opened.Statistics.Space.AvailableBytes);
+        foreach (var change in flush.Changes.TakeWhile(_ => bytes <= freeBytes))
+        {
+            services.Work.Stopping.ThrowIfCancellationRequested();
+            bytes += change.Key.Length + change.Value.Length;
+        }
+
+        return bytes;
     }
 
     private async Task<BucketState> FinishAsync(SplitCommit commit)
