@@ -21,4 +21,7 @@ internal static class CleaningPolicy
             : Math.Max(options.MinRetainedBytes, options.MaxRetainedFactor * liveBytes);
         return logBytes > limit || segments > (2 * (limit / options.SegmentBytes)) + 2;
     }
+
+    /// <summary>Whether a third of a segment is dead. A nearly full disk always reclaims it, because two segments can be half of the reserve.</summary>
+    public static bool IsSparse(long segmentBytes, long liveBytes) => 3 * liveBytes < 2 * segmentBytes;
 }

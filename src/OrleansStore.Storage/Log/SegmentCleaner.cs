@@ -65,7 +65,7 @@ internal sealed class SegmentCleaner(
 
         if (_cleaning != oldest)
         {
-            if (!mustRetire && !IsWorthCleaning())
+            if (!mustRetire && !IsWorthCleaning(oldest))
             {
                 return await _merger.StepAsync();
             }
@@ -83,10 +83,11 @@ internal sealed class SegmentCleaner(
         return true;
     }
 
-    private bool IsWorthCleaning()
+    private bool IsWorthCleaning(SegmentFile oldest)
     {
         var log = index.Statistics;
-        return CleaningPolicy.ShouldClean(environment.Options, log.LogBytes, log.LiveBytes, log.Segments, isSpaceShort: space.State != DiskSpaceState.Ample);
+        return CleaningPolicy.ShouldClean(environment.Options, log.LogBytes, log.LiveBytes, log.Segments, isSpaceShort: space.State != DiskSpaceState.Ample)
+            || (CleaningPolicy.IsSparse(oldest.End, oldest.LiveBytes) && space.Report.IsNearlyExhausted);
     }
 
     /// <summary>Deletes a segment that a durable batch has marked as not needed for recovery. If a crash undoes the deletion, recovery repeats it.</summary>

@@ -189,6 +189,30 @@ public sealed class DiskSpaceTests
     }
 
     [Fact, Trait("Category", "Durability")]
+    public void ShortLog_GivesItsDeadRecordsBack_WhenHalfOfTheReserveIsUsed()
+    {
+        var disk = new MemoryDisk(seed: 1) { CapacityBytes = 4 * MiB };
+        var host = StorageHost.Open(disk, new StorageOptions { SegmentBytes = 64 << 10, ZeroAheadBytes = 0, MinReserveBytes = 0 });
+        var (idle, busy) = (host.OpenReplica(new BucketId(1)).Log, host.OpenReplica(new BucketId(2)).Log);
+        host.Append(idle, Entry(1));
+        for (var index = 1UL; index <= 25; index++)
+        {
+            host.Append(busy, Entry(index));
+        }
+
+        host.TakeSnapshot(new BucketId(2), new Revision(25), At(25), new byte[100]);
+        host.Append(busy, new LogAppend { CompactedTo = At(25).LastEntry });
+        host.Pump.RunAll();
+        var before = disk.UsedBytes;
+
+        disk.ForeignBytes = disk.CapacityBytes - before - 40_000;
+        host.Pump.Run(host.Storage.CheckSpaceAsync);
+        host.Pump.RunAll();
+
+        Assert.InRange(before - disk.UsedBytes, 50_000, before);
+    }
+
+    [Fact, Trait("Category", "Durability")]
     public void Log_RefusesEntriesOnlyAndHeals_WhenTheDiskIsNearlyFull()
     {
         var disk = new MemoryDisk(seed: 1) { CapacityBytes = 1 * MiB };
