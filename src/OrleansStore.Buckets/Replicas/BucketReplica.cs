@@ -418,7 +418,7 @@ public sealed class BucketReplica : ISnapshotSource
 
     /// <summary>
     /// Whether a member can become a voter without stalling the bucket: it has the records, nearly all committed entries, and every entry that a witness may
-    /// have dropped. False if this replica is not the leader.
+    /// have dropped. It needs no snapshot, and has stored the last change of the members. False if this replica is not the leader.
     /// </summary>
     public bool IsCaughtUp(ReplicaId member) => _parts.Members.IsCaughtUp(member);
 

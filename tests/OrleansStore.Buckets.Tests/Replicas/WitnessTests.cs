@@ -86,6 +86,24 @@ public sealed class WitnessTests
         Assert.Equal((witness, appointed), (leader.State.Stateless.Witness, leader.State.Stateless.Held));
     }
 
+    // A few entries can be too many for its disk, and with a vote it would then stop the group.
+    [Fact]
+    public void Learner_IsNotCaughtUp_UntilItHasStoredTheLastChangeOfMembers()
+    {
+        var (group, learner) = (new ReplicaGroup(), new ReplicaId(2));
+        group.Elect(1);
+        var leader = group[1].Replica;
+        group[2].IsCut = true;
+        leader.ProposeConfigChange(group.Time, new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, learner)]));
+        group.Tick(10);
+        Assert.Equal(learner, Assert.Single(leader.Config.Learners));
+        Assert.False(leader.IsCaughtUp(learner));
+
+        group[2].IsCut = false;
+        group.Tick(20);
+        Assert.True(leader.IsCaughtUp(learner));
+    }
+
     // As a voter it could be left alone with the witness, and neither would have the entries that it lacks.
     [Fact]
     public void Learner_IsNotCaughtUp_WhileItLacksWhatTheWitnessMayHaveDropped()

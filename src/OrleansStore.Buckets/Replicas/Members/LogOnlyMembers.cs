@@ -34,6 +34,9 @@ internal sealed class LogOnlyMembers(
     // The last change of the log-only members that this replica proposed.
     private EntryId _lastChange;
 
+    // The applied index at the last change of the members or of those without records. A learner that has stored it has followed the log beyond its copy.
+    private LogIndex _changedAt;
+
     // Once all other voters hold this entry, the witness is allowed to drop its log. Null if no release is pending.
     private LogIndex? _releaseAt;
     private long _bytesSinceRelease;
@@ -57,7 +60,7 @@ internal sealed class LogOnlyMembers(
     /// <inheritdoc cref="BucketReplica.IsCaughtUp"/>
     public bool IsCaughtUp(ReplicaId member) =>
         core.MatchIndexOf(member) is { } match && match != LogIndex.None && match.Value + MaxCaughtUpLag >= core.CommitIndex.Value
-        && match >= Listed.Held && !Listed.Unfilled.Contains(member);
+        && match >= _changedAt && match >= core.CatchUpIndex && match >= Listed.Held && !Listed.Unfilled.Contains(member);
 
     /// <summary>Returns a snapshot that is recent enough for every member, also for those that wait for their records, or else requests one.</summary>
     public RaftSnapshot? FindSendableSnapshot() => snapshots.FindSendable(_refills.Count == 0 ? LogIndex.None : _refills.Max(static refill => refill.From));
@@ -129,6 +132,7 @@ internal sealed class LogOnlyMembers(
     /// <summary>Call this whenever the members, or those without records, have changed.</summary>
     public void OnMembersChanged()
     {
+        _changedAt = applied.Index;
         var (listed, config) = (Listed, core.Config);
         core.Stateless =
             [.. config.Members.Where(member => listed.Contains(member) || _damaged.Contains(member) || (member == core.Id && applied.State.IsHollow))];
