@@ -32,6 +32,24 @@ public sealed class CompactionTests
             StateHash.Compute(group[1].Replica.State.TakeView()), StateHash.Compute(group[3].Replica.State.TakeView()));
     }
 
+    [Fact]
+    public void Member_IsNotCaughtUp_WhileItNeedsASnapshotForAFewLargeEntries()
+    {
+        var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, MinSnapshotLogBytes = 3_000, TrailingLogBytes = 100 });
+        group.Elect(1);
+        group[3].IsCut = true;
+        for (var i = 0; i < 10; i++)
+        {
+            group.Write(1, Transaction.Of(Put("key", new string('v', 3_000))));
+        }
+
+        Assert.False(group[1].Replica.IsCaughtUp(new ReplicaId(3)));
+
+        group[3].IsCut = false;
+        group.Tick(20);
+        Assert.True(group[1].Replica.IsCaughtUp(new ReplicaId(3)));
+    }
+
     // Over a long line a bucket that is written a lot takes snapshots faster than it sends them.
     [Fact]
     public void AFollowerThatGetsASnapshot_NeedsNoOther_ThoughNewerOnesAreTakenMeanwhile()
