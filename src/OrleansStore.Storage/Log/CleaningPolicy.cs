@@ -2,7 +2,7 @@ namespace OrleansStore.Storage.Log;
 
 /// <summary>Decides when to copy the live records of the oldest segment forward. The policy is pure: the log supplies the sizes and does the copying.</summary>
 /// <remarks>
-/// <para>A segment with no live records is deleted immediately at no cost, which is the common case. Copying starts only when the log exceeds the larger of a
+/// <para>A segment with no live records is deleted immediately at no cost, which is the common case. Copying starts when the log exceeds the larger of a
 /// fixed size and a multiple f of its live bytes. Segments are emptied oldest first, so a full pass over the log copies at most the live bytes L and frees at
 /// least (f - 1) L. Copying therefore costs at most 1 / (f - 1) of the appended bytes, and an idle bucket pins no space beyond that limit.</para>
 /// <para>Each clean close leaves a small segment, so the number of segments is limited too. Two adjacent segments together exceed the segment size unless one
@@ -22,6 +22,6 @@ internal static class CleaningPolicy
         return logBytes > limit || segments > (2 * (limit / options.SegmentBytes)) + 2;
     }
 
-    /// <summary>Whether a third of a segment is dead. A nearly full disk always reclaims it, because two segments can be half of the reserve.</summary>
+    /// <summary>Whether a third of a segment is dead. That is worth copying on a full disk, because two segments can be half of the reserve.</summary>
     public static bool IsSparse(long segmentBytes, long liveBytes) => 3 * liveBytes < 2 * segmentBytes;
 }

@@ -193,7 +193,9 @@ public sealed class FullSiloTests
         disk.Fails = operation => operation.Kind == DiskOperationKind.Write && operation.Path.Contains(".table", StringComparison.Ordinal);
         store.Cluster.Start(1);
         store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
-        store.LeaveFree(1, bytes);
+
+        // The child fits into this, but the estimate of its size does not.
+        store.LeaveFree(1, bytes * 87 / 100);
         Assert.Equal(0, store.StatusOf(1, store.Parent)!.Value.Splits);
 
         disk.Fails = null;
