@@ -37,6 +37,9 @@ public interface ISnapshotStore
     /// <summary>Returns whether there appears to be enough free space to write or receive a snapshot of this size now.</summary>
     bool HasRoomFor(long bytes) => true;
 
+    /// <summary>Lets the snapshots and tables of a bucket use the space of <see cref="SpaceUse.Relief"/>, until the result is disposed of.</summary>
+    internal IDisposable? MarkUrgent(BucketId bucket) => null;
+
     /// <summary>Opens a snapshot and verifies all of it before returning a reader. It remains readable even if it is replaced and deleted.</summary>
     /// <exception cref="CorruptionException">The snapshot is damaged.</exception>
     /// <exception cref="StoreException"><see cref="ErrorCode.NotFound"/> if the snapshot has been deleted. Open the newest one instead.</exception>

@@ -16,10 +16,13 @@ public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBy
 
     internal InodeSpace Inodes { get; init; }
 
+    /// <inheritdoc cref="DiskSpace.BallastBytes"/>
+    internal long BallastBytes { get; init; }
+
     /// <summary>Whether half of the reserve is used. The other half must last until the buckets have moved away.</summary>
     internal bool IsNearlyExhausted => AvailableBytes < MinReserveBytes / 2;
 
-    internal long SpaceFor(SpaceUse use) => AvailableBytes - use switch
+    internal long SpaceFor(SpaceUse use) => AvailableBytes + (use >= SpaceUse.Relief ? BallastBytes : 0) - use switch
     {
         SpaceUse.Entries => MinReserveBytes / 6,
         SpaceUse.Snapshot => MinReserveBytes / 8,

@@ -9,7 +9,7 @@ namespace OrleansStore.Storage.Testing;
 /// everything clean, so that a repeated one succeeds and does nothing, while reads go on showing what is not on disk. Killing the process loses nothing.</para>
 /// <para>Deterministic: the same seed and operations give the same bytes. Safe for concurrent use.</para>
 /// </remarks>
-public sealed class MemoryDisk : IBlockingFileSystem
+public sealed class MemoryDisk : IAllocatingFileSystem
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _locks = [];
@@ -40,8 +40,14 @@ public sealed class MemoryDisk : IBlockingFileSystem
     /// <summary>The size of the volume, in bytes. Writes beyond it fail.</summary>
     public long CapacityBytes { get; set; } = 1L << 40;
 
-    /// <summary>The bytes that the volume reports as used by other programs. They make no write fail.</summary>
+    /// <summary>The bytes that the volume reports as used by other programs.</summary>
     public long ForeignBytes { get; set; }
+
+    /// <summary>Whether space can be allocated without writing it, which not every file system supports.</summary>
+    public bool CanAllocate { get; set; }
+
+    /// <summary>The size of the one file that is allocated without content. It counts as used, but is not listed.</summary>
+    public long AllocatedBytes { get; private set; }
 
     /// <summary>The inodes that the volume reports; 0 for no limit. Each file and folder counts as one.</summary>
     public long CapacityInodes { get; set; }
@@ -58,7 +64,7 @@ public sealed class MemoryDisk : IBlockingFileSystem
         {
             lock (_gate)
             {
-                return SizeOf(_root);
+                return SizeOf(_root) + AllocatedBytes;
             }
         }
     }
@@ -216,7 +222,7 @@ public sealed class MemoryDisk : IBlockingFileSystem
 
     /// <inheritdoc/>
     public ValueTask<DiskSpace> GetSpaceAsync(string directory) =>
-        ReadAsync(directory, 0, () => new DiskSpace(CapacityBytes - ForeignBytes - SizeOf(_root), CapacityBytes)
+        ReadAsync(directory, 0, () => new DiskSpace(CapacityBytes - ForeignBytes - UsedBytes, CapacityBytes)
     {
         Inodes = CapacityInodes > 0 ? new InodeSpace(CapacityInodes - InodesOf(_root), CapacityInodes) : default,
     });
@@ -236,6 +242,17 @@ public sealed class MemoryDisk : IBlockingFileSystem
     {
         ThrowIfOutOfHandles(path);
         return Read(path, 0, () => new MemoryFile(this, path, Inode(path), Generation));
+    }
+
+    long IAllocatingFileSystem.MeasureAllocation(string path) => AllocatedBytes;
+
+    long IAllocatingFileSystem.Allocate(string path, long bytes)
+    {
+        lock (_gate)
+        {
+            var isGranted = bytes <= AllocatedBytes || (CanAllocate && bytes - AllocatedBytes <= CapacityBytes - ForeignBytes - UsedBytes);
+            return AllocatedBytes = isGranted ? bytes : AllocatedBytes;
+        }
     }
 
     // As .NET passes EMFILE on.
@@ -308,7 +325,7 @@ public sealed class MemoryDisk : IBlockingFileSystem
             }
 
             var room = CapacityBytes - ForeignBytes;
-            if (LacksRoom?.Invoke(operation) == true || (bytes > 0 && room < 1L << 40 && SizeOf(_root) + bytes > room))
+            if (LacksRoom?.Invoke(operation) == true || (bytes > 0 && room < 1L << 40 && UsedBytes + bytes > room))
             {
                 throw new DiskFullException($"There is no room left for {path}.");
             }

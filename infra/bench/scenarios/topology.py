@@ -114,7 +114,7 @@ def moves(store):
     store.phase("dc4 gets weight 3", lambda: change("set?weight=3"))
     store.phase("dc4 is drained", lambda: change("drain"))
     store.phase("nothing moves", rest)
-    kept = sum(file.stat().st_size for file in pathlib.Path("data-dc", "dc4").rglob("*") if file.is_file())
+    kept = sum(file.stat().st_size for file in pathlib.Path("data-dc", "dc4").rglob("*") if file.is_file() and file.name != "BALLAST")
     print(f"dc4 keeps {kept / 1e6:.0f} MB on its disk")
 
 

@@ -25,7 +25,7 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
         _environment = environment;
         _logger = environment.Logger;
         _folder = folder;
-        Formation = new FolderFormationStorage(environment.Files, folder);
+        Formation = new FolderFormationStorage(folder.Files, folder);
     }
 
     public IFormationStorage Formation { get; }

@@ -6,4 +6,7 @@ namespace OrleansStore.Storage.Files;
 public readonly record struct DiskSpace(long AvailableBytes, long TotalBytes)
 {
     internal InodeSpace Inodes { get; init; }
+
+    /// <summary>The space that a data folder holds in addition, for when the volume is full.</summary>
+    internal long BallastBytes { get; init; }
 }

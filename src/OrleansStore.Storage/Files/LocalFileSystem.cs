@@ -3,7 +3,7 @@ namespace OrleansStore.Storage.Files;
 /// <summary>
 /// The file system implementation for local files. Calls block the calling thread and complete synchronously, unless they must wait for a file handle.
 /// </summary>
-public sealed class LocalFileSystem : IFileSystem, IBlockingFileSystem
+public sealed class LocalFileSystem : IFileSystem, IAllocatingFileSystem
 {
     private static readonly TimeSpan HandleCheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan HandleTimeout = TimeSpan.FromSeconds(30);
@@ -75,6 +75,25 @@ public sealed class LocalFileSystem : IFileSystem, IBlockingFileSystem
     public ValueTask<IAsyncDisposable> LockAsync(string path) => ValueTask.FromResult<IAsyncDisposable>(LocalFolderLock.Take(path));
 
     IBlockingFile IBlockingFileSystem.OpenBlocking(string path) => Open(path, FileOpenMode.Read);
+
+    long IAllocatingFileSystem.MeasureAllocation(string path) => LengthOf(path);
+
+    long IAllocatingFileSystem.Allocate(string path, long bytes)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            FileAccessRights.RestrictFile(file);
+            NativeAllocation.Resize(file, bytes);
+            return RandomAccess.GetLength(file);
+        }
+        catch (IOException reason) when (DiskFullException.IsReasonOf(reason) || HandleShortage.IsReasonOf(reason))
+        {
+            return LengthOf(path);
+        }
+    }
+
+    private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
     private static LocalFile Open(string path, FileOpenMode mode)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Folders;
 
@@ -12,6 +13,7 @@ namespace OrleansStore.Storage.Folders;
 ///   LOCK                            held as long as this object lives; LOCK.pid names the holder
 ///   store.json                      the store identity; written last when a folder is initialized
 ///   KEYRING                         the data keys, if the folder is encrypted; it is never set aside
+///   BALLAST                         no data; it holds space for when the disk is full
 ///   wal/00000001.wal …              the log
 ///   snapshots/&lt;bucket&gt;/&lt;revision&gt;.snap
 ///   snapshots/&lt;bucket&gt;/&lt;from&gt;-&lt;to&gt;.&lt;number&gt;.table
@@ -35,7 +37,13 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     private DataFolder(IFileSystem files, string path, IAsyncDisposable folderLock)
     {
-        _files = files;
+        (_files, IsLocal) = (files, files is LocalFileSystem);
+        if (files is IAllocatingFileSystem allocating)
+        {
+            Ballast = new Ballast(allocating, FilePath.Join(path, Ballast.FileName));
+            _files = new BallastFileSystem(allocating, Ballast);
+        }
+
         Path = path;
         _lock = folderLock;
     }
@@ -47,6 +55,12 @@ public sealed partial class DataFolder : IAsyncDisposable
     public StoreIdentity? Identity { get; private set; }
 
     internal IFileSystem Files => _files;
+
+    /// <summary>Null if the file system cannot allocate space.</summary>
+    internal Ballast? Ballast { get; }
+
+    /// <summary>Whether its files count against the process's limit of open files.</summary>
+    internal bool IsLocal { get; }
 
     internal string LogDirectory => FilePath.Join(Path, LogName);
 

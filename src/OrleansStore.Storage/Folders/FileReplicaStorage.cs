@@ -75,6 +75,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
 
     internal FolderScrub Scrub { get; private init; } = null!;
 
+    private Ballast? Ballast { get; init; }
+
     /// <summary>Recovers the data in a folder. On completion, all recovered data is durable.</summary>
     /// <param name="folder">The folder, which must have an identity and must outlive the storage.</param>
     /// <param name="options">The storage limits.</param>
@@ -103,18 +105,19 @@ public sealed class FileReplicaStorage : IReplicaStorage
         var keyring = await folder.StartEncryptingAsync(identity);
         var (segments, snapshotFiles) = keyring is null ? default : (new LogEncryption(keyring), new EncryptedFileSystem(folder.Files, keyring));
         var log = await WriteAheadLog.OpenAsync(
-            new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments));
+            new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments) { Ballast = folder.Ballast });
         TableStore? tables = null;
         try
         {
             var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
             var tableFiles = folder.Files is IBlockingFileSystem blocking ? new TableFiles(blocking, snapshots, log) : null;
-            var openFiles = folder.Files is LocalFileSystem ? TableOptions.LocalFiles : null;
+            var openFiles = folder.IsLocal ? TableOptions.LocalFiles : null;
             tables = tableFiles is null ? null : new TableStore(tableFiles, identity, keyring, options.Tables, time, openFiles);
             var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks))
             {
                 Scrub = new FolderScrub(folder.Files, snapshotFiles ?? folder.Files, identity, log, snapshots, tables),
                 Tables = tables,
+                Ballast = folder.Ballast,
             };
             storage.RequireSnapshots();
             await storage.RemoveOrphanedSnapshotsAsync();
@@ -136,7 +139,14 @@ public sealed class FileReplicaStorage : IReplicaStorage
     }
 
     /// <inheritdoc/>
-    public ValueTask<DiskSpaceState> CheckSpaceAsync() => _log.CheckSpaceAsync();
+    public async ValueTask<DiskSpaceState> CheckSpaceAsync()
+    {
+        var state = await _log.CheckSpaceAsync();
+        Ballast?.Adjust(_log.SpaceReport);
+        return state;
+    }
+
+    void IReplicaStorage.HoldSpaceForSplit(long bytes) => Ballast?.WantSurplus(bytes);
 
     /// <inheritdoc/>
     public IReadOnlyList<BucketSummary> ListBuckets() => _log.ListBuckets();

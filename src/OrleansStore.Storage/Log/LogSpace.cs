@@ -48,7 +48,7 @@ internal sealed class LogSpace(LogEnvironment environment, AsyncSignal loopSigna
         {
             lock (_gate)
             {
-                return _bytesSinceCheck >= Math.Min(CheckAfterBytes, _monitor.Report.AvailableBytes / 8)
+                return _bytesSinceCheck >= Math.Min(CheckAfterBytes, _monitor.Report.AvailableBytes / 8) || environment.Ballast?.WasReleased == true
                     || environment.Time.GetElapsedTime(_checkedAt) >= environment.Options.SpaceCheckInterval;
             }
         }

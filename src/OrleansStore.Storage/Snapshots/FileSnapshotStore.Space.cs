@@ -18,6 +18,16 @@ internal sealed partial class FileSnapshotStore
     }
 
     /// <inheritdoc/>
+    public IDisposable MarkUrgent(BucketId bucket)
+    {
+        lock (_gate)
+        {
+            _urgentDirectories.Add(DirectoryOf(bucket));
+            return new Urgency(this, DirectoryOf(bucket));
+        }
+    }
+
+    /// <inheritdoc/>
     public ValueTask SuspendAsync(IFile file)
     {
         Settle(file.Path);
@@ -51,7 +61,7 @@ internal sealed partial class FileSnapshotStore
 
         lock (_gate)
         {
-            var space = _log.SpaceForSnapshot(SumOfPromised());
+            var space = _log.SpaceReport.SpaceFor(UseOf(path)) - SumOfPromised();
             if (bytes > space && bytes > 0)
             {
                 throw new StoreException(
@@ -61,6 +71,14 @@ internal sealed partial class FileSnapshotStore
             }
 
             _promised[path] = bytes;
+        }
+    }
+
+    private SpaceUse UseOf(string path)
+    {
+        lock (_gate)
+        {
+            return _urgentDirectories.Contains(FilePath.Parent(path)) ? SpaceUse.Relief : SpaceUse.Snapshot;
         }
     }
 
@@ -107,6 +125,17 @@ internal sealed partial class FileSnapshotStore
 
             _largestSnapshotBytes = largest;
             _log.LargestSnapshotBytes = Math.Max(_largestSnapshotBytes, _largestTablesBytes);
+        }
+    }
+
+    private sealed class Urgency(FileSnapshotStore owner, string directory) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (owner._gate)
+            {
+                owner._urgentDirectories.Remove(directory);
+            }
         }
     }
 }

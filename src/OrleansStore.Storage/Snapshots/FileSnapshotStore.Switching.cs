@@ -16,7 +16,7 @@ internal sealed partial class FileSnapshotStore
         {
             <= 1024 => SpaceUse.Release,
             <= StorageOptions.SnapshotBlockBytes => SpaceUse.Membership,
-            _ => SpaceUse.Snapshot,
+            _ => UseOf(file.Path),
         };
         await RequireSpaceAsync(use, bytes.Length);
         await GuardWriteAsync(async () =>

@@ -27,6 +27,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
 
     // The remaining space reserved for each staged file, by path.
     private readonly Dictionary<string, long> _promised = [];
+    private readonly List<string> _urgentDirectories = [];
     private StoreException? _failure;
     private List<(BucketId Bucket, List<TableName> Names)> _foundTables = [];
     private long _largestSnapshotBytes;

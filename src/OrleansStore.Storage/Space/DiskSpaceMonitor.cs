@@ -77,7 +77,12 @@ public sealed class DiskSpaceMonitor
         var state = IsBelow(reserve / CriticalDivisor, State == DiskSpaceState.Critical) ? DiskSpaceState.Critical
             : IsBelow(threshold, State != DiskSpaceState.Ample) || space.Inodes.Available < space.Inodes.LogReserve ? DiskSpaceState.Low
             : DiskSpaceState.Ample;
-        Report = new SpaceReport(state, available, threshold, space.TotalBytes) { Inodes = space.Inodes, RewriteBytes = threshold - reserve };
+        Report = new SpaceReport(state, available, threshold, space.TotalBytes)
+        {
+            Inodes = space.Inodes,
+            RewriteBytes = threshold - reserve,
+            BallastBytes = space.BallastBytes,
+        };
         return state;
 
         bool IsBelow(long limit, bool inside) => available < (inside ? limit + (limit / HysteresisDivisor) : limit);

@@ -16,6 +16,9 @@ public sealed class FullSiloTests
     private const long BelowReserve = 2L << 30;
     private const long BelowEverything = 64 << 20;
 
+    // A committed split leaves this much free. These disks cannot hold a ballast.
+    private const long ReliefMargin = 1 << 20;
+
     // A bucket of these values is several times as large as this reserve.
     private const long SmallReserve = 256 << 10;
     private static readonly string Large = new('x', 100_000);
@@ -128,8 +131,8 @@ public sealed class FullSiloTests
     }
 
     [Theory]
-    [InlineData(3, BelowEverything)]
-    [InlineData(1, (512 << 20) - 200_000)]
+    [InlineData(3, ReliefMargin / 2)]
+    [InlineData(1, ReliefMargin - 200_000)]
     public void AddedSilo_RelievesAReplica_ThatLacksSpaceForACommittedSplit(int datacenters, long freeBytes)
     {
         using var store = new SplittingStore(datacenters, spares: 1);
@@ -166,10 +169,10 @@ public sealed class FullSiloTests
         store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { ApplyWaitsFor: "split" });
         store.Cluster.Kill(1);
         store.Cluster.Start(1);
-        store.LeaveFree(1, BelowEverything);
+        store.LeaveFree(1, ReliefMargin / 2);
         store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { ApplyWaitsFor: "disk-space" });
 
-        store.LeaveFree(1, (512 << 20) + 30_000);
+        store.LeaveFree(1, ReliefMargin + 30_000);
 
         store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent) is { Splits: 1 });
     }
@@ -219,6 +222,22 @@ public sealed class FullSiloTests
         store.Cluster.AwaitReady();
         store.AwaitCount(4);
         store.AssertAll("old");
+    }
+
+    [Fact]
+    public void PolicyChange_CanBeTakenBack_IfItsSoleVoterCannotLead()
+    {
+        using var store = new SplittingStore(datacenters: 2);
+        store.LeaveFree(2, BelowReserve);
+        store.Cluster.PutKeyspace(new KeyspaceWish(SplittingStore.Name) { Primary = "dc2", Policy = new() { Synchronous = ["dc2"] } });
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(2, store.StatusOf(1, store.Parent)!.Value.Config.Voters.Length);
+
+        store.Cluster.PutKeyspace(new KeyspaceWish(SplittingStore.Name) { Primary = "dc1", Policy = new() { Synchronous = ["dc1"] } });
+
+        store.Cluster.RunUntil(() => store.Map.Buckets.All(store.Cluster[2].Buckets.Topology.HasDeparted));
+        store.AssertAll("old");
+        store.WriteAll("new");
     }
 
     [Fact]

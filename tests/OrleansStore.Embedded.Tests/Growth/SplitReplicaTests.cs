@@ -175,6 +175,29 @@ public sealed class SplitReplicaTests
         long CountHistory() => store.Map.Buckets.Sum(bucket => store.Cluster[1].Buckets.ViewOf(bucket)!.Totals.EventBytes);
     }
 
+    // The bucket has inherited its events in the first doubling. The crash makes dc3 divide it without prepared halves.
+    [Fact]
+    public void UnpreparedReplica_DropsTheSameInheritedEvents_AsThePreparedOnes()
+    {
+        using var store = new SplittingStore();
+        store.WriteAll(new string('x', 20_000));
+        store.Order(4);
+        store.AwaitCount(4);
+        store.HoldSnapshots(store.Child with { Number = 6 }, 3);
+        var before = HistoryBytesAt(1);
+        store.Order(8);
+        store.Cluster.RunUntil(() => store.StatusOf(3, store.Child) is { ApplyWaitsFor: "split" });
+
+        Crash(store, 3);
+
+        store.AwaitCount(8);
+        store.AssertAll(new string('x', 20_000));
+        Assert.InRange(HistoryBytesAt(1), 1, before - 20_000);
+        Assert.Equal(HistoryBytesAt(1), HistoryBytesAt(3));
+
+        long HistoryBytesAt(int number) => store.Cluster[number].Buckets.ViewOf(store.Child)!.Totals.EventBytes;
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -37,6 +37,8 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
 
     public ValueTask<DiskSpaceState> CheckSpaceAsync() => Inner.CheckSpaceAsync();
 
+    public void HoldSpaceForSplit(long bytes) => Inner.HoldSpaceForSplit(bytes);
+
     public IReadOnlyList<BucketSummary> ListBuckets() => Inner.ListBuckets();
 
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => Inner.RefreshAsync(cancellationToken);

@@ -30,6 +30,9 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     /// <returns>The parent's half, if the split is committed.</returns>
     public async Task<BucketState?> RunAsync(SplitOrder order)
     {
+        // A bucket with a committed split cannot leave a full disk until it is divided.
+        using var parentUrgency = order.Commit is null ? null : services.Storage.Opened.Snapshots.MarkUrgent(bucket);
+        using var childUrgency = order.Commit is null ? null : services.Storage.Opened.Snapshots.MarkUrgent(_child);
         _opened ??= services.Storage.SnapshotBytesOf(_child) == 0 ? await HoldAndOpenChildAsync() : null;
         var source = (order.Tables?.Tables.Mark, order.History.Moved);
         if (source != _source)
@@ -99,8 +102,8 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     /// <summary>Sums the keys and values of a flush, and stops as soon as they exceed the free space.</summary>
     private long Measure(TableFlush flush)
     {
-        var (bytes, freeBytes) = (0L, services.Storage.Opened.Statistics.Space.AvailableBytes);
-        foreach (var change in flush.Changes.TakeWhile(_ => bytes <= freeBytes))
+        var (bytes, freeBytes) = (0L, services.Storage.Opened.Statistics.Space.SpaceFor(SpaceUse.Release));
+        foreach (var change in flush.Changes.TakeWhile(_ => bytes <= Math.Max(0, freeBytes)))
         {
             services.Work.Stopping.ThrowIfCancellationRequested();
             bytes += change.Key.Length + change.Value.Length;

@@ -124,7 +124,7 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
     private void Admit(BucketId bucket)
     {
         var (space, now) = (services.Storage.Opened.Statistics.Space, services.Clock.Now);
-        var bytes = Math.Max(services.Storage.StoredBytesOf(bucket), services.Hosts.StatusOf(bucket)?.RecordBytes ?? 0);
+        var bytes = services.CopyBytesOf(bucket);
         lock (_gate)
         {
             foreach (var (other, admission) in _admitted)

@@ -55,10 +55,16 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
             _open = (map, [.. map.AllBuckets.Where(map.IsSplitting)]);
             _retryAt.Clear();
             _obstacles.Clear();
+            HoldSpace();
         }
 
         var wakes = now >= _nextWake;
-        _nextWake = wakes ? now + RetryDelay : _nextWake;
+        if (wakes)
+        {
+            _nextWake = now + RetryDelay;
+            HoldSpace();
+        }
+
         foreach (var bucket in _open.Parents)
         {
             var (host, range) = (services.Hosts.Find(bucket), map.RangeOf(bucket));
@@ -77,6 +83,9 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
             }
         }
     }
+
+    // A replica may have to divide a committed split after it has lost its prepared halves. Those are larger than the bucket, as they share some events.
+    private void HoldSpace() => services.Storage.Current?.HoldSpaceForSplit(_open.Parents.Select(services.CopyBytesOf).DefaultIfEmpty().Max() * 3 / 2);
 
     // After a crash, a child may have only its snapshot, and nothing else would load it.
     private void WakeChild(BucketId child, bool isDue)

@@ -15,5 +15,8 @@ internal sealed record SplitServices(
     /// <summary>Set when a local replica reaches another stage of a split.</summary>
     public Signal StageChanged { get; } = new(Clock.Time);
 
+    /// <summary>Estimates the disk space for a second copy of a local replica.</summary>
+    public long CopyBytesOf(BucketId bucket) => Math.Max(Storage.StoredBytesOf(bucket), Hosts.StatusOf(bucket)?.RecordBytes ?? 0);
+
     public Task DelayAsync(TimeSpan time) => Task.Delay(time, Clock.Time, Work.Stopping);
 }
