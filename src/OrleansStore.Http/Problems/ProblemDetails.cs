@@ -6,6 +6,8 @@ namespace OrleansStore.Http.Problems;
 /// <summary>Converts the statuses of the store into problems with a message for the caller.</summary>
 internal static class ProblemDetails
 {
+    private const string DeletesAdvice = "Deletes are still accepted while a quarter of the reserve is free.";
+
     private static readonly string HistoryLimits =
         $"By default it keeps the last {Durations.Format(StoreLimits.MaxHistoryAge)} of changes, or less if much is written.";
 
@@ -76,7 +78,7 @@ internal static class ProblemDetails
     private static string Describe(WriteResult result, string? shortage) =>
         result.Memory is { } memory ? Describe(memory)
         : result.Status == WriteStatus.DiskFull && shortage is not null
-            ? $"No datacenter has space for the write: {shortage}. The write was not proposed. Deletes are still accepted."
+            ? $"No datacenter has space for the write: {shortage}. The write was not proposed. {DeletesAdvice}"
         : result.FailedStep is { } step ? $"{Describe(result.Status)} The failed operation is step {step} of the selected branch."
         : Describe(result.Status);
 
@@ -106,7 +108,7 @@ internal static class ProblemDetails
         WriteStatus.NeverApplied => "An outcome query has cancelled this request id. Nothing changed. Use a new id.",
         WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a different request. Use a new key.",
         WriteStatus.Throttled => "A limit was reached, or a transaction has locked a key. The write was not proposed. Retry with the same id after a delay.",
-        WriteStatus.DiskFull => "The disk reserve is used up in a silo that the write needs. The write was not proposed. Deletes are still accepted.",
+        WriteStatus.DiskFull => $"The disk reserve is used up in a silo that the write needs. The write was not proposed. {DeletesAdvice}",
         WriteStatus.OutOfRange => "An increment would leave its bounds, or overflow 64 bits. Nothing changed.",
         WriteStatus.NotANumber => "An increment found a record whose value is not a whole decimal number. Nothing changed.",
         WriteStatus.RangeTooLarge =>
