@@ -73,7 +73,7 @@ internal sealed class SiloParts
         var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => logger.LogBadPayload(local, reason)) : null;
         Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
         Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, logger);
-        SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, Topology, Memory, Work, logger);
+        SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, Topology, Cluster, Memory, Work, logger);
         var localPositions = new LocalPositions(Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
         PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
         PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);

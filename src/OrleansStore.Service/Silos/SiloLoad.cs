@@ -19,6 +19,9 @@ internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes,
     /// <summary>The part of that reserve that is kept for rewriting its largest bucket.</summary>
     public long RewriteBytes { get; init; }
 
+    /// <summary>The space that it needs but lacks to catch up on a bucket that has no majority without it; otherwise 0.</summary>
+    public long CatchUpBytes { get; init; }
+
     /// <summary>Whether its storage cannot measure free space, as is the case with a database.</summary>
     public bool IsSpaceUnknown { get; init; }
 
@@ -29,6 +32,9 @@ internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes,
     public bool HasShortMeans { get; init; }
 
     public bool IsJoining { get; init; }
+
+    /// <summary>Whether it has been joining for longer than a silo without replicas usually does.</summary>
+    public bool IsJoinOverdue { get; init; }
 
     /// <summary>The silos to which it has no link.</summary>
     public ImmutableArray<SiloId> Unreachable { get; init; } = [];

@@ -1,5 +1,6 @@
 using System.Numerics;
 using OrleansStore.Placement;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Service.Silos;
 
@@ -85,6 +86,10 @@ internal sealed class SiloPlanner
         {
             var stuck = share.Replicas.Count(replica => replica.IsStuck && (replica.IsArriving || !share.Silo.IsServing));
             share.WaitsFor ??= stuck > 0 ? $"{stuck} buckets cannot move, because no majority of their replicas can be reached." : null;
+            if (share.Load is { CatchUpBytes: > 0 and var bytes })
+            {
+                share.WaitsFor = $"A bucket has no majority until this silo catches up. Free {ByteText.Of(bytes)} on its disk, or bring back the other voters.";
+            }
         }
 
         return _moves;
@@ -198,8 +203,8 @@ internal sealed class SiloPlanner
     /// <summary>Returns whether a sibling has room for a replica, and moves it there unless the sibling is busy with other copies.</summary>
     private bool TryEvict(PlannedReplica replica, SiloShare source)
     {
-        var target = Shares.Where(share => share != source && share.CanReceive && share.CanKeep(replica))
-            .MinBy(share => Vector2.Sum(share.CostOf(replica.Weight)));
+        var target = Shares.Where(share => share != source && share.CanRelieve && share.CanKeep(replica))
+            .MinBy(share => (!share.CanReceive, Vector2.Sum(share.CostOf(replica.Weight))));
         if (target is { HasFreeSlot: true })
         {
             Move(replica, source, target);

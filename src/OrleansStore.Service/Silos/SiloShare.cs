@@ -37,6 +37,9 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
 
     public bool CanReceive => silo.IsServing && load is { IsJoining: false };
 
+    /// <summary>Whether it may take the buckets of a full silo. A join reads buckets to count blocks, so it may be waiting for those very moves.</summary>
+    public bool CanRelieve => CanReceive || (silo.IsServing && load is { IsJoinOverdue: true });
+
     public bool HasFreeSlot => _copies < MaxCopies;
 
     /// <inheritdoc cref="SiloStatus.WaitsFor"/>

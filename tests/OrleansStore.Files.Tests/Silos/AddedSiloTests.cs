@@ -25,6 +25,27 @@ public sealed class AddedSiloTests : IDisposable
 
     public void Dispose() => _scene.Dispose();
 
+    // The restarted leader serves no reads until the full silo has stored the deletion. A new silo reads the buckets to count blocks before it has joined.
+    [Fact]
+    public void JoiningSilo_TakesTheBuckets_ThatItCannotReadFromAFullOne()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 2, Spares = 1, BucketCount = 1, Blocks = KeptStore.OptionsFor() });
+        store.Put(1, "file", Content);
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+        store.DiskOf(2).ForeignBytes = store.DiskOf(2).CapacityBytes - (64 << 20);
+        store.World.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(WriteStatus.OutcomeUnknown, store.Commit(Transaction.Of(Operation.Delete(StoreKey.FromText("key")))).Status);
+        store.Kill(1, CrashLoss.Nothing);
+        store.Start(1);
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+
+        store.AddSilo(3, seed: 2);
+
+        store.RunUntil(() => store.Find(3)?.Store.Readiness.IsReady == true && store[2].Buckets.Topology.HasDeparted(new BucketId(0)));
+        store.Write("key", "value");
+        Assert.Equal(Content, store.Read(3, "file"));
+    }
+
     [Fact]
     public void Blocks_FollowTheCapacities_MoveOnce_AndLeaveTheFounderBeforeItIsRemoved()
     {

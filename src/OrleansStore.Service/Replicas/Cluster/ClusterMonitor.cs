@@ -55,6 +55,10 @@ internal sealed class ClusterMonitor
     /// <summary>Describes how the local clock differs from the others'; null if it agrees with them.</summary>
     public string? ClockSkew { get; private set; }
 
+    /// <summary>Whether the group of a bucket cannot change its members until the local replica has caught up, whatever space that takes.</summary>
+    public bool IsAwaited(BucketId bucket, GroupConfig config) =>
+        _topology.Placement is var map && map.Contains(bucket) && View.IsAwaited(config, _topology.LocalReplica, !map.IsHeldBy(bucket, _topology.Local));
+
     /// <summary>Whether a datacenter had free capacity for writes at the last refresh.</summary>
     public bool HasRoom(DatacenterId datacenter) => _view.ConditionOf(datacenter) == DatacenterCondition.None;
 

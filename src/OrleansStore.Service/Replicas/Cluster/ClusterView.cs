@@ -98,6 +98,8 @@ internal sealed class ClusterView
     /// <summary>The condition that a datacenter, including the local one, last reported.</summary>
     public DatacenterCondition ConditionOf(DatacenterId datacenter) => Find(datacenter).Condition;
 
+    public bool HasExhaustedDisk(ReplicaId member) => ConditionOf(new SiloId(member.Datacenter)).HasFlag(DatacenterCondition.DiskNearlyExhausted);
+
     /// <summary>
     /// The datacenter that should campaign first for a leaderless bucket: the first reachable one in ring order with free capacity, or else the first reachable
     /// one. <see cref="DatacenterId.None"/> if none is reachable.
@@ -189,8 +191,25 @@ internal sealed class ClusterView
     public bool NeedsExhaustedDisk(GroupConfig config)
     {
         var reachable = config.Voters.Except(FindUnreachable(config)).ToList();
-        var exhausted = reachable.Count(voter => ConditionOf(new SiloId(voter.Datacenter)).HasFlag(DatacenterCondition.DiskNearlyExhausted));
+        var exhausted = reachable.Count(HasExhaustedDisk);
         return exhausted > 0 && reachable.Count - exhausted <= config.Voters.Length / 2;
+    }
+
+    /// <summary>
+    /// Whether a member should catch up with the last space of its disk: its group must move it or replace another member, and has no majority without it.
+    /// </summary>
+    /// <param name="config">The members as it knows them. If it is a learner there, it may have replaced a voter since.</param>
+    /// <param name="member">The member.</param>
+    /// <param name="isLeaving">Whether the placement takes the bucket away from it.</param>
+    public bool IsAwaited(GroupConfig config, ReplicaId member, bool isLeaving)
+    {
+        var unreachable = FindUnreachable(config);
+        return (isLeaving ? config.IsMember(member) : config.IsVoter(member) && unreachable.Exists(config.IsVoter))
+            && (LacksMajority(config.Voters) || (config.IsJoint && LacksMajority(config.VotersOutgoing)));
+
+        bool LacksMajority(IReadOnlyCollection<ReplicaId> voters) => voters.Count(CanStore) - (config.IsVoter(member) ? 0 : 1) <= voters.Count / 2;
+
+        bool CanStore(ReplicaId voter) => voter != member && !unreachable.Contains(voter) && !HasExhaustedDisk(voter);
     }
 
     /// <summary>The bytes of history that a bucket may keep, by the memory of this process and of the members that have its records.</summary>

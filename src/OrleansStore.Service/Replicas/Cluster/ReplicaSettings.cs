@@ -59,6 +59,9 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         return true;
     }
 
+    /// <inheritdoc cref="ClusterMonitor.IsAwaited"/>
+    public bool IsAwaited(BucketReplica replica) => cluster.IsAwaited(bucket, replica.Config);
+
     /// <summary>Decides whether the bucket is among the recently used ones, which stay awake.</summary>
     public void ApplyRecency(BucketReplica replica) =>
         replica.Conditions.StaysAwake = cluster.KeepsBucketsAwake && cluster.Recent.Admit(bucket, replica.LastUsed);

@@ -108,12 +108,13 @@ internal sealed class LogWriter(
     }
 
     /// <summary>Passes the blocked writes to storage, as far as it accepts them now.</summary>
+    /// <param name="blocksMove">Whether a move waits for them. A leader proposes none before its election, a new level or a split has committed.</param>
     /// <returns>The error with which the replica must stop; null if there is none.</returns>
-    public StoreException? RetryBlocked()
+    public StoreException? RetryBlocked(bool blocksMove)
     {
         // Entries that a snapshot or a compaction has made obsolete are queued ahead of the write that frees their space.
-        var freesSpace = HasBlockedWrites && _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null
-            || MemoryMarshal.ToEnumerable(write.Entries).Any(MovesBucket));
+        var freesSpace = HasBlockedWrites && (blocksMove || _blocked.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null
+            || MemoryMarshal.ToEnumerable(write.Entries).Any(MovesBucket)));
         StoreException? failure = null;
         while (failure is null && _blocked.TryPeek(out var write) && TryAppend(write, freesSpace || IsMembership(write), out failure))
         {

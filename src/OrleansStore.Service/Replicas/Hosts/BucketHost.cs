@@ -238,6 +238,12 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     private void Process(HostInput input)
     {
         _cuts.OnInput(input);
+        if (Replica is { RefusesWritesWith: not null } refusing && !_settings.IsCurrent(refusing))
+        {
+            // The refusal may be due to a former member, because a replica is loaded with the members of its snapshot.
+            ApplyClusterView(refusing);
+        }
+
         switch (input)
         {
             case HostInput.Request request:
@@ -310,7 +316,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
                 work.Action(replica);
                 break;
             case HostInput.Capacity:
-                _lifecycle.FailIf(_log.RetryBlocked());
+                _lifecycle.FailIf(_log.RetryBlocked(_log.HasBlockedWrites && _settings.IsAwaited(replica)));
                 break;
             case HostInput.Due:
                 // If the replica sleeps again by the end of the turn, it registers its due time again.
@@ -409,7 +415,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
         var time = _clock.Read();
         ApplyClusterView(replica);
-        _lifecycle.FailIf(_log.RetryBlocked());
+        _lifecycle.FailIf(_log.RetryBlocked(_log.HasBlockedWrites && _settings.IsAwaited(replica)));
         replica.IsHeld = _services.Cuts.IsHolding;
         if (!replica.IsHeld)
         {

@@ -94,8 +94,9 @@ internal sealed class MembershipDriver(BucketId bucket, ReplicaId id, SiloTopolo
     }
 
     // A learner still looks caught up after it has died. With a vote, it would stop a group that had one voter, for good if it never returns.
+    // So would one whose disk has filled up since its copy.
     private static bool CanTakeOver(BucketReplica replica, ClusterView view, ReplicaId learner) =>
-        replica.IsCaughtUp(learner) && view.IsReachable(new DatacenterId(learner.Datacenter));
+        replica.IsCaughtUp(learner) && view.IsReachable(new DatacenterId(learner.Datacenter)) && !view.HasExhaustedDisk(learner);
 
     private static bool IsCopying(BucketReplica replica, ClusterView view) =>
         replica.Config.Learners.Any(learner => view.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner));

@@ -16,6 +16,7 @@ internal sealed class LoadMeter(
 {
     // Sixty samples cover five minutes.
     private const int MaxSamples = 60;
+    private const int SamplesOfJoin = 3;
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RecentTime = TimeSpan.FromHours(1);
 
@@ -70,10 +71,12 @@ internal sealed class LoadMeter(
             AvailableBytes = space.AvailableBytes,
             ReserveBytes = space.ReserveBytes,
             RewriteBytes = space.RewriteBytes,
+            CatchUpBytes = snapshots.AwaitedBytes,
             IsSpaceUnknown = space.VolumeBytes == 0,
             HasJustStarted = _samplesSinceStart < MaxSamples,
             HasShortMeans = _samplesSinceArrival < MaxSamples,
             IsJoining = topology.Members.IsJoining(topology.Local),
+            IsJoinOverdue = topology.Members.IsJoining(topology.Local) && _samplesSinceStart >= SamplesOfJoin,
             Unreachable = [.. placement.Topology.Silos.Select(static silo => silo.Id).Where(silo => !peers.IsReachable(silo))],
         };
     }

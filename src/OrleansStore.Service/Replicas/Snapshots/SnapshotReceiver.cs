@@ -15,7 +15,8 @@ namespace OrleansStore.Service.Replicas.Snapshots;
 /// <summary>Receives snapshots from other datacenters: stages the chunks, verifies and commits the file, loads it, and passes it to the replica.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed class SnapshotReceiver(
-    SiloStorage storage, SnapshotLoader loader, PeerMessenger messenger, SiloTopology topology, MemoryMonitor memory, WorkGroup work, ILogger logger)
+    SiloStorage storage, SnapshotLoader loader, PeerMessenger messenger, SiloTopology topology, ClusterMonitor cluster, MemoryMonitor memory, WorkGroup work,
+    ILogger logger)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
@@ -23,11 +24,14 @@ internal sealed class SnapshotReceiver(
     private static readonly TimeSpan MaxRefusalAge = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
-    private readonly ConcurrentDictionary<BucketId, (long Bytes, MonotonicTime At)> _refusals = new();
+    private readonly ConcurrentDictionary<BucketId, (long Bytes, bool IsAwaited, MonotonicTime At)> _refusals = new();
     private MonotonicTime _nextProgress;
     private long _receivedBytes;
 
     public long ReceivedBytes => Volatile.Read(ref _receivedBytes);
+
+    /// <summary>The space for the largest refused snapshot without which a group has no majority; 0 if there is none.</summary>
+    public long AwaitedBytes => _refusals.Values.Select(static refusal => refusal.IsAwaited ? refusal.Bytes : 0).DefaultIfEmpty().Max();
 
     /// <summary>Whether a snapshot of a bucket was refused recently, and the disk still has no room for it.</summary>
     public bool LacksSpaceFor(BucketId bucket) => _refusals.TryGetValue(bucket, out var refusal) && !storage.Opened.Snapshots.HasRoomFor(refusal.Bytes);
@@ -139,15 +143,17 @@ internal sealed class SnapshotReceiver(
     private bool CheckRoomFor(SnapshotDescriptor snapshot)
     {
         var bytes = loader.SpaceFor(snapshot);
-        if (storage.Opened.Snapshots.HasRoomFor(bytes))
+        if (storage.Opened.Snapshots.HasRoomFor(bytes) || (IsAwaited(snapshot) && bytes <= storage.Opened.Statistics.Space.SpaceFor(SpaceUse.Relief)))
         {
             _refusals.TryRemove(snapshot.Bucket, out _);
             return true;
         }
 
-        _refusals[snapshot.Bucket] = (bytes, _nextProgress);
+        _refusals[snapshot.Bucket] = (bytes, IsAwaited(snapshot), _nextProgress);
         return false;
     }
+
+    private bool IsAwaited(SnapshotDescriptor snapshot) => cluster.IsAwaited(snapshot.Bucket, snapshot.Metadata.Config);
 
     /// <summary>If memory is critical, a snapshot must be no larger than the one that it replaces.</summary>
     private bool HasMemoryFor(SnapshotDescriptor snapshot) =>
@@ -177,6 +183,7 @@ internal sealed class SnapshotReceiver(
     /// <returns>False if the transfer was cancelled, or the snapshot has no records.</returns>
     private async Task<bool> StageAsync(Mailbox mailbox, SnapshotReception reception)
     {
+        using var urgency = IsAwaited(reception.Snapshot) ? storage.Opened.Snapshots.MarkUrgent(reception.Snapshot.Bucket) : null;
         await using var file = await storage.Opened.Snapshots.ReceiveAsync(reception.Snapshot, CancellationToken.None);
         Acknowledge(reception, file.NextOffset);
         while (file.NextOffset < reception.Snapshot.SizeBytes)
