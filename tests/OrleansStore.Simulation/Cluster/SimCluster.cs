@@ -15,7 +15,6 @@ namespace OrleansStore.Simulation.Cluster;
 internal sealed class SimCluster : IDisposable
 {
     public const int BucketCount = 8;
-    public const int SegmentBytes = 16_384;
 
     private const byte Doublings = 2;
     private const int Spares = 3;
@@ -261,7 +260,7 @@ internal sealed class SimCluster : IDisposable
         },
         Storage = new StorageOptions
         {
-            SegmentBytes = SegmentBytes, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096,
+            SegmentBytes = 16_384, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096,
             MinReserveBytes = Faults.MinReserveBytes,
         },
     };

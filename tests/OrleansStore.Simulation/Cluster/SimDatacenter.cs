@@ -15,6 +15,7 @@ using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
 
@@ -50,7 +51,7 @@ internal sealed class SimDatacenter
         _wallError = cluster.Faults.ClocksAreFastAtFirst ? TimeSpan.FromHours(1) : TimeSpan.Zero;
         var smallest = cluster.Faults.Uses(SimFeatures.LargeValues | SimFeatures.Files) ? 16L << 20 : 2L << 20;
         _capacityBytes = cluster.Faults.Uses(SimFeatures.SmallDisks) ? smallest * (1 + cluster.World.Random.Next(4)) : Unlimited;
-        Disk.CapacityBytes = _capacityBytes;
+        SizeDisk();
     }
 
     /// <summary>Raised before a process starts.</summary>
@@ -122,11 +123,8 @@ internal sealed class SimDatacenter
     /// <summary>Whether other programs have filled its disk.</summary>
     public bool IsCrowded => Disk.ForeignBytes > 0;
 
-    /// <summary>Whether less than one segment of the log is left of its reserve, so that any write may fail.</summary>
-    public bool HasNoSpaceAtAll => IsCrowded && Disk.CapacityBytes - Disk.ForeignBytes - Disk.UsedBytes < SimCluster.SegmentBytes;
-
     /// <summary>Whether the process or its buckets may stop.</summary>
-    public bool IsFailureExpected => MayBeDamaged || IsBroken || HasNoSpaceAtAll;
+    public bool IsFailureExpected => MayBeDamaged || IsBroken;
 
     public bool WasClockSetBack { get; private set; }
 
@@ -188,7 +186,7 @@ internal sealed class SimDatacenter
     {
         (IsJoining, WasEmptied, MayBeDamaged, TableDamage, _hasFolder, _isDiskFull) = (true, true, false, null, false, false);
         Machine.Wipe();
-        Disk.CapacityBytes = _capacityBytes;
+        SizeDisk();
     }
 
     /// <summary>Gives the machine, which is down, an empty disk. The result puts the former one back, also while it is down.</summary>
@@ -260,11 +258,13 @@ internal sealed class SimDatacenter
         }
     }
 
-    /// <summary>Lets other programs take all space but between a half and one and a half times the reserve.</summary>
+    /// <summary>Lets other programs take every free byte, or leave up to one and a half times the reserve.</summary>
+    /// <remarks>They also leave what the ballast lacks, because a silo that has never had that space cannot hold it.</remarks>
     public void Crowd()
     {
         var reserve = Math.Max(_capacityBytes / 20, _cluster.Faults.MinReserveBytes);
-        Disk.ForeignBytes = Math.Max(0, _capacityBytes - Disk.UsedBytes - (reserve * (25 + _cluster.World.Random.Next(50)) / 50));
+        var left = Math.Max(reserve * (_cluster.World.Random.Next(100) - 25) / 50, Ballast.BaseBytesOn(_capacityBytes) - Disk.AllocatedBytes);
+        Disk.ForeignBytes = Math.Max(0, _capacityBytes - Disk.UsedBytes - Math.Max(0, left));
     }
 
     /// <summary>Makes the disk large and removes the files of other programs.</summary>
@@ -491,4 +491,6 @@ internal sealed class SimDatacenter
             await _cluster.World.Delay(StartPollInterval);
         }
     }
+
+    private void SizeDisk() => (Disk.CapacityBytes, Disk.CanAllocate) = (_capacityBytes, _cluster.Faults.Uses(SimFeatures.SmallDisks));
 }

@@ -93,12 +93,6 @@ internal sealed class SimNemesis(SimCluster cluster)
             cluster.Reached("poisoned log", datacenter is { IsBroken: true, Silo.StorageFailure: not null });
             var isOutdated = failure is StoreException { Code: ErrorCode.DataOutdated };
             cluster.Reached("damage found", isOutdated);
-            if (datacenter.HasNoSpaceAtAll)
-            {
-                // The operator removes just enough of the other files for a start.
-                datacenter.Crowd();
-            }
-
             if (isOutdated ? datacenter.MayBeDamaged : failure is StoreException or IOException)
             {
                 Restart(datacenter, CrashLoss.Random, World.Milliseconds(500));
