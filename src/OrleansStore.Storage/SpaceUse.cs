@@ -9,7 +9,7 @@ internal enum SpaceUse
     /// <summary>Snapshots and tables.</summary>
     Snapshot,
 
-    /// <summary>Whatever a move or a compaction waits for, such as a committed split, and the copies that let the log delete a segment.</summary>
+    /// <summary>The entries, snapshots and split halves that a move or a compaction waits for, and the copies that let the log delete a segment.</summary>
     Relief,
 
     /// <summary>The small entries that elect a leader or move a bucket.</summary>
