@@ -1,4 +1,5 @@
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Silos;
 using OrleansStore.Storage.Testing;
@@ -10,6 +11,36 @@ namespace OrleansStore.Embedded.Tests.Growth;
 public sealed class MovedCopyTests
 {
     private static readonly TimeSpan While = TimeSpan.FromSeconds(15);
+
+    // A copy that has been cut off does not know that the child exists, so it would accept the snapshot.
+    [Fact]
+    public void LeavingCopy_GetsNoDividedParent_UntilItsDatacenterHasTheChild()
+    {
+        using var store = new SplittingStore(policy: new() { Synchronous = ["dc1"], Asynchronous = ["dc3"] }, spares: 1);
+        var (leader, leaving) = (store.Cluster[1].Buckets, store.Cluster[3].Buckets.Topology.LocalReplica);
+        store.Cluster.AddSilo(4, seed: 3);
+        store.Cluster.AwaitBalance();
+        store.Cluster.ChangeSilo(3, SiloChangeKind.Drain);
+        store.Cluster.AwaitBalance();
+        store.Cluster.Kill(4);
+        store.HoldSnapshots(store.Child with { Number = 3 }, 1);
+        store.Order(4);
+
+        store.Cluster.RunUntil(() => leader.Topology.Children.Exists(store.Child) && leader.StatusOf(store.Parent) is { Splits: 1 });
+        Assert.False(AllowsSnapshot());
+
+        store.Cluster.Start(4);
+        store.Cluster.World.RunFor(While);
+        Assert.True(AllowsSnapshot() && store.Map.IsSplitting(store.Parent));
+
+        bool AllowsSnapshot() => store.Cluster.Run(1, () =>
+        {
+            var answer = new TaskCompletionSource<bool>();
+            leader.HostOf(store.Parent)!.Post(
+                new HostInput.Visit(replica => answer.SetResult(leader.Topology.Children.AllowsSnapshot(leader.Placement, store.Parent, replica!, leaving))));
+            return answer.Task;
+        });
+    }
 
     [Fact]
     public void EachDatacenter_KeepsOneVoter_WhileMovesOverlap()

@@ -52,16 +52,22 @@ internal sealed class NewChildren
     }
 
     /// <summary>A snapshot replaces a member's undivided records. It must have the child first, from its own split or from the child's leader.</summary>
-    /// <remarks>A member that is leaving may never get the child, so a majority is enough then, as for its removal.</remarks>
+    /// <remarks>A member that is leaving may never get the child, so it is enough then that its replacement and a majority have it.</remarks>
     public bool AllowsSnapshot(PlacementMap map, BucketId bucket, BucketReplica leader, ReplicaId recipient) =>
         FindHolders(map, bucket, leader) is not { } holders || holders.Contains(new SiloId(recipient.Datacenter))
         || (!leader.Config.IsVoter(recipient) && leader.State.Stateless.Contains(recipient))
-        || (!map.IsHeldBy(bucket, new SiloId(recipient.Datacenter)) && AllowsMove(map, bucket, leader));
+        || (!map.IsHeldBy(bucket, new SiloId(recipient.Datacenter)) && AllowsMove(map, bucket, leader)
+            && (leader.State.Stateless.Contains(recipient) || !LacksChild(map, bucket, map.Topology.HomeOf(new SiloId(recipient.Datacenter)), holders)));
 
     /// <summary>A member that is removed from the parent may never apply the split, so a majority must have the child's records first.</summary>
     public bool AllowsMove(PlacementMap map, BucketId bucket, BucketReplica leader) => FindHolders(map, bucket, leader) is not { } holders
         || holders.Count(silo => silo.Value != leader.State.Stateless.Witness.Datacenter)
             > Math.Min(leader.Config.Voters.Length, map.SilosOf(bucket).Length) / 2;
+
+    /// <summary>Whether a datacenter is to keep the records of a bucket, but none of its silos has the child.</summary>
+    private static bool LacksChild(PlacementMap map, BucketId bucket, DatacenterId datacenter, SiloId[] holders) =>
+        map.SiloOf(bucket, datacenter) is var assigned && map.IsHeldBy(bucket, assigned) && map.WitnessOf(bucket) != assigned
+        && !Array.Exists(holders, silo => map.Topology.HomeOf(silo) == datacenter);
 
     /// <summary>Returns null unless the replica has split in a doubling that is still open.</summary>
     private SiloId[]? FindHolders(PlacementMap map, BucketId bucket, BucketReplica replica) =>
