@@ -144,6 +144,26 @@ public sealed class MovedCopyTests
     }
 
     [Fact]
+    public void Replica_FreesASnapshot_ThatItHasStoredButNotInstalled()
+    {
+        using var store = new SplittingStore(datacenters: 2, usesTables: false, new() { Synchronous = ["dc1"] });
+        var (disk, snapshots) = (store.Cluster.DiskOf(2), store.Cluster[2].Buckets.Storage.Snapshots);
+        store.WriteAll(new string('a', 1_000));
+        var load = new TaskCompletionSource();
+        disk.Latency = operation => operation.Path.EndsWith(".snap", StringComparison.Ordinal) ? new ValueTask(load.Task) : default;
+        store.Cluster.Execute(1, new PutKeyspaceRequest(new(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } }));
+        store.Cluster.RunUntil(() => snapshots.Newest(store.Parent)?.Revision > Revision.None);
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(1));
+        store.Cluster.Cut(1);
+        disk.Latency = null;
+
+        // After a real move, the replica stays loaded only if it has fallen asleep.
+        store.Cluster[2].Buckets.HostOf(store.Parent)!.Post(new HostInput.Vacate(store.StatusOf(1, store.Parent)!.Value.Commit));
+
+        store.Cluster.RunUntil(() => snapshots.Newest(store.Parent)!.Revision == Revision.None, While);
+    }
+
+    [Fact]
     public void Leader_FreesItsRecords_IfItHasSleptThroughItsRemoval()
     {
         using var store = new SplittingStore();

@@ -106,8 +106,9 @@ internal sealed class ReplicaLifecycle(
         // A leader that has slept through its removal never hears of a successor, and only a follower drops its records.
         var hasSlept = Replica is { Status.Role: RaftRole.Leader } leader && leader.Applied <= commit;
 
-        // The log-only snapshot may have failed, or a received one may have overtaken it.
-        if (hasSlept || (Replica is { State.IsHollow: true } && services.Storage.Current?.Snapshots.Newest(bucket)?.Revision > Revision.None))
+        // The log-only snapshot may have failed, or a received one may have been stored without being installed.
+        var stored = services.Storage.Current?.Snapshots.Newest(bucket);
+        if (hasSlept || (Replica is { } replica && stored?.Revision > Revision.None && (replica.State.IsHollow || stored.Metadata.Index > replica.Applied)))
         {
             Reload();
         }
