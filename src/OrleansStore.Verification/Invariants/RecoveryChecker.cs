@@ -46,7 +46,11 @@ public sealed class RecoveryChecker(Action<Violation> report)
 
         replica.Log.Reset(recovered);
         replica.Unacknowledged.Clear();
+        replica.LackedSpace = false;
     }
+
+    /// <summary>Records that storage refused a write for lack of space. The replica's later writes wait behind it, including those of a new term.</summary>
+    internal void ObserveDiskFull(BucketId bucket, ReplicaId replica) => ReplicaOf(bucket, replica).LackedSpace = true;
 
     /// <summary>
     /// Returns whether the recovered log includes exactly some prefix of the unacknowledged appends, or all of them if the replica only slept.
@@ -56,7 +60,7 @@ public sealed class RecoveryChecker(Action<Violation> report)
         while (true)
         {
             var isComplete = replica.Unacknowledged.Count == 0;
-            if ((recovered.IsAfterCrash || isComplete) && IsMatch(replica.Log, recovered))
+            if ((recovered.IsAfterCrash || isComplete) && IsMatch(replica.Log, recovered, replica.LackedSpace))
             {
                 return true;
             }
@@ -70,7 +74,7 @@ public sealed class RecoveryChecker(Action<Violation> report)
         }
     }
 
-    private static bool IsMatch(ReplicaLogState log, ReplicaRecovered recovered)
+    private static bool IsMatch(ReplicaLogState log, ReplicaRecovered recovered, bool lackedSpace)
     {
         if (log.Equals(recovered.Vote, recovered.CompactedTo, recovered.Entries))
         {
@@ -79,9 +83,10 @@ public sealed class RecoveryChecker(Action<Violation> report)
 
         // The crash came after a snapshot from the leader became durable but before the log recorded it. Storage then resets the log to the snapshot (Raft
         // section 7). The child of a split begins in the same way with an empty log, but may not have seen the term of its snapshot.
-        var isEmpty = log.Equals(log.Vote, compactedTo: default, entries: []);
+        var mayLackTerm = lackedSpace || log.Equals(log.Vote, compactedTo: default, entries: []);
         return recovered.Snapshot is { } snapshot && recovered.CompactedTo == snapshot && recovered.Entries.Count == 0 && !log.Holds(snapshot)
-            && (recovered.Vote == log.Vote || (isEmpty && snapshot.Term > log.Vote.Term && recovered.Vote == new DurableVote(snapshot.Term, ReplicaId.None)));
+            && (recovered.Vote == log.Vote
+                || (mayLackTerm && snapshot.Term > log.Vote.Term && recovered.Vote == new DurableVote(snapshot.Term, ReplicaId.None)));
     }
 
     private Replica ReplicaOf(BucketId bucket, ReplicaId replica)
@@ -94,5 +99,8 @@ public sealed class RecoveryChecker(Action<Violation> report)
         return found;
     }
 
-    private sealed record Replica(ReplicaLogState Log, Queue<AppendQueued> Unacknowledged);
+    private sealed record Replica(ReplicaLogState Log, Queue<AppendQueued> Unacknowledged)
+    {
+        public bool LackedSpace { get; set; }
+    }
 }

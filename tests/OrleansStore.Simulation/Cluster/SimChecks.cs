@@ -145,6 +145,8 @@ internal sealed partial class SimChecks
         _durability.ObserveDurable(bucket, replica, append);
     }
 
+    public void ObserveDiskFull(BucketId bucket, ReplicaId replica) => _recovery.ObserveDiskFull(bucket, replica);
+
     public void Observe(ReplicaRecovered recovered)
     {
         var replica = (recovered.Replica, recovered.Bucket);

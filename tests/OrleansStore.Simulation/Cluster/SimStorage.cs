@@ -89,6 +89,8 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
 
     public void OnFailed(StoreException reason) => silo.OnFailed(reason);
 
+    private void OnDiskFull(BucketId bucket) => cluster.Checks.ObserveDiskFull(bucket, Replica);
+
     private void OnQueued(BucketId bucket, in LogAppend append)
     {
         var number = cluster.Checks.NextAppendNumber();
@@ -155,6 +157,10 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
             if (status == AppendStatus.Queued)
             {
                 storage.OnQueued(inner.Bucket, append);
+            }
+            else if (status == AppendStatus.DiskFull)
+            {
+                storage.OnDiskFull(inner.Bucket);
             }
 
             return status;

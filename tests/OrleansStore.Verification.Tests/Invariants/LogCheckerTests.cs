@@ -202,6 +202,17 @@ public sealed class LogCheckerTests
         AssertViolated(VerifiedProperty.Recovery);
     }
 
+    [Theory]
+    [InlineData(5, 0)]
+    [InlineData(6, 1)]
+    public void Recovery_MayTakeOnlyTheTermOfASnapshot_WhenAFullDiskHeldBackTheWrites(ulong term, int violations)
+    {
+        var checker = Written();
+        checker.ObserveDiskFull(Bucket, Replica(1));
+        checker.Observe(Recovered(1, 1, At(9, 5)) with { Snapshot = At(9, 5), Vote = new DurableVote(new Term(term), ReplicaId.None) });
+        Assert.Equal(violations, _violations.Count);
+    }
+
     [Fact]
     public void Recovery_MustKeepTheLog_BehindASnapshotOfItsOwn()
     {
