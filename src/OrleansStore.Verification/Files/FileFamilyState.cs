@@ -3,6 +3,9 @@ namespace OrleansStore.Verification.Files;
 /// <summary>The model of files: the three paths of a family in a store that performs one operation at a time.</summary>
 internal readonly record struct FileFamilyState(FileVersion A, FileVersion B, FileVersion C)
 {
+    /// <summary>One bit for each path whose file comes from an undelete. It has no time to live, although a moved file with the same bytes may.</summary>
+    private int Undeleted { get; init; }
+
     private FileVersion this[int path] => path switch { 0 => A, 1 => B, _ => C };
 
     /// <summary>Returns the state after an operation, or null if the operation cannot have its outcome now. An unknown outcome counts as applied.</summary>
@@ -17,12 +20,14 @@ internal readonly record struct FileFamilyState(FileVersion A, FileVersion B, Fi
                 ? With(operation.Path, read)
                 : null,
             { Kind: FileOperationKind.Put or FileOperationKind.Undelete } =>
-                operation.Expected is not { } expected || IsPossible(file, expected) ? Write(operation, operation.Content!) : null,
+                operation.Expected is not { } expected || IsPossible(file, expected)
+                    ? Write(operation, operation.Content!)?.Mark(operation.Path, operation.Kind == FileOperationKind.Undelete)
+                    : null,
             { Kind: FileOperationKind.Expire } => Expire(operation.Content!.First),
             { Kind: FileOperationKind.Append } => Write(operation, new FileContent(file.Content, operation.Content!.Last)),
             _ when file.Content is null => null,
-            { Kind: FileOperationKind.Move } => With(operation.Source, default).Write(operation, file.Content),
-            _ => With(operation.Path, default),
+            { Kind: FileOperationKind.Move } => Remove(operation.Source).Write(operation, file.Content)?.Mark(operation.Path, IsUndeleted(operation.Source)),
+            _ => Remove(operation.Path),
         };
     }
 
@@ -31,8 +36,15 @@ internal readonly record struct FileFamilyState(FileVersion A, FileVersion B, Fi
     private static bool IsPossible(FileVersion file, FileVersion expected) => file == expected || file == expected with { Revision = Revision.None };
 
     // A file keeps its time to live when it is moved or appended to.
-    private FileFamilyState? Expire(FileSegment put) =>
-        A.Content?.First == put ? With(0, default) : B.Content?.First == put ? With(1, default) : C.Content?.First == put ? With(2, default) : null;
+    private FileFamilyState? Expire(FileSegment put) => Continues(0, put) ? Remove(0) : Continues(1, put) ? Remove(1) : Continues(2, put) ? Remove(2) : null;
+
+    private bool Continues(int path, FileSegment put) => this[path].Content?.First == put && !IsUndeleted(path);
+
+    private bool IsUndeleted(int path) => (Undeleted & (1 << path)) != 0;
+
+    private FileFamilyState Mark(int path, bool isUndeleted) => this with { Undeleted = isUndeleted ? Undeleted | (1 << path) : Undeleted & ~(1 << path) };
+
+    private FileFamilyState Remove(int path) => With(path, default).Mark(path, isUndeleted: false);
 
     private FileFamilyState? Write(FileOperation operation, FileContent content)
     {

@@ -61,9 +61,24 @@ public sealed class FileWorkloadTests
         ];
 
         Assert.Equal(isRight, FileOrderSearch.FindViolation(history, out _) is null);
+    }
 
-        static FileOperation At(int second, FileOperationKind kind, int path) =>
-            new(kind, path, TimeSpan.FromSeconds(second)) { End = TimeSpan.FromSeconds(second), Outcome = FileOutcome.Done };
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void MovedFile_MayExpire_ButNotTheOneThatWasUndeletedInItsPlace(int missing, bool isRight)
+    {
+        var content = new FileContent(null, new FileSegment(1, 10));
+        FileOperation[] history =
+        [
+            At(0, FileOperationKind.Put, 0) with { Content = content, Size = 10, Created = true },
+            new(FileOperationKind.Expire, 0, TimeSpan.FromSeconds(5)) { Content = content },
+            At(2, FileOperationKind.Move, 1) with { Source = 0, Size = 10, Created = true },
+            At(3, FileOperationKind.Undelete, 0) with { Content = content, Size = 10, Created = true },
+            At(6, FileOperationKind.Read, missing) with { Outcome = FileOutcome.Missing },
+        ];
+
+        Assert.Equal(isRight, FileOrderSearch.FindViolation(history, out _) is null);
     }
 
     [Fact]
@@ -83,6 +98,9 @@ public sealed class FileWorkloadTests
             }
         }
     }
+
+    private static FileOperation At(int second, FileOperationKind kind, int path) =>
+        new(kind, path, TimeSpan.FromSeconds(second)) { End = TimeSpan.FromSeconds(second), Outcome = FileOutcome.Done };
 
     // All clients run on one exclusive scheduler, and the time is a counter, so a seed always gives the same history.
     private static Task<FileVerdict> RunAsync(FileDefect defect, ulong seed) => Task.Factory.StartNew(
