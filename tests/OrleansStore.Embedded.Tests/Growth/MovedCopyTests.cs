@@ -1,3 +1,4 @@
+using OrleansStore.Consensus;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Requests;
@@ -161,6 +162,33 @@ public sealed class MovedCopyTests
         store.Cluster[2].Buckets.HostOf(store.Parent)!.Post(new HostInput.Vacate(store.StatusOf(1, store.Parent)!.Value.Commit));
 
         store.Cluster.RunUntil(() => snapshots.Newest(store.Parent)!.Revision == Revision.None, While);
+    }
+
+    // A silo that replays a split stores the child's first snapshot in this way. The one in transit may be from after the next split.
+    [Fact]
+    public void SnapshotInTransit_DoesNotReplaceRecords_ThatHaveAppearedSinceItsOffer()
+    {
+        using var store = new SplittingStore(datacenters: 2, usesTables: false, new() { Synchronous = ["dc1"] });
+        var (snapshots, write) = (store.Cluster[2].Buckets.Storage.Snapshots, new TaskCompletionSource());
+        store.Cluster.DiskOf(2).Latency = operation =>
+            operation.Kind == DiskOperationKind.Write && operation.Path.EndsWith(".part", StringComparison.Ordinal) ? new ValueTask(write.Task) : default;
+        store.WriteAll(new string('a', 1_000));
+        store.Cluster.Execute(1, new PutKeyspaceRequest(new(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2"] } }));
+        store.Cluster.RunUntil(() => store.Cluster.DiskOf(2).Files().Count(static file => file.Path.EndsWith(".part", StringComparison.Ordinal)) == 2);
+        store.Cluster.World.RunFor(TimeSpan.FromMilliseconds(200));
+        store.Cluster.Cut(1);
+        var local = store.Cluster.Run(2, async () =>
+        {
+            var position = new SnapshotMetadata(new LogIndex(1), new Term(1), store.StatusOf(1, store.Parent)!.Value.Config);
+            await using var writer = await snapshots.CreateAsync(store.Parent, new Revision(1), position, default);
+            return await writer.CommitAsync();
+        });
+
+        write.SetResult();
+
+        store.Cluster.RunUntil(() => snapshots.Newest(store.Parent with { Number = 1 }) is not null);
+        store.Cluster.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(local, snapshots.Newest(store.Parent));
     }
 
     [Fact]

@@ -59,7 +59,7 @@ internal sealed class SnapshotReceiver(
             return;
         }
 
-        var reception = new SnapshotReception(from, offer);
+        var reception = new SnapshotReception(from, offer) { IsFirst = storage.SnapshotBytesOf(bucket) == 0 };
         if (_receptions.TryGetValue(bucket, out var previous))
         {
             if (previous.From == from && previous.Transfer == transfer)
@@ -201,6 +201,12 @@ internal sealed class SnapshotReceiver(
             }
 
             Acknowledge(reception, file.NextOffset);
+        }
+
+        // A local split may have created the bucket since the offer. The next offer is checked against those records, and resumes the transfer.
+        if (reception.IsFirst && storage.SnapshotBytesOf(reception.Snapshot.Bucket) > 0)
+        {
+            return false;
         }
 
         // This may be newer than the announced snapshot. Take the index and the state from the same one.

@@ -22,6 +22,9 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
 
     public SnapshotOffer Offer => offer;
 
+    /// <summary>Whether the bucket had no local snapshot when the offer was accepted.</summary>
+    public bool IsFirst { get; init; }
+
     /// <summary>The offset at which the next chunk must start, as of the last one that was written.</summary>
     public long NextOffset
     {
