@@ -38,12 +38,24 @@ public sealed class ExhaustedDiskTests
         store.WriteAll("new");
     }
 
-    [Fact]
-    public void LaggingFollower_TakesASnapshot_OnceAnotherVoterIsDead()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void LaggingFollower_TakesASnapshot_OnceAnotherVoterIsDeadOrDamaged(bool returnsDamaged)
     {
         using var store = new SplittingStore(usesTables: false, spares: 1);
         AwaitBallast(store, 2);
         LeaveBehindAndKillThird(store);
+        if (returnsDamaged)
+        {
+            var disk = store.Cluster.DiskOf(3);
+            disk.FlipBit(disk.Files().First(static file => file.Path.EndsWith(".snap", StringComparison.Ordinal)).Path, bit: 200);
+            store.Cluster.Kill(2);
+            store.Cluster.Start(3);
+            store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
+            store.Cluster.Start(2);
+            store.Cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        }
 
         store.Cluster.AddSilo(4, seed: 2);
 

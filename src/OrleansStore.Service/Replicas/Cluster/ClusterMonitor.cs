@@ -57,7 +57,8 @@ internal sealed class ClusterMonitor
 
     /// <summary>Whether the group of a bucket cannot change its members until the local replica has caught up, whatever space that takes.</summary>
     public bool IsAwaited(BucketId bucket, GroupConfig config) =>
-        _topology.Placement is var map && map.Contains(bucket) && View.IsAwaited(config, _topology.LocalReplica, !map.IsHeldBy(bucket, _topology.Local));
+        _topology.Placement is var map && map.Contains(bucket)
+        && View.IsAwaited(config, _topology.LocalReplica, isLeaving: !map.IsHeldBy(bucket, _topology.Local), _topology.Silent);
 
     /// <summary>Whether a datacenter had free capacity for writes at the last refresh.</summary>
     public bool HasRoom(DatacenterId datacenter) => _view.ConditionOf(datacenter) == DatacenterCondition.None;

@@ -201,7 +201,8 @@ internal sealed class ClusterView
     /// <param name="config">The members as it knows them. If it is a learner there, it may have replaced a voter since.</param>
     /// <param name="member">The member.</param>
     /// <param name="isLeaving">Whether the placement takes the bucket away from it.</param>
-    public bool IsAwaited(GroupConfig config, ReplicaId member, bool isLeaving)
+    /// <param name="silent">The silos that store nothing although they may be reachable.</param>
+    public bool IsAwaited(GroupConfig config, ReplicaId member, bool isLeaving, SiloId[] silent)
     {
         var unreachable = FindUnreachable(config);
         return (isLeaving ? config.IsMember(member) : config.IsVoter(member) && unreachable.Exists(config.IsVoter))
@@ -209,7 +210,8 @@ internal sealed class ClusterView
 
         bool LacksMajority(IReadOnlyCollection<ReplicaId> voters) => voters.Count(CanStore) - (config.IsVoter(member) ? 0 : 1) <= voters.Count / 2;
 
-        bool CanStore(ReplicaId voter) => voter != member && !unreachable.Contains(voter) && !HasExhaustedDisk(voter);
+        bool CanStore(ReplicaId voter) =>
+            voter != member && !unreachable.Contains(voter) && !HasExhaustedDisk(voter) && !silent.Contains(new SiloId(voter.Datacenter));
     }
 
     /// <summary>The bytes of history that a bucket may keep, by the memory of this process and of the members that have its records.</summary>

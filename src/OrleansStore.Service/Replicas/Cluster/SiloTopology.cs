@@ -35,6 +35,9 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
 
     public NewChildren Children { get; } = new();
 
+    /// <summary>The silos that reported no positions at the last check of the moves. One whose storage is closed still has its links.</summary>
+    public SiloId[] Silent { get; set; } = [];
+
     /// <summary>The target placement of the buckets; their logs define the actual members. It can be replaced at any time, so two reads may differ.</summary>
     public PlacementMap Placement => _placement;
 

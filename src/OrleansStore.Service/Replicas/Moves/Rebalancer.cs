@@ -87,6 +87,7 @@ internal sealed class Rebalancer(
         var own = await localPositions.GetRecentAsync();
         Func<DatacenterId, PositionReport?> reportOf = datacenter => datacenter == topology.Local ? own : others.GetValueOrDefault(datacenter).Report;
         topology.Children.Update(placement, reportOf);
+        topology.Silent = [.. placement.Topology.Silos.Select(static silo => silo.Id).Where(silo => reportOf(silo) is null)];
         var arrived = 0;
         HashSet<BucketId> stillVoting = [];
         HashSet<KeyspaceId> moving = [];
