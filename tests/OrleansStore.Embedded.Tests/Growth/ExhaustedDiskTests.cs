@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansStore.Embedded.Testing;
 
 namespace OrleansStore.Embedded.Tests.Growth;
@@ -67,14 +68,19 @@ public sealed class ExhaustedDiskTests
     }
 
     [Fact]
-    public void LaggingFollower_AsksForSpace_IfThatSnapshotDoesNotFit()
+    public void LaggingFollower_AsksForEnoughSpace_IfThatSnapshotDoesNotFit()
     {
         using var store = new SplittingStore(usesTables: false);
         LeaveBehindAndKillThird(store);
 
         store.Cluster.World.RunFor(TimeSpan.FromSeconds(20));
 
-        Assert.StartsWith("A bucket has no majority until this silo catches up. Free", store.Cluster.ListSilos()[1].WaitsFor, StringComparison.Ordinal);
+        var advice = store.Cluster.ListSilos()[1].WaitsFor!.Split(" Free ");
+        Assert.Equal("A bucket has no majority until this silo catches up.", advice[0]);
+        var words = advice[1].Split(' ');
+        store.Cluster.DiskOf(2).CapacityBytes += (long)(double.Parse(words[0], CultureInfo.InvariantCulture) * (words[1] == "MB" ? 1e6 : 1e3));
+        store.Cluster.RunUntil(() => store.Map.Buckets.All(bucket => store.StatusOf(2, bucket)?.Commit >= store.StatusOf(1, bucket)?.Commit));
+        store.AssertAll(Value);
     }
 
     // The start deletes the prepared halves, and the other program takes their space. The child is larger than the base of the ballast.

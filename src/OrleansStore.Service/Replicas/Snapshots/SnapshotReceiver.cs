@@ -30,8 +30,11 @@ internal sealed class SnapshotReceiver(
 
     public long ReceivedBytes => Volatile.Read(ref _receivedBytes);
 
-    /// <summary>The space for the largest refused snapshot without which a group has no majority; 0 if there is none.</summary>
-    public long AwaitedBytes => _refusals.Values.Select(static refusal => refusal.IsAwaited ? refusal.Bytes : 0).DefaultIfEmpty().Max();
+    /// <summary>The space to free for the refused snapshots without which their groups have no majority; 0 if there are none.</summary>
+    /// <remarks>It includes a tenth for the entries that follow them.</remarks>
+    public long AwaitedBytes => _refusals.Values.Sum(static refusal => refusal.IsAwaited ? refusal.Bytes : 0) is > 0 and var bytes
+        ? Math.Max(0, bytes - storage.Opened.Statistics.Space.SpaceFor(SpaceUse.Relief)) * 11 / 10
+        : 0;
 
     /// <summary>Whether a snapshot of a bucket was refused recently, and the disk still has no room for it.</summary>
     public bool LacksSpaceFor(BucketId bucket) => _refusals.TryGetValue(bucket, out var refusal) && !storage.Opened.Snapshots.HasRoomFor(refusal.Bytes);
