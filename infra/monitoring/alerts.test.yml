@@ -260,6 +260,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'orleansstore_storage_ballast_bytes{datacenter="dc1"}', values: 64x4 40x9 20x30}
+      - {series: 'orleansstore_storage_ballast_bytes{datacenter="dc2"}', values: 0x45}
+    alert_rule_test:
+      - {alertname: OrleansStoreBallastLow, eval_time: 14m}
+      - alertname: OrleansStoreBallastLow
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: critical}
+            exp_annotations:
+              summary: "dc1 has used half of the space that buckets need to leave its disk."
+              runbook: infra/docs/operate/runbook.md#orleansstoreballastlow
+
+  - interval: 1m
+    input_series:
       - {series: 'orleansstore_memory_state{datacenter="dc1"}', values: 1x9 2x30}
     alert_rule_test:
       - {alertname: OrleansStoreMemoryFilling, eval_time: 9m}

@@ -160,6 +160,14 @@ groups:
           summary: "{{ $labels.datacenter }} refuses writes for lack of disk space."
           runbook: infra/docs/operate/runbook.md#orleansstorediskfull
 
+      - alert: OrleansStoreBallastLow
+        expr: orleansstore_storage_ballast_bytes < max_over_time(orleansstore_storage_ballast_bytes[7d]) / 2
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.datacenter }} has used half of the space that buckets need to leave its disk."
+          runbook: infra/docs/operate/runbook.md#orleansstoreballastlow
+
       - alert: OrleansStoreCallerThrottled
         expr: rate(orleansstore_admission_refused_total[5m]) > 1
         for: 10m

@@ -114,7 +114,10 @@ public static class ReadinessDecider
             ReadinessCodes.ReplicasFailed,
             $"{facts.FailedReplicas} replicas have stopped and stay down until this {facts.Subject} is restarted. See its log for the cause.");
         Warn(facts.TableDamage is not null, ReadinessCodes.RecordsDamaged, facts.TableDamage!);
-        Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, $"The disk reserve of this {facts.Subject} is used up, so it refuses all writes except deletes.");
+        Warn(
+            facts.IsDiskFull,
+            ReadinessCodes.DiskFull,
+            $"The disk reserve of this {facts.Subject} is used up, so it refuses writes. Deletes are accepted while a quarter of the reserve is free.");
         Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "This machine is low on memory.");
         Warn(
             facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This {facts.Subject} does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");

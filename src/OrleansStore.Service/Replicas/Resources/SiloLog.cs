@@ -20,7 +20,7 @@ internal static partial class SiloLog
     [LoggerMessage(5, LogLevel.Warning, "A snapshot of bucket {Bucket} failed; the bucket keeps serving and will retry")]
     public static partial void LogSnapshotNotTaken(this ILogger logger, BucketId bucket, Exception reason);
 
-    [LoggerMessage(11, LogLevel.Warning, "This datacenter refuses all writes except deletes, and hands over its leaderships: {Shortage}")]
+    [LoggerMessage(11, LogLevel.Warning, "This datacenter refuses writes that need space, and hands over its leaderships: {Shortage}")]
     public static partial void LogSpaceShort(this ILogger logger, string shortage);
 
     [LoggerMessage(12, LogLevel.Information, "This datacenter has enough disk space again and accepts writes")]
