@@ -75,6 +75,9 @@ public sealed class MemoryDisk : IAllocatingFileSystem
         lock (_gate)
         {
             _root.Crash(loss, _random);
+
+            // If a deleted file returns, then nothing can have taken its space for good.
+            ForeignBytes = Math.Clamp(CapacityBytes - UsedBytes, 0, ForeignBytes);
             StartAnew();
         }
     }

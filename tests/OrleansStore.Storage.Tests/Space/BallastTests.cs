@@ -51,6 +51,20 @@ public sealed class BallastTests
     }
 
     [Fact]
+    public async Task FullDisk_TakesAWrite_AfterACrashHasUndoneADeletion()
+    {
+        await AdjustAsync();
+        await Files.ReplaceAsync("/", "table", new byte[2 * Base]);
+        await Files.DeleteAsync("/table");
+        _disk.ForeignBytes = Volume - _disk.UsedBytes;
+
+        _disk.Crash(CrashLoss.All);
+        await Files.ReplaceAsync("/", "start", new byte[1]);
+
+        Assert.Equal(["start", "table"], _disk.Files().Select(static file => file.Path));
+    }
+
+    [Fact]
     public async Task Sync_IsNotRepeated()
     {
         await AdjustAsync();
