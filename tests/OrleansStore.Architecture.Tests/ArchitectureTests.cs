@@ -41,6 +41,13 @@ public sealed class ArchitectureTests
     [Fact]
     public void Readmes_AreShort() => AssertNone(DocumentRules.CheckReadmes(Files));
 
+    [Theory]
+    [InlineData("src")]
+    [InlineData("tests")]
+    [InlineData("client")]
+    [InlineData("infra")]
+    public void FolderReadme_ListsEveryEntry(string folder) => AssertNone(DocumentRules.CheckIndex(Files, folder));
+
     [Fact]
     public void Comments_CiteInvariantsByName() => AssertNone(DocumentRules.CheckInvariants(Files));
 

@@ -55,6 +55,20 @@ internal static partial class DocumentRules
         }
     }
 
+    /// <summary>The README of a folder links to each project, subfolder and shell script directly in it.</summary>
+    public static IEnumerable<string> CheckIndex(IReadOnlyList<RepositoryFile> files, string folder)
+    {
+        var index = $"{folder}/README.md";
+        var text = files.SingleOrDefault(file => file.Path == index)?.Text ?? string.Empty;
+
+        // Hidden folders belong to tools, such as the cache of mypy.
+        return files.Where(file => file.IsIn(folder) && (file.Folder != folder || file.Name.EndsWith(".sh", StringComparison.Ordinal)))
+            .Select(file => file.Path[(folder.Length + 1)..].Split('/')[0])
+            .Distinct()
+            .Where(entry => !entry.StartsWith('.') && !text.Contains($"]({entry})", StringComparison.Ordinal))
+            .Select(entry => $"{index} has no link to {entry}");
+    }
+
     /// <summary>Comments cite invariants by the names that the design page gives them.</summary>
     public static IEnumerable<string> CheckInvariants(IReadOnlyList<RepositoryFile> files)
     {

@@ -128,6 +128,19 @@ public sealed class RulesCanFailTests
         errors, DocumentRules.CheckLinks([File("docs/a.md", $"## One, two\n{text}"), File("docs/b.md", "# Two"), File("src/A/A.cs")]).Count());
 
     [Fact]
+    public void IndexRule_RefusesReadmeThatOmitsAnEntry()
+    {
+        RepositoryFile[] files =
+        [
+            File("src/README.md", "A, [A.B](A.B)"), File("src/A/A.csproj"), File("src/A/A.cs"), File("src/A.B/A.B.csproj"), File("src/run.sh"),
+            File("src/.cache/a"), File("tests/C/C.csproj"),
+        ];
+
+        Assert.Equal(["src/README.md has no link to A", "src/README.md has no link to run.sh"], DocumentRules.CheckIndex(files, "src"));
+        Assert.Equal("tests/README.md has no link to C", Assert.Single(DocumentRules.CheckIndex(files, "tests")));
+    }
+
+    [Fact]
     public void ReadmeRule_RefusesLongPages_AndLongLinesOfTheFirst()
     {
         var lines = string.Concat(Enumerable.Repeat("a\n", 101));
