@@ -49,6 +49,9 @@ public sealed class ArchitectureTests
     public void FolderReadme_ListsEveryEntry(string folder) => AssertNone(DocumentRules.CheckIndex(Files, folder));
 
     [Fact]
+    public void FirstPages_HaveNoShellComments() => AssertNone(DocumentRules.CheckShellComments(Files));
+
+    [Fact]
     public void Comments_CiteInvariantsByName() => AssertNone(DocumentRules.CheckInvariants(Files));
 
     [Fact]

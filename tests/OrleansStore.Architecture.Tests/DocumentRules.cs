@@ -10,6 +10,7 @@ internal static partial class DocumentRules
     private const int MaxReadmeLineLength = 119;
     private const int MaxProjectReadmeLines = 60;
     private const string DesignPage = "infra/docs/design/README.md";
+    private const string SetupPage = "infra/docs/operate/setup.md";
 
     /// <summary>Links between pages lead to files and headings that are there.</summary>
     public static IEnumerable<string> CheckLinks(IReadOnlyList<RepositoryFile> files)
@@ -69,6 +70,13 @@ internal static partial class DocumentRules
             .Select(entry => $"{index} has no link to {entry}");
     }
 
+    /// <summary>The commands that a newcomer pastes have no comments, because interactive zsh and cmd.exe pass those on as arguments.</summary>
+    public static IEnumerable<string> CheckShellComments(IEnumerable<RepositoryFile> files) => Pages(files)
+        .Where(page => page.Name is "README.md" or "PACKAGE.md" || page.IsIn("infra/docs/start") || page.Path == SetupPage)
+        .SelectMany(page => ShellLines(page.Text)
+            .Where(line => ShellComment().IsMatch(QuotedText().Replace(line, "_")))
+            .Select(line => $"{page.Path} has a comment among its commands; move it into the text: {line}"));
+
     /// <summary>Comments cite invariants by the names that the design page gives them.</summary>
     public static IEnumerable<string> CheckInvariants(IReadOnlyList<RepositoryFile> files)
     {
@@ -112,6 +120,23 @@ internal static partial class DocumentRules
         }
     }
 
+    // A block without a language may hold commands too.
+    private static IEnumerable<string> ShellLines(string text)
+    {
+        string? language = null;
+        foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries))
+        {
+            if (line.StartsWith("```", StringComparison.Ordinal))
+            {
+                language = language is null ? line[3..].Split(' ')[0] : null;
+            }
+            else if (language is "" or "sh" or "bash" or "shell" or "console")
+            {
+                yield return line;
+            }
+        }
+    }
+
     private static string Resolve(string folder, string link)
     {
         List<string> parts = [.. folder.Split('/', StringSplitOptions.RemoveEmptyEntries)];
@@ -136,6 +161,12 @@ internal static partial class DocumentRules
 
     [GeneratedRegex(@"\[([^\]]*)\]\([^)]*\)")]
     private static partial Regex LinkedText();
+
+    [GeneratedRegex("'[^']*'|\"[^\"]*\"")]
+    private static partial Regex QuotedText();
+
+    [GeneratedRegex(@"(^|[\s;&])#")]
+    private static partial Regex ShellComment();
 
     [GeneratedRegex("[Ii]nvariants? (\"[^\"\n]+\"|[0-9]+)")]
     private static partial Regex CitedInvariant();

@@ -151,6 +151,17 @@ public sealed class RulesCanFailTests
     }
 
     [Theory]
+    [InlineData("README.md", "```sh\ndotnet test   # quick\n```", 1)]
+    [InlineData("client/samples/README.md", "```\n# First\ndotnet run\n```", 1)]
+    [InlineData("silo/PACKAGE.md", "```console\r\necho 'a' # b\r\n```", 1)]
+    [InlineData("infra/docs/start/a.md", "  ```sh fragment\n  ls # a\n  ```", 1)]
+    [InlineData("README.md", "# A\n```sh\necho 'a # b' \"c # d\" e#f $#\n```\n## B", 0)]
+    [InlineData("README.md", "```csharp\n#nullable enable\n```\n## B", 0)]
+    [InlineData("infra/docs/design/a.md", "```sh\nls # a\n```", 0)]
+    public void ShellCommentRule_RefusesComments_OnTheFirstPages(string path, string text, int errors) =>
+        Assert.Equal(errors, DocumentRules.CheckShellComments([File(path, text)]).Count());
+
+    [Theory]
     [InlineData("// Invariant \"exactly once\": a.", 0)]
     [InlineData("// Invariant: a.", 0)]
     [InlineData("/// a (invariant \"other\").", 1)]
