@@ -1,4 +1,5 @@
 # Holds the disruption budget while files lack copies. The datacenters themselves must stay ready then, or clients could not reach them.
+# It is also unready while a silo is unreachable, so that it can leave a node whose datacenter was evicted first and has used up the budget.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -34,7 +35,7 @@ spec:
                 - -ec
                 - |
                   status=`ostore status --output json --token-file /etc/orleansstore/monitor/token`
-                  case $status in *'"files-degraded"'*) exit 1 ;; esac
+                  case $status in *'"files-degraded"'* | *'"datacenter-unreachable"'*) exit 1 ;; esac
             periodSeconds: 10
             timeoutSeconds: 20
             failureThreshold: 1

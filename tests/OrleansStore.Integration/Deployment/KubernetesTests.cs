@@ -52,6 +52,30 @@ public sealed class KubernetesTests
         }
     }
 
+    [Fact]
+    public async Task Budget_AlwaysAllowsTheEvictionOfUnreadyPods()
+    {
+        var budget = Yaml.Parse(await File.ReadAllTextAsync(Repository.PathOf("infra/kubernetes/disruption-budget.yaml"))).Single();
+
+        Assert.Equal(("1", "AlwaysAllow"), (budget.Text("spec.maxUnavailable"), budget.Text("spec.unhealthyPodEvictionPolicy")));
+    }
+
+    [LinuxTheory]
+    [InlineData("files-degraded", 1)]
+    [InlineData("datacenter-unreachable", 1)]
+    [InlineData("upgrade-pending", 0)]
+    public async Task Guard_IsUnready_WhileCopiesOrSilosAreMissing(string warning, int exitCode)
+    {
+        var guard = Yaml.Parse(await File.ReadAllTextAsync(Repository.PathOf("infra/kubernetes/guard.yaml"))).Single();
+        var command = guard.Items($"{Container}.readinessProbe.exec.command").Select(word => $"{word}").ToList();
+        var fakeStatus = $$"""ostore() { echo '{"reasons":[{"code":"{{warning}}"}]}'; }""";
+
+        using var probe = Process.Start(command[0], [command[1], $"{fakeStatus}\n{command[2]}"]);
+        await probe.WaitForExitAsync();
+
+        Assert.Equal(exitCode, probe.ExitCode);
+    }
+
     [ProgramFact("kubectl", "curl", "timeout"), Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task Pods_PassTheirProbes_AndTheStopHookWaitsForTheOthers()
     {
