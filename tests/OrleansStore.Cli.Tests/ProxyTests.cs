@@ -140,6 +140,16 @@ public sealed class ProxyTests(ReplicatedStoreFixture real) : IClassFixture<Repl
         Assert.True(timeout > new Http.HttpFacadeOptions().MaxTimeout);
     }
 
+    [Fact]
+    public void HAProxy_GivesUpRoot_AndAdvisesToVerifyHostNames()
+    {
+        var lines = ReverseProxy.ReadConfiguration("haproxy").Split('\n', StringSplitOptions.TrimEntries);
+
+        Assert.Contains("user haproxy", lines);
+        Assert.Contains("group haproxy", lines);
+        Assert.Contains(" verifyhost ", Assert.Single(lines, static line => line.Contains("ssl verify required", StringComparison.Ordinal)));
+    }
+
     /// <summary>Returns a server that is ready, and answers other requests in this order, the last reply over and over.</summary>
     private static ScriptedServer Datacenter(params ScriptedReply[] replies)
     {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace OrleansStore.Cli.Tests.Support;
 
-/// <summary>A real nginx or HAProxy on loopback that runs the shipped configuration. Only the addresses are replaced.</summary>
+/// <summary>A real nginx or HAProxy on loopback that runs the shipped configuration. Only the addresses and the user are replaced.</summary>
 internal sealed class ReverseProxy : IAsyncDisposable
 {
     // One process, because workers would run as another user, who cannot enter the test's directory.
@@ -38,6 +38,10 @@ internal sealed class ReverseProxy : IAsyncDisposable
             site = site.Replace($"127.0.0.1:{port}", address.Authority, StringComparison.Ordinal);
         }
 
+        // The machine may have no user haproxy, and only root can change to another user.
+        site = site
+            .Replace("user haproxy", Environment.IsPrivilegedProcess ? "uid 65534" : string.Empty, StringComparison.Ordinal)
+            .Replace("group haproxy", Environment.IsPrivilegedProcess ? "gid 65534" : string.Empty, StringComparison.Ordinal);
         File.WriteAllText(_folder.Child("site.conf"), site);
         File.WriteAllText(_folder.Child("nginx.conf"), NginxMainFile);
         string[] arguments = program == "nginx" ? ["-p", _folder.Path, "-c", _folder.Child("nginx.conf")] : ["-db", "-f", _folder.Child("site.conf")];
