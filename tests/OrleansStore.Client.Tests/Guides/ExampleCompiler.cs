@@ -34,8 +34,8 @@ internal static class ExampleCompiler
         await BuiltFiles.RunAsync(
             folder,
             [
-                BuiltFiles.Compiler, "-nologo", "-noconfig", "-nullable:enable", "-warnaserror", "-nowarn:1701,1702", $"-analyzer:{analyzer}", "-out:Program.dll",
-                .. references.Select(path => $"-reference:{path}"), "Program.cs", "Usings.cs",
+                BuiltFiles.Compiler, "-nologo", "-noconfig", "-nullable:enable", "-warnaserror", "-nowarn:1701,1702", $"-analyzer:{analyzer}",
+                "-out:Program.dll", .. references.Select(path => $"-reference:{path}"), "Program.cs", "Usings.cs",
             ]);
         return Path.Combine(folder, "Program.dll");
     }
