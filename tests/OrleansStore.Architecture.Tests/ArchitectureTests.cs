@@ -54,7 +54,8 @@ public sealed class ArchitectureTests
     [Fact]
     public void Comments_CiteInvariantsByName() => AssertNone(DocumentRules.CheckInvariants(Files));
 
-    [Fact]
+    // The quick tier leaves this out, because a developer's clone may have files of its own, such as a nuget.config.
+    [Fact, Trait("Category", "Slow")]
     public void TopLevel_HoldsOnlyWhatIsAgreed() => AssertNone(TopLevelRule.Check(Repository.TopLevel));
 
     [Fact]

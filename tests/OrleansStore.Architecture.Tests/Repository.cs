@@ -5,6 +5,7 @@ internal static class Repository
 {
     private const string Solution = "OrleansStore.sln";
 
+    private static readonly string[] SourceFolders = ["src", "tests", "silo", "client", "infra", ".ci", ".github"];
     private static readonly string[] GeneratedFolders = ["bin", "obj", "TestResults", "BenchmarkDotNet.Artifacts", ".git"];
     private static readonly string[] ReadExtensions = [".cs", ".csproj", ".sln", ".props", ".targets", ".md"];
 
@@ -35,8 +36,8 @@ internal static class Repository
         {
             if (entry is DirectoryInfo child)
             {
-                // Working files of a store that was started here are no part of the repository.
-                var isSkipped = GeneratedFolders.Contains(child.Name) || (folder.FullName == Root && TopLevelRule.Ignored.Contains(child.Name + "/"));
+                // A developer's clone may have other folders, such as the data of a store or the caches of an editor.
+                var isSkipped = GeneratedFolders.Contains(child.Name) || (folder.FullName == Root && !SourceFolders.Contains(child.Name));
                 foreach (var file in isSkipped ? [] : Read(child))
                 {
                     yield return file;
@@ -45,7 +46,8 @@ internal static class Repository
             else
             {
                 var path = Path.GetRelativePath(Root, entry.FullName).Replace(Path.DirectorySeparatorChar, '/');
-                yield return new RepositoryFile(path, ReadExtensions.Contains(entry.Extension) ? File.ReadAllText(entry.FullName) : string.Empty);
+                var text = ReadExtensions.Contains(entry.Extension) ? File.ReadAllText(entry.FullName) : string.Empty;
+                yield return new RepositoryFile(path, text.Replace("\r\n", "\n", StringComparison.Ordinal));
             }
         }
     }

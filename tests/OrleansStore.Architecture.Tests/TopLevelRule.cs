@@ -6,7 +6,7 @@ namespace OrleansStore.Architecture.Tests;
 internal static partial class TopLevelRule
 {
     /// <summary>Left behind by builds, tests and a store started here; <c>.gitignore</c> names them.</summary>
-    public static readonly string[] Ignored = ["bin/", "obj/", "TestResults/", "artifacts/", "BenchmarkDotNet.Artifacts/", "data/"];
+    private static readonly string[] Ignored = ["bin/", "obj/", "TestResults/", "artifacts/", "BenchmarkDotNet.Artifacts/", "data/"];
 
     private static readonly string[] Allowed = ["src/", "tests/", "silo/", "client/", "infra/", "OrleansStore.sln", "README.md", "LICENSE"];
 
