@@ -24,7 +24,12 @@ internal sealed class RawSettings
     /// <summary>Adds a value unless the setting already has one. Sources are read in descending order of precedence.</summary>
     public void Add(SettingDefinition definition, SettingValue value)
     {
-        if (!_values.TryAdd(definition.Name, value) && _values[definition.Name] is var used && HidesChosenPath(definition, used, value))
+        // No path, address or command can hold this character. The message omits the value, which may be a secret.
+        if (value.Text.Contains('\0', StringComparison.Ordinal) && !_values.ContainsKey(definition.Name))
+        {
+            Errors.Add($"{value.Source} is not valid: it contains the character U+0000.");
+        }
+        else if (!_values.TryAdd(definition.Name, value) && _values[definition.Name] is var used && HidesChosenPath(definition, used, value))
         {
             Warnings.Add($"{value.File}: {value} has no effect, because {used.Source} is {used.Text}. Under systemd, set that variable in orleansstore.env.");
         }

@@ -14,6 +14,8 @@ public sealed class MistakeTests
     [InlineData("--sweep-interval 0", "from 1s to 30d")]
     [InlineData("--block-scrub-interval 2w", "from 1s to 365d")]
     [InlineData("--database-blocks much", "must be a size")]
+    [InlineData("--check --data store\0", "--data is not valid: it contains the character U+0000")]
+    [InlineData("--backup-target main=file:a\0", "--backup-target is not valid: it contains the character U+0000")]
     [InlineData("--data=", "--data (empty)")]
     [InlineData("--buckets 63x", "--buckets 63x")]
     [InlineData("--buckets 63", "63 must be a power of two")]
