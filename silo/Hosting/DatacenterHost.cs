@@ -100,7 +100,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     private static async Task<DatacenterHost> OpenAsync(
         DatacenterSettings settings, ServerTls? tls, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
     {
-        var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
+        var engine = await StartEngineAsync(settings, callers, loggers, time);
         tls?.ReportTo(engine.Store);
         var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
         var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
@@ -133,7 +133,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
             if (exception is IOException or SocketException)
             {
                 var port = opening is not null ? $"{opening.Name} on {opening.Address}" : $"HTTP on {settings.Http}";
-                throw new IOException($"{settings.Datacenter} cannot listen for {port}: {exception.Message}", exception);
+                throw WithPortAdvice($"{settings.Datacenter} cannot listen for {port}: {exception.Message}", opening?.Flag ?? settings.HttpFlag, exception);
             }
 
             throw;
@@ -164,6 +164,28 @@ internal sealed class DatacenterHost : IAsyncDisposable
         await _engine.DisposeAsync();
         _tls?.Dispose();
     }
+
+    private static async Task<IDatacenterEngine> StartEngineAsync(DatacenterSettings settings, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
+    {
+        try
+        {
+            return await EngineStart.RunAsync(settings, callers, loggers, time);
+        }
+        catch (IOException exception) when (IsPortTaken(exception))
+        {
+            throw WithPortAdvice(exception.Message, settings.EnginePortFlags, exception);
+        }
+    }
+
+    // Windows denies access to a port that another program holds exclusively, or that Hyper-V has reserved.
+    private static bool IsPortTaken(Exception exception) =>
+        exception.GetBaseException() is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse or SocketError.AccessDenied };
+
+    private static IOException WithPortAdvice(string failure, string flags, Exception cause) => new(
+        IsPortTaken(cause)
+            ? $"{failure.TrimEnd('.')}. Choose a free port with {flags}, or stop the store or other program that has this one."
+            : $"{failure.TrimEnd('.')}. Choose another address with {flags}.",
+        cause);
 
     private static async Task DisposeAsync(List<(Front Front, WebApplication Application)> fronts)
     {

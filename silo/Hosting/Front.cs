@@ -7,10 +7,11 @@ namespace OrleansStore.Silo.Hosting;
 
 /// <summary>A protocol that a datacenter serves on a port of its own, in a web application of its own.</summary>
 /// <param name="Name">The name of the protocol in messages.</param>
+/// <param name="Flag">The flag that sets its address.</param>
 /// <param name="Address">Where it listens.</param>
 /// <param name="Listen">Adds the endpoint to the server.</param>
 /// <param name="Map">Adds the handlers to the application.</param>
-internal sealed record Front(string Name, IPEndPoint Address, Action<KestrelServerOptions> Listen, Action<WebApplication> Map)
+internal sealed record Front(string Name, string Flag, IPEndPoint Address, Action<KestrelServerOptions> Listen, Action<WebApplication> Map)
 {
     /// <summary>Adds the services that the application needs.</summary>
     public Action<IServiceCollection>? AddServices { get; init; }

@@ -16,7 +16,7 @@ internal static class Fronts
     {
         if (settings.Etcd is { } etcd)
         {
-            yield return new Front("etcd", etcd.Address, server => server.ListenForEtcd(etcd.Address, tls), EtcdServer.MapEtcd)
+            yield return new Front("etcd", SettingDefinitions.Etcd.Flag, etcd.Address, server => server.ListenForEtcd(etcd.Address, tls), EtcdServer.MapEtcd)
             {
                 AddServices = services => services.AddEtcd(store, new(etcd.Keyspace, limits), time),
                 Keyspace = etcd.Keyspace,
@@ -26,13 +26,15 @@ internal static class Fronts
         if (settings.S3 is { } s3)
         {
             var options = new S3Options(s3.RootKey, limits) { Domains = s3.Domains, PublicBuckets = s3.PublicBuckets, IsEncrypted = settings.Encryption.IsOn };
-            yield return new Front("S3", s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, options, time));
+            yield return new Front(
+                "S3", SettingDefinitions.S3.Flag, s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, options, time));
         }
 
         if (settings.Consul is { } consul)
         {
             yield return new Front(
                 "Consul",
+                SettingDefinitions.Consul.Flag,
                 consul,
                 server => server.Listen(consul, endpoint => tls?.Protect(endpoint)),
                 app => app.MapConsul(store, limits.Registry!, limits, time))
@@ -43,7 +45,7 @@ internal static class Fronts
 
         if (settings.ConsulDns is { } dns)
         {
-            yield return new Front("DNS", dns, server => server.ListenForConsulDns(dns), static _ => { })
+            yield return new Front("DNS", SettingDefinitions.ConsulDns.Flag, dns, server => server.ListenForConsulDns(dns), static _ => { })
             {
                 AddServices = services => services.AddConsulDns(store, limits.Registry!, time),
                 IsHttp = false,

@@ -38,6 +38,15 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
         ("DNS", ConsulDns),
     ];
 
+    /// <summary>Whether the process runs all three datacenters. Their ports then have other flags than those of a single one.</summary>
+    public bool SharesProcess { get; init; }
+
+    /// <summary>The flag that moves the HTTP port.</summary>
+    public string HttpFlag => (SharesProcess ? SettingDefinitions.HttpPort : SettingDefinitions.Http).Flag;
+
+    /// <summary>The flags that move the engine's ports.</summary>
+    public abstract string EnginePortFlags { get; }
+
     /// <summary>The engine's name, as <c>--engine</c> takes it.</summary>
     public abstract string EngineName { get; }
 

@@ -11,6 +11,10 @@ namespace OrleansStore.Silo.Settings;
 internal sealed record EmbeddedSettings(EmbeddedOptions Engine, IPEndPoint Http) : DatacenterSettings(Engine.Datacenter, Http)
 {
     /// <inheritdoc/>
+    public override string EnginePortFlags =>
+        (SharesProcess ? SettingDefinitions.PeerPort : Engine.Listen is null ? SettingDefinitions.Peers : SettingDefinitions.Peer).Flag;
+
+    /// <inheritdoc/>
     public override string EngineName => "embedded";
 
     /// <inheritdoc/>

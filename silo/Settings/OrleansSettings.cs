@@ -11,6 +11,9 @@ namespace OrleansStore.Silo.Settings;
 internal sealed record OrleansSettings(OrleansDatacenterOptions Engine, IPEndPoint Http) : DatacenterSettings(Engine.Store.Datacenter, Http)
 {
     /// <inheritdoc/>
+    public override string EnginePortFlags => $"{SettingDefinitions.SiloPort.Flag} and {SettingDefinitions.GatewayPort.Flag}";
+
+    /// <inheritdoc/>
     public override string EngineName => "orleans";
 
     /// <inheritdoc/>

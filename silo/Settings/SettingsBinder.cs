@@ -97,7 +97,9 @@ internal sealed class SettingsBinder
         Refuse(
             isOrleans ? OnlyForEmbedded : OnlyForOrleans,
             $"applies only to the {(isOrleans ? "embedded" : "Orleans")} engine, but the engine is {(isOrleans ? "orleans" : "embedded")}");
-        var datacenters = _raw.Find(SettingDefinitions.Datacenter) is { } name ? BindOne(name, isOrleans) : BindThree(isOrleans);
+        var datacenters = _raw.Find(SettingDefinitions.Datacenter) is { } name
+            ? BindOne(name, isOrleans)
+            : BindThree(isOrleans).ConvertAll(static each => each with { SharesProcess = true });
         if (HttpTlsBinder.Bind(_raw) is { } tls)
         {
             datacenters = [.. datacenters.Select(datacenter => datacenter with { Tls = tls })];

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Xunit.Abstractions;
@@ -92,6 +93,22 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
 
         Assert.Equal(1, await run.ExitAsync());
         await Until.TrueAsync("the port is told", () => run.Errors.Contains($"127.0.0.1:{port}", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("--http-port", "--http-port {0} --peer-port {1}")]
+    [InlineData("--peer-port", "--http-port 0 --peer-port {0}")]
+    [InlineData("--gateway-port", "--datacenter a --http 127.0.0.1:0 --gateway-port {0} --silo-port {1}")]
+    [InlineData("--s3", "--datacenter a --http 127.0.0.1:0 --s3 127.0.0.1:{0} --peers a=127.0.0.1:{1}")]
+    public async Task Program_NamesTheFlag_OfAPortThatIsTaken(string flag, string arguments)
+    {
+        var port = FreePorts.Take(Cluster.Size);
+        using var holder = new TcpListener(IPAddress.Loopback, port);
+        holder.Start();
+        await using var run = new SiloRun(_folder.Path, string.Format(CultureInfo.InvariantCulture, arguments, port, _peerPort));
+
+        Assert.Equal(1, await run.ExitAsync());
+        Assert.Matches($":{port}: .*Choose a free port with .*{flag},", run.Errors);
     }
 
     // The HTTP port reports readiness. If both ports are taken, the error shows which one is opened first.
