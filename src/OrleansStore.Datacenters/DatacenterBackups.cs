@@ -6,6 +6,7 @@ using OrleansStore.Backup.Schedules;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Work;
+using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Datacenters;
@@ -73,7 +74,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     /// <remarks>The size identifies the volume of the data, also through bind mounts. Another volume of exactly that size keeps the reserve too.</remarks>
     private static long ReserveOf(DatacenterOptions datacenter, long volumeBytes)
     {
-        if (!Directory.Exists(datacenter.DataDirectory) || new DriveInfo(Path.GetFullPath(datacenter.DataDirectory)).TotalSize != volumeBytes)
+        if (!Directory.Exists(datacenter.DataDirectory) || VolumeSpace.Measure(datacenter.DataDirectory).TotalBytes != volumeBytes)
         {
             return 0;
         }

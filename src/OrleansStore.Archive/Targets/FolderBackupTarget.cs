@@ -150,11 +150,11 @@ public sealed class FolderBackupTarget : IBackupTarget
         try
         {
             // Markers and schedules are tiny, and must be writable in a shortage. The objects of a run lie one level deeper.
-            if (_reserveOf is not null && (content.Length > MaxMarkerBytes || name.AsSpan().Count('/') > 2) && new DriveInfo(_root) is var volume
-                && _reserveOf(volume.TotalSize) is > 0 and var reserve && volume.AvailableFreeSpace - writing < reserve)
+            if (_reserveOf is not null && (content.Length > MaxMarkerBytes || name.AsSpan().Count('/') > 2) && VolumeSpace.Measure(_root) is var volume
+                && _reserveOf(volume.TotalBytes) is > 0 and var reserve && volume.AvailableBytes - writing < reserve)
             {
                 throw new DiskFullException(
-                    $"Its volume has {ByteText.Of(volume.AvailableFreeSpace)} free, which is reserved for the store's data. " +
+                    $"Its volume has {ByteText.Of(volume.AvailableBytes)} free, which is reserved for the store's data. " +
                     "Prune backups, add space, or use a target on another volume.");
             }
 

@@ -65,11 +65,7 @@ public sealed class LocalFileSystem : IFileSystem, IAllocatingFileSystem
     });
 
     /// <inheritdoc/>
-    public ValueTask<DiskSpace> GetSpaceAsync(string directory)
-    {
-        var drive = new DriveInfo(Path.GetFullPath(directory));
-        return ValueTask.FromResult(new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize) { Inodes = NativeInodes.Measure(Path.GetFullPath(directory)) });
-    }
+    public ValueTask<DiskSpace> GetSpaceAsync(string directory) => ValueTask.FromResult(VolumeSpace.Measure(directory));
 
     /// <inheritdoc/>
     public ValueTask<IAsyncDisposable> LockAsync(string path) => ValueTask.FromResult<IAsyncDisposable>(LocalFolderLock.Take(path));
