@@ -3,7 +3,8 @@ using OrleansStore.TestKit.Processes;
 namespace OrleansStore.Silo.Tests;
 
 /// <summary>Three datacenters in one process, for all tests of a class.</summary>
-public sealed class OneProcessFixture : IAsyncLifetime, IDisposable
+/// <param name="portFlags">The flags of the ports of the engine, which also select it.</param>
+public abstract class OneProcessFixture(params string[] portFlags) : IAsyncLifetime, IDisposable
 {
     private readonly TestFolder _folder = new();
     private SiloRun? _run;
@@ -12,14 +13,14 @@ public sealed class OneProcessFixture : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _run = new SiloRun(_folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)}");
+        _run = new SiloRun(_folder.Path, "--http-port 0" + string.Concat(portFlags.Select(static flag => $" {flag} {FreePorts.Take(Cluster.Size)}")));
         Clients = [.. (await _run.ReadyAsync(Cluster.Size)).Select(address => new StoreClient(address))];
     }
 
     public async Task DisposeAsync()
     {
-        // Other systems skip the tests of this fixture, and have no signal to send.
-        var code = OperatingSystem.IsLinux() ? await _run!.TerminateAsync() : 0;
+        // Windows has no signal to send.
+        var code = OperatingSystem.IsWindows() ? 0 : await _run!.TerminateAsync();
         await _run!.DisposeAsync();
         foreach (var client in Clients)
         {
@@ -29,5 +30,9 @@ public sealed class OneProcessFixture : IAsyncLifetime, IDisposable
         Assert.Equal(0, code);
     }
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
 }
