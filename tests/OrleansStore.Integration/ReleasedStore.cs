@@ -19,8 +19,10 @@ internal sealed class ReleasedStore : IDisposable
     {
         _release = release;
         File.WriteAllText(_folder.Child("root"), $"{TokenHash.Of(_rootToken)}\n");
-        File.Copy(PathOf("test-master.key"), _folder.Child("master.key"));
-        File.Copy(PathOf("test-backup.key"), _folder.Child("backup.key"));
+        foreach (var key in Directory.GetFiles(PathOf("."), "test-*.key"))
+        {
+            File.Copy(key, _folder.Child(Path.GetFileName(key)["test-".Length..]));
+        }
     }
 
     public string Orleans => $"--gateway-port {_port + 10} --silo-port {_port + 20}";

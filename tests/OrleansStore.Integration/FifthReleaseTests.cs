@@ -1,0 +1,42 @@
+using System.Net;
+
+namespace OrleansStore.Integration;
+
+/// <summary>This release opens the data folders and restores the backups of release 0.5, with their file versions, locks and compressed tables.</summary>
+[Trait("Category", "Slow")]
+public sealed class FifthReleaseTests : IDisposable
+{
+    private readonly ReleasedStore _store = new("4365d06");
+
+    public void Dispose() => _store.Dispose();
+
+    [ReleasedDataFact(ReleasedStore.Python)]
+    public async Task Store_IsOpenedByBothEngines_AndIsUpgraded()
+    {
+        _store.UnpackData("three");
+        await _store.ServeAsync(_store.Embedded, async client =>
+        {
+            await AssertWholeAsync(client);
+            var version = await client.SendAsync("GET", "/v1/version");
+            Assert.Equal("5", version["formatLevel"]);
+            var finalized = await client.SendAsync("POST", "/v1/version/finalize");
+            Assert.Equal((HttpStatusCode.OK, version["newestLevel"]), (finalized.Status, finalized["formatLevel"]));
+        });
+        await _store.ServeAsync(_store.Orleans, client => AssertWholeAsync(client));
+    }
+
+    [ReleasedDataFact(ReleasedStore.Python)]
+    public Task Backup_IsRestored_OnOrleans() => RestoreAsync(_store.Orleans);
+
+    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    public Task Backup_IsRestored_OnTheEmbeddedEngine() => RestoreAsync(_store.Embedded);
+
+    private Task RestoreAsync(string engine) =>
+        _store.RestorePlainAsync(engine, "20270101T163150Z-94143fc8-279", client => AssertWholeAsync(client, "--restored"));
+
+    private async Task AssertWholeAsync(StoreClient client, params string[] options)
+    {
+        await StoredDataTests.AssertReleasedRecordsAsync(client);
+        await _store.CheckAsync("fifth.py", "fifth.json", options);
+    }
+}
