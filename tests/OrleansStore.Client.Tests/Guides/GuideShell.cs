@@ -5,7 +5,9 @@ using System.Text.RegularExpressions;
 namespace OrleansStore.Client.Tests.Guides;
 
 /// <summary>Runs the examples of a page in order, in one shell and an empty folder. Only the ports and the two commands of the product are replaced.</summary>
-internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
+/// <param name="timeout">The time that all examples may take.</param>
+/// <param name="runningServer">The first port group of a server to use, or null to start one.</param>
+internal sealed partial class GuideShell(TimeSpan timeout, int? runningServer = null) : IDisposable
 {
     private const string StartServer = """
         ostore-server > server.log 2>&1 &
@@ -29,20 +31,21 @@ internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 
     private readonly int _firstFrontPort = FreePorts.Take(FrontPorts.Length);
     private readonly TestFolder _folder = new();
-
-    // The pages use the ports 510x, 520x and 530x. Each of the three groups is moved to a free group of ten.
-    private readonly int _firstGroup = (FreePorts.Take(40) + 9) / 10;
+    private readonly int _firstGroup = runningServer ?? TakePortGroups();
 
     public string Folder => _folder.Path;
 
     /// <summary>Whether the examples unpack the commands from a release in <see cref="Folder"/>. They then run without privileges.</summary>
     public bool UsesRelease { get; init; }
 
+    /// <summary>The pages use the ports 510x, 520x and 530x. This returns the first of three free groups of ten ports, without the last digit.</summary>
+    public static int TakePortGroups() => (FreePorts.Take(40) + 9) / 10;
+
     /// <summary>Fails the test if a command fails, or if an example prints something other than the page says.</summary>
     public async Task CheckAsync(IReadOnlyList<GuideExample> examples)
     {
         var script = new StringBuilder("set -e -o pipefail\ntrap 'set +e; kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n").Append(PinAwsEndpoint);
-        if (!examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
+        if (runningServer is null && !examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
         {
             script.Append(MovePorts(StartServer));
         }

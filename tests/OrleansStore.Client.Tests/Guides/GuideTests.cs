@@ -2,25 +2,34 @@ using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Guides;
 
-/// <summary>The examples of the guides run as they are written, each page on a new store, and print what the page says.</summary>
+/// <summary>The examples of the guides run as they are written, and print what the page says.</summary>
 [Collection(AloneCollection.Name)]
-public sealed class GuideTests
+public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
 {
     [ShellTheory, Trait("Category", "Slow")]
-    [InlineData("infra/docs/start/getting-started.md")]
     [InlineData("infra/docs/guides/locks.md")]
     [InlineData("infra/docs/guides/records.md")]
     [InlineData("infra/docs/guides/watches.md")]
     [InlineData("infra/docs/guides/transactions.md")]
-    [InlineData("infra/docs/guides/keyspaces.md")]
+    [InlineData("infra/docs/guides/files.md")]
+    [InlineData("infra/docs/guides/services.md")]
+    [InlineData("client/OrleansStore.Client/README.md")]
+    public async Task Examples_PrintWhatThePageSays_OnASharedStore(string page)
+    {
+        using var shell = await store.OpenShellAsync(TimeSpan.FromMinutes(8));
+
+        await shell.CheckAsync(await ReadAsync(page));
+    }
+
+    // These pages start their own servers, show figures of the whole store, or use the keys of another page.
+    [ShellTheory, Trait("Category", "Slow")]
+    [InlineData("infra/docs/start/getting-started.md")]
     [InlineData("infra/docs/operate/security.md")]
     [InlineData("infra/docs/operate/monitoring.md")]
-    [InlineData("infra/docs/guides/files.md")]
     [InlineData("infra/docs/operate/disks.md")]
     [InlineData("infra/docs/operate/backup.md")]
-    [InlineData("infra/docs/guides/services.md")]
+    [InlineData("infra/docs/guides/keyspaces.md")]
     [InlineData("infra/docs/reference/client.md")]
-    [InlineData("client/OrleansStore.Client/README.md")]
     public Task Examples_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(8));
 
     [ShellTheory("aws", "openssl"), Trait("Category", "Slow")]
@@ -60,11 +69,15 @@ public sealed class GuideTests
 
     private static async Task RunAsync(string page, TimeSpan timeout, params GuideExample[] preparations)
     {
-        var examples = await GuideExample.ReadAsync(page);
-        Assert.Contains(examples, example => example.Output is not null);
-        examples.InsertRange(0, preparations);
         using var shell = new GuideShell(timeout);
 
-        await shell.CheckAsync(examples);
+        await shell.CheckAsync([.. preparations, .. await ReadAsync(page)]);
+    }
+
+    private static async Task<List<GuideExample>> ReadAsync(string page)
+    {
+        var examples = await GuideExample.ReadAsync(page);
+        Assert.Contains(examples, example => example.Output is not null);
+        return examples;
     }
 }
