@@ -5,6 +5,11 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      parts:
+        description: The parts of .ci/run, as a JSON array.
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -12,29 +17,50 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(inputs.parts || '["build", "processes", "virtual"]') }}
     # .ci/run installs the programs that the tests need from Debian's packages, and only as root.
     container:
       image: debian:12
-      # The tests kill processes, whose orphans need a parent that reaps them.
-      options: --init --shm-size 1g
+      # The tests kill processes, whose orphans need a parent that reaps them. The tests of a full disk mount a tmpfs.
+      options: --init --shm-size 1g --cap-add SYS_ADMIN --security-opt apparmor=unconfined
     steps:
       - name: Install the prerequisites
         run: |
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates curl git libicu72 npm procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
       - name: Trust the clone, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
-      - uses: actions/upload-artifact@v4
+      - run: .ci/run --part ${{ matrix.part }}
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: test-results
+          name: test-results-${{ matrix.part }}
           path: artifacts/test-results
+
+  two-commands:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/two-commands
+        shell: bash

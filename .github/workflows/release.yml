@@ -10,6 +10,8 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/ci.yml
+    with:
+      parts: '["build", "processes", "virtual", "long"]'
 
   release:
     needs: test
@@ -18,7 +20,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - name: Compare the tag with the version
@@ -27,7 +29,7 @@ jobs:
             echo "The tag $GITHUB_REF_NAME does not match the version in Directory.Build.props." >&2
             exit 1
           fi
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
       - run: infra/release.sh artifacts/release linux-x64 linux-arm64 linux-musl-x64 osx-x64 osx-arm64
