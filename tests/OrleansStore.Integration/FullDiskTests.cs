@@ -1,5 +1,5 @@
 using System.Net;
-using OrleansStore.Verification.Nemesis.Processes;
+using SmallDisk = OrleansStore.Verification.Nemesis.Processes.SmallDisk;
 
 namespace OrleansStore.Integration;
 
