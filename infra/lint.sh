@@ -8,7 +8,7 @@ lint() {
   if command -v "$1" >/dev/null; then "$@" || status=1; else echo "lint.sh: $1 is not installed, so its checks are skipped"; fi
 }
 
-lint shellcheck ../.ci/{run,two-commands} fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
+lint shellcheck ../.ci/{precompile,run,two-commands} fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent \
   bench/{run,loads,delays}.py bench/scenarios/{compare,distance,floods,large,recovery,transfers}.py
 exit "$status"
