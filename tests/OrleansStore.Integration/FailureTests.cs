@@ -44,7 +44,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         await load.CaughtUpAsync(cluster.Clients[Victim]);
     }
 
-    [LinuxFact, Trait("Category", "Slow")]
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task WipedDatacenter_JoinsAnew_AndCarriesItsPart()
     {
         await using var cluster = await Cluster.StartAsync();

@@ -10,10 +10,13 @@ namespace OrleansStore.Integration;
 [Trait("Category", "Slow")]
 public sealed class ReplacementTests(ITestOutputHelper output)
 {
-    [LinuxTheory]
-    [InlineData("/health/ready")]
-    [InlineData("/health/ok-to-stop")]
-    public async Task AllDatacenters_AreReplaced_AndNoAcknowledgedWriteIsLost(string question)
+    [LinuxFact]
+    public Task AllDatacenters_AreReplaced_WhenEachMayStop() => ReplaceAllAsync("/health/ok-to-stop");
+
+    [LinuxFact, Trait("Category", "Long")]
+    public Task AllDatacenters_AreReplaced_WhenThePreviousOneIsReady() => ReplaceAllAsync("/health/ready");
+
+    private async Task ReplaceAllAsync(string question)
     {
         await using var cluster = await Cluster.StartAsync();
         var load = Load.Start(cluster.Clients, "replaced-");

@@ -9,7 +9,7 @@ public sealed class ScanTests
 {
     private const int Records = 60;
 
-    [LinuxFact]
+    [LinuxFact, Trait("Category", "Long")]
     public async Task FirstScan_WakesEveryBucket_AndNoAcknowledgedWriteIsLost_WhenAllDiedAtOnce()
     {
         await using var cluster = await Cluster.StartAsync(_ => "--buckets 1024");

@@ -32,7 +32,7 @@ public sealed class StoredDataTests : IDisposable
     public Task Data_OfTheSecondRelease_AreOpened() =>
         CompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), 1000, ReleasedDigest, SecondReleaseContents.AssertPresentAsync);
 
-    [ReleasedDataFact, Trait("Category", "Slow")]
+    [ReleasedDataFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Data_OfTheSecondRelease_GetEncrypted_AndStayWhole() =>
         EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), SecondReleaseContents.AssertPresentAsync);
 

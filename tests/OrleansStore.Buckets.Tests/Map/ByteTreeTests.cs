@@ -18,7 +18,7 @@ public sealed class ByteTreeTests
     [Fact, Trait("Category", "Property")]
     public void Tree_EqualsSortedDictionary_UnderRandomChangesAndViews() => Seeds.ForEach(20, seed => RunAgainstDictionary(seed, 1500));
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Tree_EqualsSortedDictionary_UnderManyRandomChangesAndViews() => Seeds.ForEach(100, seed => RunAgainstDictionary(seed + 1000, 15_000));
 
     private static void RunAgainstDictionary(ulong seed, int steps)

@@ -12,7 +12,7 @@ public sealed class SnapshotTests
     [Fact, Trait("Category", "Property")]
     public void RestoredState_IsEqual_AndBehavesEqually() => Seeds.ForEach(60, seed => RestoreAndGoOn(seed, 250));
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void RestoredState_IsEqual_AndBehavesEqually_ForManySeeds() => Seeds.ForEach(1000, seed => RestoreAndGoOn(seed + 1_000_000, 500));
 
     private static void RestoreAndGoOn(ulong seed, int steps)

@@ -15,7 +15,7 @@ public sealed class ModelTests
     public void State_EqualsTheReference_UnderExtendedTransactions() =>
         Seeds.ForEach(250, seed => RunAgainstReference(seed + 2_000_000, 300, isExtended: true));
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void State_EqualsTheReference_UnderManyRandomCommands() => Seeds.ForEach(2500, seed => RunAgainstReference(seed + 1_000_000, 500));
 
     // A test that meets no rule proves nothing: all answers come up, and often.

@@ -19,7 +19,7 @@ public sealed class FlushTests
     [Fact, Trait("Category", "Property")]
     public void FlushedState_EqualsOneInMemory() => Seeds.ForEach(12, Compare);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void FlushedState_EqualsOneInMemory_ForManySeeds() => Seeds.ForEach(150, seed => Compare(seed + 1_000_000));
 
     [Fact, Trait("Category", "Unit")]

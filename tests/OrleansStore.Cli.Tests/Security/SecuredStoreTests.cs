@@ -44,7 +44,7 @@ public sealed class SecuredStoreTests
         wait $watching
         """);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Verify_Passes_WithTlsAccessControlAndEncryption()
     {
         var verified = await new Ostore().RunAsync(

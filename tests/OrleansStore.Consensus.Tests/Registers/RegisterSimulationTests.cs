@@ -13,7 +13,7 @@ public sealed class RegisterSimulationTests
     [Fact, Trait("Category", "Simulation")]
     public void Register_HasOneValueInEachEpoch_WhenEverythingFails() => RunSeeds(400);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Register_HasOneValueInEachEpoch_WhenManySeedsAreTried() => RunSeeds(3_000);
 
     private static void RunSeeds(int otherwise)

@@ -13,7 +13,7 @@ public sealed class PairBackupTests(SharedPairs shared)
 {
     private const int Accounts = 40;
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Backup_IsConsistent_ThroughASiloWithAndWithoutTheLinks()
     {
         var (pairs, backups, transfers) = (shared.Pairs, new TestBackups { Hold = TimeSpan.FromSeconds(5) }, 0);

@@ -15,7 +15,7 @@ public sealed class PairTlsTests : IDisposable
 
     public PairTlsTests() => _authority = new Certificates(_folder.Path, "authority");
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Store_ServesThroughEverySilo_AndGoesOnWithoutTheOneThatHeldTheLinks()
     {
         await using var pairs = await SiloPairs.StartAsync(security: Security);

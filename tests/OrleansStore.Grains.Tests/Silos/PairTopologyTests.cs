@@ -16,7 +16,7 @@ public sealed class PairTopologyTests
 {
     private const int Keys = 40;
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Keyspace_KeepsItsRecords_WhileADatacenterOfTwoSilosTakesEveryPart()
     {
         await using var pairs = await SiloPairs.StartAsync();

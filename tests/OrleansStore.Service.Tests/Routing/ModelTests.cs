@@ -16,7 +16,7 @@ public sealed class ModelTests
     [Fact, Trait("Category", "Simulation")]
     public void EveryAnswerIsTrue_WhateverGoesWrong() => RunSeeds(1, 60, writes: 150);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void EveryAnswerIsTrue_WhateverGoesWrong_ManySeeds() => RunSeeds(1000, 750, writes: 300);
 
     [Fact, Trait("Category", "Simulation")]

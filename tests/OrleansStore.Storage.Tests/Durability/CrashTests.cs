@@ -32,7 +32,7 @@ public sealed class CrashTests
         Assert.True(workload.Histories.Count(history => history.Snapshot is not null) >= 3, "too few snapshots");
     }
 
-    [Theory, Trait("Category", "Slow")]
+    [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

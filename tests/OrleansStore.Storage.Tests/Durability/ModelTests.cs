@@ -8,7 +8,7 @@ public sealed class ModelTests
     [Fact, Trait("Category", "Durability")]
     public void Storage_AgreesWithTheModel_WhenProcessesEndInAnyWay() => RunSeeds(first: 1000, count: 100);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Storage_AgreesWithTheModel_WhenProcessesEndInAnyWayManyTimes() => RunSeeds(first: 100_000, count: 2500);
 
     [Fact, Trait("Category", "Durability")]

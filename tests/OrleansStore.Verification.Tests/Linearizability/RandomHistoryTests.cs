@@ -85,6 +85,6 @@ public sealed class RandomHistoryTests
     [Fact, Trait("Category", "Property")]
     public void Checker_AgreesWithBruteForce_WhereItOnceDidNot() => CheckAgainstBruteForce(1_080_000, 500);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Checker_AgreesWithBruteForce_OnManySmallHistories() => CheckAgainstBruteForce(1_000_000, 75_000);
 }
