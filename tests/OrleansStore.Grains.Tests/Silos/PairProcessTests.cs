@@ -68,7 +68,14 @@ public sealed class PairProcessTests(ITestOutputHelper output)
         await Until.TrueAsync("the silo tries again", () => processes[0].Errors.Contains("cannot start yet", StringComparison.Ordinal));
         await processes.Server(0).StartAgainAsync();
 
-        await Until.TrueAsync("the silo is ready", () => processes[0].Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
+        try
+        {
+            await Until.TrueAsync("the silo is ready", () => processes[0].Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
+        }
+        finally
+        {
+            output.WriteLine($"{processes[0].Errors}\nIts sibling:\n{processes[1].Errors}");
+        }
     }
 
     [PostgresFact]
