@@ -37,7 +37,7 @@ internal static class S3Server
         var front = new S3Front(store, options, time, logger);
         app.Lifetime.ApplicationStopped.Register(front.Dispose);
         var work = AddressAnnouncement.CreateGroup(store, time);
-        app.Lifetime.ApplicationStarted.Register(() => new LifecycleSweeper(store, options.Timeout, new SweepLog(logger, front.Meter)).Start(work));
+        app.Lifetime.ApplicationStarted.Register(() => new LifecycleSweeper(store, options.Timeout, new SweepLog(logger, front.Meter), work.Time).Start(work));
         app.Lifetime.ApplicationStopping.Register(work.Cancel);
         app.Run(front.HandleAsync);
     }

@@ -2,14 +2,12 @@ using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Uploads;
 using OrleansStore.S3.Tags;
-using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.S3.Lifecycle;
 
 /// <summary>Deletes the expired objects, versions and uploads of one bucket. It stops if the settings in the bucket's marker change.</summary>
-internal sealed class BucketSweep(IStoreService store, RequestContext context, StoreFileInfo marker, DateTimeOffset now, CancellationToken cancellationToken)
+internal sealed class BucketSweep(SweepCalls calls, StoreFileInfo marker, DateTimeOffset now)
 {
     private const int ParallelDeletes = 32;
 
@@ -21,7 +19,7 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
 
     public async Task RunAsync()
     {
-        var isVersioned = await ExecuteAsync(new GetVersionRuleRequest(marker.Path)) is not null;
+        var isVersioned = await calls.ExecuteAsync(new GetVersionRuleRequest(marker.Path)) is not null;
         foreach (var rule in LifecycleRule.InForce(marker.Attributes.Headers))
         {
             // The versions come first, so that an object that expires now stays an old version until the next sweep.
@@ -44,7 +42,7 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
         // The first page begins after the marker, which must stay.
         for (var after = rule.EndsObjects ? marker.Path : null; after is not null && _isCurrent;)
         {
-            var page = await ExecuteAsync(new ListFilesRequest(marker.Path + rule.Prefix) { After = after });
+            var page = await calls.ExecuteAsync(new ListFilesRequest(marker.Path + rule.Prefix) { After = after });
             await RemoveAsync(rule, "objects", page.Items.Where(file => rule.HasExpired(file, now)).Select(static file =>
                 new Removal<FileWriteResult>(file.Path, file.Size, new DeleteFileRequest(file.Path, new() { RevisionIn = [file.Revision] }))));
             after = page.Next;
@@ -56,7 +54,7 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
         var selector = new ExpiredVersions(rule, now);
         for (var after = marker.Path; after is not null && _isCurrent;)
         {
-            var page = await ExecuteAsync(new ListFilesRequest(marker.Path + rule.Prefix) { After = after, HasVersions = true });
+            var page = await calls.ExecuteAsync(new ListFilesRequest(marker.Path + rule.Prefix) { After = after, HasVersions = true });
             await RemoveAsync(rule, "versions", selector.Select(page).Select(static listed => new Removal<FileWriteResult>(
                 listed.Path, listed.Size, new DeleteVersionRequest(listed.Path, listed.Version.Number, present => RequireUnchanged(listed, present)))));
             after = page.Next;
@@ -67,7 +65,7 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
     {
         for (var (after, hasMore) = (("", ""), rule.EndsUploads); hasMore && _isCurrent;)
         {
-            (var uploads, hasMore) = await ExecuteAsync(new ListUploadsRequest(marker.Path + rule.Prefix) { After = after });
+            (var uploads, hasMore) = await calls.ExecuteAsync(new ListUploadsRequest(marker.Path + rule.Prefix) { After = after });
             await RemoveAsync(rule, "uploads", uploads.Where(upload => rule.HasExpired(upload, now))
                 .Select(static upload => new Removal<bool>(upload.Path, Bytes: 0, new AbortUploadRequest(new UploadName(upload.Id)))));
             after = hasMore ? (uploads[^1].Path, uploads[^1].Id) : after;
@@ -81,7 +79,7 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
         {
             foreach (var batch in removals.Chunk(ParallelDeletes))
             {
-                using var present = await ExecuteAsync(new OpenFileRequest(marker.Path));
+                using var present = await calls.ExecuteAsync(new OpenFileRequest(marker.Path));
                 _isCurrent = present?.Info.Revision == marker.Revision;
                 if (!_isCurrent)
                 {
@@ -103,7 +101,7 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
     {
         try
         {
-            await ExecuteAsync(removal);
+            await calls.ExecuteAsync(removal);
             return true;
         }
         catch (StoreException refusal) when (refusal.Code is ErrorCode.PreconditionFailed or ErrorCode.NotFound or ErrorCode.UploadNotFound
@@ -113,8 +111,6 @@ internal sealed class BucketSweep(IStoreService store, RequestContext context, S
             return false;
         }
     }
-
-    private ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request) => store.ExecuteAsync(request, context, cancellationToken);
 
     private sealed record Removal<TResult>(string Path, long Bytes, StoreRequest<TResult> Request);
 }

@@ -89,6 +89,15 @@ internal sealed class LifecycleRule
         return document.HasElements ? [.. document.Elements().Select(static rule => new LifecycleRule(rule))] : throw document.Lacks("Rule");
     }
 
+    /// <summary>Refuses combinations that S3 refuses. Release 0.5 has stored them, so they are still read and obeyed.</summary>
+    public void RequireAcceptedByS3()
+    {
+        if (_endsMarkers && (EndsObjects || _tags.Count > 0))
+        {
+            throw (EndsObjects ? S3Error.MalformedXml : S3Error.InvalidRequest).With($"{DeleteMarker} cannot be combined with Days, a Date or a tag.");
+        }
+    }
+
     /// <summary>Returns the rules that are in force under the settings of a bucket.</summary>
     public static LifecycleRule[] InForce(IReadOnlyDictionary<string, string> settings) =>
         settings.TryGetValue(BucketMarker.Lifecycle, out var stored) && !settings.ContainsKey(BucketMarker.LifecyclePaused)

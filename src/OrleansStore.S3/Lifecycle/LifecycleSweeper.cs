@@ -11,7 +11,7 @@ namespace OrleansStore.S3.Lifecycle;
 
 /// <summary>Finds the buckets with lifecycle rules, and sweeps each once a day and after a change of its settings.</summary>
 /// <remarks>Every S3 front does this. Deletes are conditional, so the fronts need no leader, and any of them may be down.</remarks>
-internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout, SweepLog log)
+internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout, SweepLog log, TimeProvider time)
 {
     private const string Name = "s3-lifecycle";
 
@@ -38,12 +38,23 @@ internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout, Sw
     public async Task SweepAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         _swept.RemoveWhere(each => each.Day != now.UtcDateTime.Date);
+        var keyspaces = await store.ExecuteAsync(new ListKeyspacesRequest(), _context, cancellationToken);
+        await SweepEachAsync(keyspaces.Where(static each => !each.IsDeleting).ToAsyncEnumerable(), async keyspace =>
+        {
+            var calls = new SweepCalls(await store.OpenKeyspaceAsync(keyspace.Name, cancellationToken), _context, time, cancellationToken);
+            await SweepEachAsync(ListDirectoriesAsync(calls), directory => SweepBucketAsync(calls, keyspace, directory, now));
+        });
+    }
+
+    /// <summary>Sweeps all keyspaces or buckets, even if some fail, and then throws the first failure.</summary>
+    private static async Task SweepEachAsync<T>(IAsyncEnumerable<T> parts, Func<T, Task> sweep)
+    {
         ExceptionDispatchInfo? first = null;
-        foreach (var keyspace in (await store.ExecuteAsync(new ListKeyspacesRequest(), _context, cancellationToken)).Where(static each => !each.IsDeleting))
+        await foreach (var part in parts)
         {
             try
             {
-                await SweepAsync(keyspace, now, cancellationToken);
+                await sweep(part);
             }
             catch (StoreException failure)
             {
@@ -54,23 +65,27 @@ internal sealed class LifecycleSweeper(IStoreService store, TimeSpan timeout, Sw
         first?.Throw();
     }
 
-    private async Task SweepAsync(KeyspaceStatus keyspace, DateTimeOffset now, CancellationToken cancellationToken)
+    private static async IAsyncEnumerable<string> ListDirectoriesAsync(SweepCalls calls)
     {
-        var files = await store.OpenKeyspaceAsync(keyspace.Name, cancellationToken);
         for (var after = ""; after is not null;)
         {
-            var page = await files.ExecuteAsync(new ListFilesRequest("") { Delimiter = "/", After = after }, _context, cancellationToken);
+            var page = await calls.ExecuteAsync(new ListFilesRequest("") { Delimiter = "/", After = after });
             after = page.Next;
             foreach (var directory in page.Prefixes)
             {
-                using var marker = await files.ExecuteAsync(new OpenFileRequest(directory), _context, cancellationToken);
-                if (marker is not null && LifecycleRule.InForce(marker.Info.Attributes.Headers).Length > 0
-                    && (now.UtcDateTime.Date, keyspace.Id, directory, marker.Info.Revision) is var sweep && !_swept.Contains(sweep))
-                {
-                    await new BucketSweep(files, _context, marker.Info, now, cancellationToken) { Log = log, Keyspace = keyspace.Name }.RunAsync();
-                    _swept.Add(sweep);
-                }
+                yield return directory;
             }
+        }
+    }
+
+    private async Task SweepBucketAsync(SweepCalls calls, KeyspaceStatus keyspace, string directory, DateTimeOffset now)
+    {
+        using var marker = await calls.ExecuteAsync(new OpenFileRequest(directory));
+        if (marker is not null && LifecycleRule.InForce(marker.Info.Attributes.Headers).Length > 0
+            && (now.UtcDateTime.Date, keyspace.Id, directory, marker.Info.Revision) is var sweep && !_swept.Contains(sweep))
+        {
+            await new BucketSweep(calls, marker.Info, now) { Log = log, Keyspace = keyspace.Name }.RunAsync();
+            _swept.Add(sweep);
         }
     }
 }

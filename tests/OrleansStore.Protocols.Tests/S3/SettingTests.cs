@@ -74,7 +74,8 @@ public sealed class SettingTests(S3Fixture store) : IClassFixture<S3Fixture>
     {
         var bucket = await store.CreateBucketAsync("k");
         await S3.PutLifecycleConfigurationAsync(bucket, new() { Rules = [Expire(new LifecyclePrefixPredicate { Prefix = "k" })] });
-        var sweep = new BucketSweep(store.Store, store.RootContext, await DescribeAsync($"{bucket}/"), DateTimeOffset.MaxValue, default)
+        var calls = new SweepCalls(store.Store, store.RootContext, TimeProvider.System, default);
+        var sweep = new BucketSweep(calls, await DescribeAsync($"{bucket}/"), DateTimeOffset.MaxValue)
         {
             Log = store.SweepLog,
             Keyspace = "default",

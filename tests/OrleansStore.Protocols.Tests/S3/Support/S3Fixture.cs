@@ -80,7 +80,8 @@ public sealed class S3Fixture : StoreFixture
 
     internal AmazonS3Client Connect(string id, string secret) => Connect(Endpoint, id, secret, retries: 0);
 
-    internal LifecycleSweeper CreateSweeper(ILogger? logger = null) => new(Store, RequestTimeout, logger is null ? SweepLog : new(logger, Meter));
+    internal LifecycleSweeper CreateSweeper(ILogger? logger = null) =>
+        new(Store, RequestTimeout, logger is null ? SweepLog : new(logger, Meter), TimeProvider.System);
 
     /// <summary>Starts another S3 front, and returns its address.</summary>
     internal async Task<string> ServeS3Async(S3Options options, ServerTls? tls = null) =>
