@@ -54,4 +54,5 @@ internal sealed record FileCheckAnswer(
 /// <param name="Content">The id of the content, with which the names of its files on the disks begin.</param>
 /// <param name="Owner"><c>file</c>, <c>upload</c> or <c>trash</c>.</param>
 /// <param name="Path">The path of the owner.</param>
-internal sealed record FileFaultEntry(string Kind, string Content, string? Owner = null, string? Path = null);
+/// <param name="Version">The revision of an old version of that file. It is omitted for the current file.</param>
+internal sealed record FileFaultEntry(string Kind, string Content, string? Owner = null, string? Path = null, Revision? Version = null);

@@ -37,7 +37,7 @@ internal sealed class FileCheck
         var table = new TextTable("fault", "owner", "content", "path");
         foreach (var fault in check.Faults)
         {
-            table.Add(fault.Kind, fault.Owner ?? "none", fault.Content, fault.Path ?? "");
+            table.Add(fault.Kind, fault.Version is { } old ? $"old version {old.Value}" : fault.Owner ?? "none", fault.Content, fault.Path ?? "");
         }
 
         var faults = check.FaultCount == 0 ? "no faults"

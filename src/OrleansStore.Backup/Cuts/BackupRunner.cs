@@ -158,7 +158,8 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                 if (name.Key.Namespace.HoldsFiles && BackupContents.KeepVersion(name).Owner is null
                     && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var error))
                 {
-                    var file = $"the file '{VersionKeys.NameOf(name.Key).GetText()}' of the keyspace {keyspace.Name}";
+                    var old = name.Key.Namespace == NamespaceId.Versions ? $"the old version {VersionKeys.IdOf(name.Key.Bytes.Span)} of " : "";
+                    var file = $"{old}the file '{VersionKeys.NameOf(name.Key).GetText()}' of the keyspace {keyspace.Name}";
                     writer.AddOmission(error == ErrorCode.FileDamaged
                         ? $"The backup lacks {file}, because no intact copy of one of its blocks could be read."
                         : throw new CutLostException($"the blocks of {file} were removed before they were copied"));

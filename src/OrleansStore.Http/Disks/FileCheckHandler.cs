@@ -16,7 +16,7 @@ internal static class FileCheckHandler
         var request = new CheckFilesRequest(readsCopies: query.Flag(0, "quick") != true, query.NonEmpty(1) is { } id ? ReadId(id) : null);
         var report = await exchange.ExecuteAsync(request, isWrite: false);
         var faults = report.Faults.Select(static fault =>
-            new FileFaultEntry(JsonNamingPolicy.KebabCaseLower.ConvertName($"{fault.Kind}"), $"{fault.Content}", fault.Owner, fault.Path));
+            new FileFaultEntry(JsonNamingPolicy.KebabCaseLower.ConvertName($"{fault.Kind}"), $"{fault.Content}", fault.Owner, fault.Path, fault.Version));
         await Reply.JsonAsync(exchange, new FileCheckAnswer(
             report.Id.ToString("x16", CultureInfo.InvariantCulture), report.IsDone, report.Files, report.Blocks, report.DegradedBlocks, report.FaultCount,
             [.. faults]));

@@ -89,6 +89,20 @@ public sealed class BackupTests
         Assert.True(Take(cluster).Manifest.Summary.IsPartial);
     }
 
+    [Fact]
+    public void Backup_NamesTheOldVersion_IfOnlyThatIsDamaged()
+    {
+        using var cluster = Start();
+        cluster.Execute(1, new SetVersionRuleRequest("docs/", new()));
+        var old = cluster.Execute(1, Requests.FileCalls.PutOf("docs/f", Bytes(Block))).File.Revision;
+        cluster.Await("1 2 3", () => cluster.Places());
+        cluster.CopiesOf("docs/f").ForEach(copy => cluster.Damage(copy, frame: 0));
+        cluster.Put(1, "docs/f", Bytes(1));
+
+        Assert.Equal(old, Assert.Single(cluster.Check().Faults).Version);
+        Assert.Contains($"old version {old.Value} of the file 'docs/f'", Assert.Single(Take(cluster).Manifest.Notes), StringComparison.Ordinal);
+    }
+
     private static string PathInAnotherBucket(VirtualCluster cluster, string path) => Enumerable.Range(0, 99).Select(static i => $"moved{i}")
         .First(other => cluster[1].Files.Router.BucketOf(FileLimits.KeyOf(other)) != cluster[1].Files.Router.BucketOf(FileLimits.KeyOf(path)));
 

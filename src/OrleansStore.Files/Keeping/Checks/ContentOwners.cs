@@ -16,6 +16,9 @@ internal readonly record struct ContentOwner(StoreKey Key, Revision Revision, Co
 
     public bool IsUpload => !IsName && ContentKeys.KindOf(Key.Bytes.Span) == ContentKind.Upload;
 
+    /// <summary>The revision of an old version; null for any other owner.</summary>
+    public Revision? OldVersion => Key.Namespace == NamespaceId.Versions ? VersionKeys.IdOf(Key.Bytes.Span).Revision : null;
+
     public string Kind => IsName ? "file" : IsUpload ? "upload" : "trash";
 }
 

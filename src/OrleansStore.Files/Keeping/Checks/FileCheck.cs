@@ -48,7 +48,7 @@ internal sealed class FileCheck(FileRecords records, BlockInspector inspector, F
     }
 
     private static FileFault FaultOf(FileFaultKind kind, ContentOwner owner, StoreRecord record) =>
-        new(kind, owner.Content, ContentOwners.PathOf(record), owner.Kind);
+        new(kind, owner.Content, ContentOwners.PathOf(record), owner.Kind, owner.OldVersion);
 
     /// <summary>Reads the owners of as many contents from a start as fit. Returns the exclusive end of their range, or null if all fit.</summary>
     private async Task<ContentId?> ReadOwnersAsync(ContentId start, CancellationToken cancellationToken)

@@ -26,7 +26,8 @@ internal enum FileFaultKind
 /// <param name="Content">The content.</param>
 /// <param name="Path">The path of the file or the upload; null if the content has none.</param>
 /// <param name="Owner"><c>file</c>, <c>upload</c> or <c>trash</c>; null if the content has no owner.</param>
-internal sealed record FileFault(FileFaultKind Kind, ContentId Content, string? Path, string? Owner);
+/// <param name="Version">The revision of an old version of the file; null for any other owner.</param>
+internal sealed record FileFault(FileFaultKind Kind, ContentId Content, string? Path, string? Owner, Revision? Version = null);
 
 /// <summary>The progress or the result of a check of one keyspace.</summary>
 /// <param name="Id">Identifies the check in its process.</param>
