@@ -12,6 +12,12 @@ internal static class BucketMarker
     /// <summary>The setting that a restore adds to lifecycle rules. They delete nothing while it exists.</summary>
     public const string LifecyclePaused = "lifecycle-paused";
 
+    /// <summary>The setting that keeps the bucket from becoming public. It is an XML document.</summary>
+    public const string PublicAccessBlock = "public-access-block";
+
+    /// <summary>Returns the path of the marker above a file; null for a file at the top level.</summary>
+    public static string? Above(string path) => path.IndexOf('/', StringComparison.Ordinal) is > 0 and var end ? path[..(end + 1)] : null;
+
     public static bool IsPath(ReadOnlySpan<byte> path) => path.Length > 1 && path.IndexOf((byte)'/') == path.Length - 1;
 
     public static bool IsPath(string path) => path.Length > 1 && path.IndexOf('/', StringComparison.Ordinal) == path.Length - 1;

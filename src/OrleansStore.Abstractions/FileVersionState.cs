@@ -1,8 +1,18 @@
 namespace OrleansStore;
 
-/// <summary>The state of a file in a list of versions.</summary>
+/// <summary>The state of one version of a file.</summary>
 public sealed class FileVersionState
 {
+    /// <summary>The revision that wrote this version. It names the version for as long as that is kept.</summary>
+    /// <remarks>The <see cref="StoreFileInfo.Revision"/> of a current file is higher after an undeletion, or a change of its tags or its protection.</remarks>
+    public Revision Revision { get; init; }
+
+    /// <summary>When this version came to its path. After a move, that is later than <see cref="StoreFileInfo.Modified"/>.</summary>
+    public DateTimeOffset Since { get; init; }
+
+    /// <summary>Decides who can delete it before <see cref="RetainUntil"/>.</summary>
+    public RetentionMode Mode { get; init; }
+
     /// <summary>Whether the path has no newer version.</summary>
     public bool IsLatest { get; init; }
 

@@ -1,7 +1,7 @@
 namespace OrleansStore;
 
 /// <summary>Decides who can delete a version of a file before its retention ends. The numbers are stored.</summary>
-internal enum RetentionMode : byte
+public enum RetentionMode : byte
 {
     /// <summary>Every writer can, because there is no retention.</summary>
     None = 0,

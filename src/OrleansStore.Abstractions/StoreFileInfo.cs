@@ -32,7 +32,7 @@ public sealed record StoreFileInfo
     /// <summary>The lease with which the file ends; null for none.</summary>
     public LeaseId? Lease { get; init; }
 
-    /// <summary>The state of this version. It is set only in a list of versions.</summary>
+    /// <summary>The state of this version. It is set in a list of versions, and in the info of a file whose directory keeps versions.</summary>
     public FileVersionState? Versioning { get; init; }
 
     /// <summary>The stored stamp; null for a file that was written without versioning.</summary>

@@ -152,6 +152,10 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
             ReportFault(exchange, exception);
             failure = S3Error.InternalError.With("The server failed. Search its log for this RequestId.");
         }
+        else if (exchange.Entered is { HasWritten: true })
+        {
+            failure = S3Error.InternalError.With($"A part of the request has taken effect. Repeat it. A later step failed: {failure.Message}");
+        }
 
         exchange.FailureStatus = failure.Error.Status;
 
@@ -166,7 +170,8 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         {
             http.Response.Clear();
             WriteCommonHeaders(http);
-            VersionHeaders.Write(http.Response, failure.DeleteMarker, isMarker: failure.DeleteMarker is not null);
+            VersionHeaders.Write(http.Response, failure.DeleteMarker?.Version.Id, isMarker: failure.DeleteMarker is not null);
+            http.Response.GetTypedHeaders().LastModified = failure.Error == S3Error.MethodNotAllowed ? failure.DeleteMarker?.Modified : null;
         }
 
         await XmlAnswer.SendAsync(exchange, failure.Error.Status, S3Xml.Error(failure, exchange.Resource?.RawPath, http.TraceIdentifier));

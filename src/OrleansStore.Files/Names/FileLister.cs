@@ -57,7 +57,7 @@ internal sealed class FileLister(byte[] prefix, byte[] delimiter)
                 }
                 else
                 {
-                    items.Add(HasVersions ? AsVersion(FileRecordLayout.Decode(record)) : FileRecordLayout.Decode(record));
+                    items.Add(HasVersions ? FileRecordLayout.Decode(record).AsVersion() : FileRecordLayout.Decode(record));
                     last = HasVersions ? PositionOf(items[^1].Path, items[^1].Version.Number) : items[^1].Path;
                 }
 
@@ -72,18 +72,6 @@ internal sealed class FileLister(byte[] prefix, byte[] delimiter)
             start = next.Span.SequenceCompareTo(start) > 0 ? next.ToArray() : start;
         }
     }
-
-    private static StoreFileInfo AsVersion(StoreFileInfo file) => file with
-    {
-        Revision = file.Version.Number.Revision,
-        Versioning = new()
-        {
-            IsLatest = file.Stamp?.IsLatest ?? true,
-            IsDeleteMarker = file.Version.Number.IsMarker,
-            RetainUntil = file.Version.Mode == RetentionMode.None ? null : DateTimeOffset.FromUnixTimeMilliseconds(file.Version.RetainUntil.UnixMilliseconds),
-            HasLegalHold = file.Version.HasLegalHold,
-        },
-    };
 
     /// <summary>Returns the length of the subdirectory in which a path lies, with its delimiter; 0 if it lies in none.</summary>
     private int DirectoryLengthOf(ReadOnlySpan<byte> path) =>

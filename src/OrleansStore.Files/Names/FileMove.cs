@@ -34,6 +34,6 @@ internal static class FileMove
         plan.DependOn(source, name);
         plan.Add(Operation.Delete(source).HandingOver());
         var moved = Arrival.Note(BucketMarker.WithoutSettings(FileRecordLayout.Decode(name)) with { Path = target }, scope.Now);
-        return NameChange.Continue(name, moved, FileRecordLayout.TailOf(name.Value).Span, terms);
+        return NameChange.Continue(name, await PublicAcl.DropIfBlockedAsync(scope, moved, cancellationToken), FileRecordLayout.TailOf(name.Value).Span, terms);
     }
 }

@@ -28,6 +28,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
         var from = BucketMarker.WithoutSettings(source.Info);
         var attributes = from.HasLayout ? new ProtocolAttributes { Headers = from.Attributes.Headers } : from.Attributes;
         var copy = (description ?? FileDescription.Of(from) with { Attributes = attributes }).ApplyTo(target);
+        copy = await PublicAcl.DropIfBlockedAsync(scope, copy, cancellationToken);
         await using var bytes = source.OpenStream(0, from.Size, cancellationToken);
         return await new FilePut(scope, copy, terms).RunAsync(new FileBody(bytes) { Length = from.Size, Crc32C = from.Crc32C }, request, cancellationToken);
     }

@@ -14,7 +14,7 @@ internal sealed class FileVersions(FileScope scope, StoreKey name)
 
     /// <summary>Opens the present version; null if there is no file.</summary>
     public async ValueTask<OpenedFile?> OpenAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        await scope.Records.GetAsync(name, consistency, cancellationToken) is { } record ? Open(record) : null;
+        await scope.Records.GetAsync(name, consistency, cancellationToken) is { } record ? OpenCurrent(record) : null;
 
     /// <summary>Opens a given version.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.Compacted"/>: it does not exist.</exception>
@@ -23,7 +23,7 @@ internal sealed class FileVersions(FileScope scope, StoreKey name)
         var present = await scope.Records.GetAsync(name, cancellationToken);
         if (present?.ModifyRevision == version)
         {
-            return Open(present);
+            return OpenCurrent(present);
         }
 
         if (await new KeptVersions(scope, name).OpenAsync(VersionId.OfFile(version), cancellationToken) is { } kept)
@@ -38,7 +38,7 @@ internal sealed class FileVersions(FileScope scope, StoreKey name)
         }
 
         // A version with blocks is found here after an append, an update or a move. Its content then has a later owner.
-        var past = await FindInHistoryAsync(version, present, cancellationToken) ?? throw Gone();
+        var past = await FindInHistoryAsync(version, present, cancellationToken) ?? throw await ExplainAbsenceAsync(version, cancellationToken);
         if (FileRecordLayout.ContentOf(past.Value.Span) is var content && content != ContentId.None)
         {
             await scope.Records.WriteAsync(Transaction.Of(OpenedFile.Pin(scope, content)), cancellationToken);
@@ -82,6 +82,17 @@ internal sealed class FileVersions(FileScope scope, StoreKey name)
 
         return record?.ModifyRevision == version ? record : null;
     }
+
+    /// <summary>Returns the failure for a revision that has no file.</summary>
+    public async ValueTask<StoreException> ExplainAbsenceAsync(Revision version, CancellationToken cancellationToken)
+    {
+        using var marker = scope.RuleOf(name) is null ? null : await new KeptVersions(scope, name).OpenAsync(VersionId.OfMarker(version), cancellationToken);
+        return marker is null ? Gone() : new(ErrorCode.Compacted, $"Version {version.Value} is a delete marker, which has no bytes. Name an earlier version.");
+    }
+
+    private OpenedFile OpenCurrent(StoreRecord record) => scope.RuleOf(name) is null
+        ? Open(record)
+        : new(scope, FileRecordLayout.Decode(record).WithState(isLatest: true), FileRecordLayout.TailOf(record.Value));
 
     private OpenedFile Open(StoreRecord record) => new(scope, FileRecordLayout.Decode(record), FileRecordLayout.TailOf(record.Value));
 

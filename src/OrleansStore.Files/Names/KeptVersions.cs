@@ -13,8 +13,8 @@ internal sealed class KeptVersions(FileScope scope, StoreKey name)
 
     /// <summary>Opens a version, which may be a delete marker; null if there is none.</summary>
     public async ValueTask<OpenedFile?> OpenAsync(VersionId id, CancellationToken cancellationToken) =>
-        await FindAsync(id, cancellationToken) is { } found && FileRecordLayout.Decode(found) is var file
-            ? new OpenedFile(scope, file with { Revision = file.Version.Number.Revision }, FileRecordLayout.TailOf(found.Value))
+        await FindAsync(id, cancellationToken) is { } found
+            ? new OpenedFile(scope, FileRecordLayout.Decode(found).AsVersion(), FileRecordLayout.TailOf(found.Value))
             : null;
 
     /// <summary>Reads a version for a plan that depends on it.</summary>

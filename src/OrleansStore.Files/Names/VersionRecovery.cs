@@ -66,6 +66,6 @@ internal sealed class VersionRecovery(FileScope scope, StoreKey name, FileTerms 
             plan.Add(Operation.Delete(marker));
         }
 
-        return new NameChange(Operation.Delete(_markers[0]), file with { Stamp = null });
+        return new NameChange(Operation.Delete(_markers[0]), file with { Stamp = null, Versioning = null });
     }
 }

@@ -10,6 +10,8 @@ namespace OrleansStore.Files.Requests;
 /// <param name="check">Receives the version, and throws to refuse the request.</param>
 internal sealed class DeleteVersionRequest(string path, VersionId id, Action<StoreFileInfo>? check = null) : NameRequest(FileTerms.None)
 {
+    private bool _mayBeOld;
+
     /// <summary>Whether it ignores a retention in the governance mode. That needs the right operate.</summary>
     public bool Overrides { get; init; }
 
@@ -17,16 +19,30 @@ internal sealed class DeleteVersionRequest(string path, VersionId id, Action<Sto
 
     public override string? ChangeDescription => Overrides ? $"file '{path}', version {id}: delete, bypassing governance" : null;
 
+    /// <summary>Names the version by its revision. An expiry and the next put can share one, so the caller also says whether it means a marker.</summary>
+    public static DeleteVersionRequest Of(string path, Revision version, bool isMarker, bool overrides) => version == Revision.None
+        ? throw new StoreException(ErrorCode.BadRequest, "A version must be at least 1.")
+        : new(path, isMarker ? VersionId.OfMarker(version) : VersionId.OfFile(version)) { Overrides = overrides };
+
     public override void RequireAccess(AccessCheck access)
     {
         base.RequireAccess(access);
+        if (_mayBeOld)
+        {
+            access.OldFiles();
+        }
+
         if (Overrides)
         {
             access.Operate();
         }
     }
 
-    protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) => new(path);
+    protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        _mayBeOld = scope.RuleOf(FileLimits.KeyOf(path)) is not null;
+        return new(path);
+    }
 
     protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {

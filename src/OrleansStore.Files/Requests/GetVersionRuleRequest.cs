@@ -3,7 +3,7 @@ using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Files.Requests;
 
-/// <summary>Returns how a top-level directory keeps versions; null if it keeps none. It needs the right read on the directory.</summary>
+/// <summary>Returns the rule of a top-level directory, or of the one above a subdirectory; null for none. It needs the right read on the directory.</summary>
 internal sealed class GetVersionRuleRequest(string directory) : PublishableRequest<VersionRule?>
 {
     private StoreKey _directory;
@@ -19,5 +19,5 @@ internal sealed class GetVersionRuleRequest(string directory) : PublishableReque
     }
 
     protected override ValueTask<VersionRule?> RunAsync(FileScope scope, CancellationToken cancellationToken) =>
-        new(scope.Records.Rules.Versions.OfDirectory(directory));
+        new(scope.Records.Rules.Versions.OfDirectory(BucketMarker.Above(directory) ?? directory));
 }

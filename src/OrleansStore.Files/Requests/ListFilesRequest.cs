@@ -28,7 +28,14 @@ internal sealed class ListFilesRequest(string prefix) : PublishableRequest<FileP
 
     public override string OperationName => "file-list";
 
-    protected override void RequireRead(AccessCheck access) => access.At(Consistency).Files(StoreAction.Scan, _prefix);
+    protected override void RequireRead(AccessCheck access)
+    {
+        access.At(Consistency).Files(StoreAction.Scan, _prefix);
+        if (IsDeleted || HasVersions)
+        {
+            access.At(Consistency).OldFiles();
+        }
+    }
 
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {

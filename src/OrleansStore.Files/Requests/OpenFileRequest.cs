@@ -12,6 +12,7 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
     : PublishableRequest<OpenedFile?>
 {
     private StoreKey _name;
+    private bool _seesOnlyCurrent;
 
     /// <summary>The bucket of the name. It is set by the validation.</summary>
     public BucketId Bucket { get; private set; }
@@ -21,7 +22,11 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
 
     public override string OperationName => "file-read";
 
-    protected override void RequireRead(AccessCheck access) => access.At(consistency).File(StoreAction.Read, _name);
+    protected override void RequireRead(AccessCheck access)
+    {
+        access.At(consistency).File(StoreAction.Read, _name);
+        _seesOnlyCurrent = access.SeesOnlyCurrentFiles;
+    }
 
     public override string StatusOf(OpenedFile? result) => result is null ? nameof(ReadStatus.NotFound) : nameof(ReadStatus.Found);
 
@@ -35,8 +40,22 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
     protected override async ValueTask<OpenedFile?> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
         var versions = new FileVersions(scope, _name);
-        return Kept is { } id ? await new KeptVersions(scope, _name).OpenAsync(id, cancellationToken)
+        return _seesOnlyCurrent && (Kept is not null || version is not null) ? await OpenIfCurrentAsync(versions, cancellationToken)
+            : Kept is { } id ? await new KeptVersions(scope, _name).OpenAsync(id, cancellationToken)
             : version is { } exact ? await versions.OpenAsync(exact, cancellationToken)
             : await versions.OpenAsync(consistency, cancellationToken);
+    }
+
+    // A reader of ranges names the version of its first answer. Any other version gets the answer of one that does not exist.
+    private async ValueTask<OpenedFile?> OpenIfCurrentAsync(FileVersions versions, CancellationToken cancellationToken)
+    {
+        var current = await versions.OpenAsync(ReadConsistency.Linearizable, cancellationToken);
+        if (current?.Info is { } file && (Kept == file.Version.Id || version == file.Revision || version == file.Version.Number.Revision))
+        {
+            return current;
+        }
+
+        current?.Dispose();
+        return version is null ? null : throw FileVersions.Gone();
     }
 }

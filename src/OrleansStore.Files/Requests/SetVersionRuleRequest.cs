@@ -1,4 +1,5 @@
 using OrleansStore.Files.Contents;
+using OrleansStore.Files.Names;
 using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Files.Requests;
@@ -11,10 +12,17 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     private StoreKey _directory;
+    private bool _endsLock;
+
+    /// <summary>Whether it only checks the caller's rights.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Whether it also creates the marker, which keeps a directory in lists while that has only old versions.</summary>
+    public bool CreatesMarker { get; init; }
 
     public override string OperationName => "set-versioning";
 
-    public override string ChangeDescription => $"directory '{directory}': " + rule switch
+    public override string? ChangeDescription => IsDryRun ? null : $"directory '{directory}': " + rule switch
     {
         null => "end versioning",
         { IsSuspended: true } => "suspend versioning",
@@ -25,7 +33,7 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
     public override void RequireAccess(AccessCheck access)
     {
         access.Files(StoreAction.DeleteRange, _directory.Bytes);
-        if (rule is { IsSuspended: true } or { IsLocked: true })
+        if (_endsLock || rule is { IsSuspended: true } or { IsLocked: true })
         {
             access.Operate();
         }
@@ -34,13 +42,21 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
         _directory = FileLimits.KeyOf(directory);
-        return BucketMarker.IsPath(directory) && rule?.IsValid() != false
-            ? default
-            : throw new StoreException(ErrorCode.BadRequest, "Versioning needs a top-level directory and a valid rule.");
+        _endsLock = rule is null && scope.Records.Rules.Versions.OfDirectory(directory) is { IsLocked: true };
+        return !BucketMarker.IsPath(directory) ? throw new StoreException(ErrorCode.BadRequest, "Versioning is a setting of a top-level directory.")
+            : rule?.IsValid() == false ? throw new StoreException(ErrorCode.BadRequest, "The rule for versions is not valid.")
+            : default;
     }
 
     protected override async ValueTask<VersionRule?> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
+        if (IsDryRun)
+        {
+            return scope.Records.Rules.Versions.OfDirectory(directory);
+        }
+
+        var lacksMarker = CreatesMarker && await scope.Records.GetAsync(_directory, cancellationToken) is null;
+
         // Each change is a new topology for the whole store. A caller that makes one after the other is slowed down, not refused.
         var (router, limit) = (scope.Router, scope.Runtime.RuleChanges);
         if (!limit.TryTake(router.Now))
@@ -53,11 +69,37 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
         }
 
         var keyspace = await router.Status.PutKeyspaceAsync(new(router.Routes.Name) { MustExist = true, ChangeVersions = Apply }, cancellationToken);
-        return keyspace.Versions.OfDirectory(directory);
+        var result = keyspace.Versions.OfDirectory(directory);
+        if (result is { IsLocked: true } && rule is null or { IsSuspended: true })
+        {
+            throw new StoreException(ErrorCode.PreconditionFailed, "The directory has object lock, so its versioning must stay enabled. Nothing changed.");
+        }
+
+        await (lacksMarker ? CreateMarkerAsync(scope, cancellationToken) : Task.CompletedTask);
+        return result;
     }
 
+    // A lock that is newer than the check of the rights stays.
     private VersionRules Apply(VersionRules rules) =>
-        rule is null ? rules.Without(directory)
-        : rules.OfDirectory(directory) is { IsLocked: true } && !rule.IsLocked ? rules
+        rules.OfDirectory(directory) is { IsLocked: true } && rule is not { IsLocked: true } && !_endsLock ? rules
+        : rule is null ? rules.Without(directory)
         : rules.With(directory, rule);
+
+    private async Task CreateMarkerAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var put = new FilePut(scope, FileDescription.None.ApplyTo(directory), new FileTerms { MustNotExist = true });
+            await put.RunAsync(new FileBody(Stream.Null) { Length = 0 }, request: null, cancellationToken);
+        }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed)
+        {
+            // Another caller has created it meanwhile.
+        }
+        catch (StoreException failure)
+        {
+            const string Message = "The versioning has changed, but the directory could not be created. Repeat the request.";
+            throw new StoreException(ErrorCode.OutcomeUnknown, $"{Message} {failure.Message}", innerException: failure);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
+using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Files.Requests;
 
@@ -12,6 +13,12 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
     public override string OperationName => "file-undelete";
 
     public override bool MayWaitLong => true;
+
+    public override void RequireAccess(AccessCheck access)
+    {
+        base.RequireAccess(access);
+        access.OldFiles();
+    }
 
     protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) =>
         version == Revision.None ? throw FileVersions.Gone() : new(path);
@@ -36,7 +43,11 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
         }
     }
 
-    private static StoreFileInfo Renew(StoreFileInfo file, FileScope scope) => Arrival.Note(file with { Stamp = null }, scope.Now);
+    private async ValueTask<NameChange> RenewAsync(FileScope scope, StoreFileInfo file, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        var renewed = await PublicAcl.DropIfBlockedAsync(scope, Arrival.Note(file with { Stamp = null }, scope.Now), cancellationToken);
+        return NameChange.Put(renewed, bytes.Span, Terms.Expiry, Terms.Lease);
+    }
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreRecord? present, CancellationToken cancellationToken)
     {
@@ -53,12 +64,14 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
         {
             plan.DependOn(record.Key, record);
             plan.Add(Operation.Delete(record.Key));
-            return NameChange.Put(Renew(entry.ToFile(), scope), [], Terms.Expiry, Terms.Lease);
+            return await RenewAsync(scope, entry.ToFile(), bytes: default, cancellationToken);
         }
 
         // A content that is not in the trash has another owner or is gone.
         return past is not null && FileRecordLayout.ContentOf(past.Value.Span) == ContentId.None
-            ? NameChange.Put(Renew(FileRecordLayout.Decode(past), scope), FileRecordLayout.TailOf(past.Value).Span, Terms.Expiry, Terms.Lease)
-            : throw (version is null ? new StoreException(ErrorCode.NotFound, "The trash has no file of that path.") : FileVersions.Gone());
+            ? await RenewAsync(scope, FileRecordLayout.Decode(past), FileRecordLayout.TailOf(past.Value), cancellationToken)
+            : throw (version is { } missing
+                ? await versions.ExplainAbsenceAsync(missing, cancellationToken)
+                : new StoreException(ErrorCode.NotFound, "The trash has no file of that path."));
     }
 }

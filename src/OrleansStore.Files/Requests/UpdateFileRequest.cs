@@ -10,6 +10,8 @@ namespace OrleansStore.Files.Requests;
 /// <param name="terms">The conditions.</param>
 internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDescription> describe, FileTerms terms) : NameRequest(terms)
 {
+    private bool _mayBeOld;
+
     /// <summary>Whether the file keeps its time of modification.</summary>
     public bool KeepsTime { get; init; }
 
@@ -19,6 +21,9 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
     /// <summary>Whether it may lift a legal hold or weaken a retention in the governance mode. That needs the right operate.</summary>
     public bool Overrides { get; init; }
 
+    /// <summary>Runs after the check of the rights, and throws to refuse the request.</summary>
+    public Action<FileScope>? Precondition { get; init; }
+
     public override string OperationName => "file-update";
 
     public override string? ChangeDescription => Overrides ? $"file '{path}', version {Kept?.ToString() ?? "current"}: weaken the object lock" : null;
@@ -27,16 +32,26 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
     {
         base.RequireAccess(access);
         access.File(StoreAction.Read, Name);
+        if (_mayBeOld)
+        {
+            access.OldFiles();
+        }
+
         if (Overrides)
         {
             access.Operate();
         }
     }
 
-    protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken) => new(path);
+    protected override ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        _mayBeOld = Kept is not null && scope.RuleOf(FileLimits.KeyOf(path)) is not null;
+        return new(path);
+    }
 
     protected override ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
+        Precondition?.Invoke(scope);
         var commit = new NameCommit(scope, Name, Terms);
         return commit.RunAsync("update", PlanAsync, cancellationToken);
 
@@ -46,6 +61,7 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
                 ? await new KeptVersions(scope, Name).RequireAsync(plan, id, cancellationToken)
                 : await commit.ReadAsync(plan, cancellationToken) ?? throw NameCommit.NotFound();
             var file = Change(FileRecordLayout.Decode(stored), scope);
+            file = scope.RuleOf(Name) is null ? file : file.WithState(isLatest: stored.Key == Name);
             var bytes = FileRecordLayout.TailOf(stored.Value).Span;
             var change = stored.Key == Name
                 ? NameChange.Continue(stored, file, bytes, Terms)
@@ -54,9 +70,16 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
         }
     }
 
+    private static string? AccessBlockOf(StoreFileInfo file) => file.Attributes.Headers.GetValueOrDefault(BucketMarker.PublicAccessBlock);
+
     private StoreFileInfo Change(StoreFileInfo former, FileScope scope)
     {
         var file = describe(former).ApplyTo(former) with { Modified = KeepsTime ? former.Modified : scope.Now };
+        if (!scope.Records.SupportsVersions && AccessBlockOf(file) is { } block && block != AccessBlockOf(former))
+        {
+            throw new StoreException(ErrorCode.NotUpgraded, "Release 0.4 would ignore a public access block. Finalize the upgrade first. Nothing changed.");
+        }
+
         var (before, after) = (former.Version, file.Version with { IsLatest = false });
         if (before.IsWeakenedBy(after, scope.Router.Wall, Overrides) || (before.HasLegalHold && !after.HasLegalHold && !Overrides))
         {

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Files.Names;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
@@ -12,8 +13,8 @@ namespace OrleansStore.S3.Acls;
 internal static class CannedAcl
 {
     /// <summary>The header of a request, and the name under which the ACL is stored.</summary>
-    public const string Header = "x-amz-acl";
-    public const string PublicRead = "public-read";
+    public const string Header = PublicAcl.Header;
+    public const string PublicRead = PublicAcl.PublicRead;
 
     private const string Root = "AccessControlPolicy";
     private const string Everyone = "http://acs.amazonaws.com/groups/global/AllUsers";

@@ -8,6 +8,7 @@ using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Targets;
+using OrleansStore.Service.Access;
 using static OrleansStore.S3.Xml.S3Xml;
 
 namespace OrleansStore.S3.Buckets;
@@ -85,23 +86,27 @@ internal static class BucketHandler
     public static async Task DeleteAsync(S3Exchange exchange)
     {
         var name = exchange.Name;
-        if (!(await exchange.ExecuteAsync(new ListFilesRequest(name.Directory) { After = name.Directory, Limit = 1, HasVersions = true })).Items.IsEmpty)
+        var hasRule = await exchange.FindVersionRuleAsync(name) is not null;
+        await RequireEmptyAsync(exchange, hasRule);
+        if (hasRule)
         {
-            throw S3Error.BucketNotEmpty.With($"The bucket '{name.Bucket}' has objects or versions. Delete them first.");
-        }
-
-        await AbortUploadsAsync(exchange);
-
-        // A marker stays for as long as it has a rule or settings.
-        if (await exchange.FindVersionRuleAsync(name) is not null)
-        {
+            await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, rule: null) { IsDryRun = true });
             await BucketSettings.CreateMarkerAsync(exchange);
-            await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, rule: null));
         }
 
-        if ((await BucketSettings.ConsultAsync(exchange)).Count > 0)
+        var hasSettings = (await BucketSettings.ConsultAsync(exchange)).Count > 0;
+        await AbortUploadsAsync(exchange);
+        await (exchange.HasWritten ? RequireEmptyAsync(exchange, hasRule) : Task.CompletedTask);
+
+        // A marker stays for as long as it has settings or a rule. The rule goes last, so that a failure leaves the lock.
+        if (hasSettings)
         {
             await BucketSettings.WriteAsync(exchange, static _ => FileDescription.None);
+        }
+
+        if (hasRule)
+        {
+            await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, rule: null));
         }
 
         try
@@ -129,6 +134,17 @@ internal static class BucketHandler
 
     public static async Task PutAclAsync(S3Exchange exchange) =>
         await BucketSettings.WriteAsync(exchange, CannedAcl.Header, await PublicAccessBlock.ReadAclAsync(exchange));
+
+    private static async Task RequireEmptyAsync(S3Exchange exchange, bool hasRule)
+    {
+        // Versions can exist without a known rule, but a caller without a key may not list them.
+        var (name, hasVersions) = (exchange.Name, hasRule || exchange.Principal is not Caller { Kind: CallerKind.Anonymous });
+        var page = await exchange.ExecuteAsync(new ListFilesRequest(name.Directory) { After = name.Directory, Limit = 1, HasVersions = hasVersions });
+        if (!page.Items.IsEmpty)
+        {
+            throw S3Error.BucketNotEmpty.With($"The bucket '{name.Bucket}' has objects or versions. Delete them first.");
+        }
+    }
 
     // A directory without a marker has no time of creation.
     private static async Task<XElement> DescribeAsync(S3Exchange exchange, string directory)

@@ -12,7 +12,7 @@ internal static class BucketSettings
     public const string Cors = "cors";
     public const string Encryption = "encryption";
     public const string Policy = "policy";
-    public const string PublicAccessBlock = "public-access-block";
+    public const string PublicAccessBlock = BucketMarker.PublicAccessBlock;
     public const string Tagging = "tagging";
 
     // The rest is kept for a public access block, so that one can always be added.

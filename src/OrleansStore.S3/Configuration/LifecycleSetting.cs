@@ -30,6 +30,8 @@ internal sealed class LifecycleSetting() : XmlSetting(BucketMarker.Lifecycle, "L
         exchange.Response.Headers["OrleansStore-Lifecycle"] = settings.ContainsKey(BucketMarker.LifecyclePaused) ? "paused" : null;
     }
 
+    protected override void CheckNew(XElement document) => Array.ForEach(LifecycleRule.ReadAll(document), static rule => rule.RequireAcceptedByS3());
+
     private static void Accept(S3Exchange exchange, XElement document)
     {
         // A prefix that no path can have would make every sweep fail.

@@ -33,11 +33,12 @@ internal static class VersioningHandler
             ? status == Suspended
             : throw S3Error.MalformedXml.With($"The Status must be {Enabled} or {Suspended}.");
 
-        // The marker keeps the bucket in the list of buckets while it has only old versions.
         await exchange.RequireBucketAsync(exchange.Name);
-        await BucketSettings.CreateMarkerAsync(exchange);
-        var directory = exchange.Name.Directory;
-        if (await exchange.ExecuteAsync(new SetVersionRuleRequest(directory, new(isSuspended))) is { IsLocked: true } && isSuspended)
+        try
+        {
+            await exchange.ExecuteAsync(new SetVersionRuleRequest(exchange.Name.Directory, new(isSuspended)) { CreatesMarker = true });
+        }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed && isSuspended)
         {
             throw S3Error.InvalidBucketState.With("The bucket has object lock, so its versioning cannot be suspended.");
         }

@@ -44,6 +44,7 @@ internal class XmlSetting(string name, string root, S3Error missing, Action<S3Ex
     {
         var document = await exchange.RequireXmlAsync(root);
         accept(exchange, document);
+        CheckNew(document);
         await StoreAsync(exchange, ConfigurationXml.Format(document));
     }
 
@@ -54,6 +55,11 @@ internal class XmlSetting(string name, string root, S3Error missing, Action<S3Ex
     }
 
     protected virtual Task StoreAsync(S3Exchange exchange, string? document) => BucketSettings.WriteAsync(exchange, name, document);
+
+    /// <summary>Makes the checks that apply to a new document, but not to one that is already stored.</summary>
+    protected virtual void CheckNew(XElement document)
+    {
+    }
 
     /// <summary>Adds the headers that belong to the document in a response.</summary>
     protected virtual void WriteHeaders(S3Exchange exchange, IReadOnlyDictionary<string, string> settings)

@@ -33,9 +33,16 @@ internal static class CopySource
     /// <summary>Opens the source, and names its version in the response. The caller disposes of it.</summary>
     public static async ValueTask<OpenedFile> OpenAsync(S3Exchange exchange)
     {
-        var source = await exchange.OpenAsync(NameOf(exchange.Headers), VersionOf(exchange.Headers));
-        VersionHeaders.WriteOfExisting(exchange.Response, source.Info, Header + "-version-id");
-        return source;
+        try
+        {
+            var source = await exchange.OpenAsync(NameOf(exchange.Headers), VersionOf(exchange.Headers));
+            VersionHeaders.WriteOfExisting(exchange.Response, source.Info, Header + "-version-id");
+            return source;
+        }
+        catch (S3Exception refusal) when (refusal.Error == S3Error.MethodNotAllowed)
+        {
+            throw S3Error.InvalidRequest.With("The source of a copy cannot be a delete marker.");
+        }
     }
 
     /// <summary>Returns the bytes of the source that a part consists of.</summary>

@@ -6,7 +6,7 @@ internal sealed class S3Exception(S3Error error, string message) : Exception(mes
     public S3Error Error { get; } = error;
 
     /// <summary>The delete marker that was found in place of an object, if any.</summary>
-    public VersionId? DeleteMarker { get; init; }
+    public StoreFileInfo? DeleteMarker { get; init; }
 
     /// <summary>Translates a failure of the store. An unknown outcome never becomes a status below 500, which would promise that nothing changed.</summary>
     public static S3Exception Of(StoreException failure) => new(

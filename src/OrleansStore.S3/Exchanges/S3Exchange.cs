@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Claims;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Files.Requests;
 using OrleansStore.Http;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Errors;
@@ -81,10 +82,16 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
     /// <summary>The bytes of an object that were sent.</summary>
     public long SentBytes { get; set; }
 
+    /// <summary>Whether one of the request's writes has taken effect. No later failure may then be reported as a refusal.</summary>
+    public bool HasWritten { get; private set; }
+
     /// <summary>Formats a time for XML. Headers have only whole seconds, and clients compare the two.</summary>
     public static string FormatTime(DateTimeOffset value) => value.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'.000Z'", CultureInfo.InvariantCulture);
 
-    public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request) => store.ExecuteAsync(request, context, Aborted);
+    public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request) =>
+        request is NameRequest or AbortUploadRequest or SetVersionRuleRequest { IsDryRun: false }
+            ? WriteAsync(request)
+            : store.ExecuteAsync(request, context, Aborted);
 
     /// <summary>Opens the body of an object or a part. The exchange disposes of it.</summary>
     public VerifiedBody OpenUpload(BodyClaims claims) =>
@@ -121,4 +128,11 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
 
     private VerifiedBody OpenBody(BodyClaims claims) =>
         _body = new VerifiedBody(BodyClaims.OpenPayload(Headers, new WireReader(Http.Request.BodyReader, time), Chunks), claims);
+
+    private async ValueTask<TResult> WriteAsync<TResult>(StoreRequest<TResult> write)
+    {
+        var result = await store.ExecuteAsync(write, context, Aborted);
+        HasWritten = true;
+        return result;
+    }
 }

@@ -95,7 +95,7 @@ internal static class ListingHandler
             : Describe("Version", query, file, common);
 
         // rclone orders versions by their times. With whole seconds, it would recover a file that was deleted right after its write, such as a lock of restic.
-        element.Children("LastModified").Single().Value = new WallTime(file.Modified.ToUnixTimeMilliseconds()).ToString();
+        element.Children("LastModified").Single().Value = new WallTime(file.Versioning!.Since.ToUnixTimeMilliseconds()).ToString();
         return element;
     }
 

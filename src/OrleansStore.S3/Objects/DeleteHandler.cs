@@ -11,7 +11,7 @@ using static OrleansStore.S3.Xml.S3Xml;
 
 namespace OrleansStore.S3.Objects;
 
-/// <summary>Deletes one object or many. Deleting an object that does not exist succeeds.</summary>
+/// <summary>Deletes one object or many. Deleting an object that does not exist succeeds, unless the request names an ETag.</summary>
 internal static class DeleteHandler
 {
     private const int MaxObjects = 1000;
@@ -91,16 +91,7 @@ internal static class DeleteHandler
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.NotFound)
         {
-            if (await exchange.FindVersionRuleAsync(wanted.Name) is null)
-            {
-                conditions.Usual.Require(file: null);
-            }
-            else if (version is null && await exchange.FindMarkerAsync(wanted.Name) is { } marker)
-            {
-                conditions.Require(marker);
-                return wanted with { Existed = true, Marker = marker.Version.Id };
-            }
-
+            conditions.Usual.Require(file: null);
             return wanted;
         }
     }

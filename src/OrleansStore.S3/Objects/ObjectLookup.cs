@@ -60,7 +60,7 @@ internal static class ObjectLookup
     }
 
     /// <summary>Returns the delete marker that is the latest version of a key; null if there is none. The caller's rights must have been checked.</summary>
-    public static async Task<StoreFileInfo?> FindMarkerAsync(this S3Exchange exchange, ObjectName name)
+    private static async Task<StoreFileInfo?> FindMarkerAsync(this S3Exchange exchange, ObjectName name)
     {
         using var newest = await exchange.FindVersionRuleAsync(name) is null
             ? null
@@ -69,13 +69,13 @@ internal static class ObjectLookup
     }
 
     private static S3Exception? RefuseMarker(StoreFileInfo file) =>
-        file.Version.Number.IsMarker ? new(S3Error.MethodNotAllowed, "The version is a delete marker.") { DeleteMarker = file.Version.Id } : null;
+        file.Version.Number.IsMarker ? new(S3Error.MethodNotAllowed, "The version is a delete marker.") { DeleteMarker = file } : null;
 
     private static async Task<S3Exception> ExplainAbsenceAsync(S3Exchange exchange, ObjectName name, VersionId? version)
     {
         await exchange.RequireBucketAsync(name);
         return version is not null && await exchange.FindVersionRuleAsync(name) is not null
             ? S3Error.NoSuchVersion.With("The specified version does not exist.")
-            : new(S3Error.NoSuchKey, "The specified key does not exist.") { DeleteMarker = (await exchange.FindMarkerAsync(name))?.Version.Id };
+            : new(S3Error.NoSuchKey, "The specified key does not exist.") { DeleteMarker = await exchange.FindMarkerAsync(name) };
     }
 }

@@ -14,9 +14,9 @@ internal static class VersionHeaders
     public static VersionId? Parse(string? text) =>
         string.IsNullOrEmpty(text) ? null : VersionId.Parse(text) ?? throw S3Error.InvalidArgument.With("The version id is not one of this server.");
 
-    /// <summary>Names the version that was read or changed, unless it was written without versioning.</summary>
+    /// <summary>Names the version that was read or changed, unless its bucket has no versioning.</summary>
     public static void WriteOfExisting(HttpResponse response, StoreFileInfo file, string header = Id) =>
-        response.Headers[header] = file.Stamp is null ? null : file.Version.Id.ToString();
+        response.Headers[header] = file is { Stamp: null, Versioning: null } ? null : file.Version.Id.ToString();
 
     /// <summary>Names a new version, unless it is the null version. The response to a slow copy has sent its headers already.</summary>
     public static void WriteOfNew(HttpResponse response, StoreFileInfo file)

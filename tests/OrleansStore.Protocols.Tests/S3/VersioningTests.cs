@@ -144,6 +144,96 @@ public sealed class VersioningTests(S3Fixture store) : IClassFixture<S3Fixture>
         Assert.Empty(await ListAsync(bucket));
     }
 
+    [Fact]
+    public async Task ConditionalDeletion_SucceedsOnlyOnce()
+    {
+        var bucket = await CreateAsync("k");
+        await S3.DeleteObjectAsync(new() { BucketName = bucket, Key = "k", IfMatch = "*" });
+
+        await RefusedAsync(404, "NoSuchKey", S3.DeleteObjectAsync(new() { BucketName = bucket, Key = "k", IfMatch = "*" }));
+        await RefusedAsync(404, "NoSuchKey", S3.DeleteObjectAsync(new() { BucketName = bucket, Key = "never", IfMatch = "*" }));
+        Assert.Equal(2, (await ListAsync(bucket)).Count);
+    }
+
+    [Fact]
+    public async Task ObjectFromBeforeVersioning_IsReadWithItsId() =>
+        Assert.Equal("null", (await S3.GetObjectMetadataAsync(await CreateAsync("k"), "k")).VersionId);
+
+    [Fact]
+    public async Task Marker_HasATime_AndCannotBeCopied()
+    {
+        var bucket = await CreateAsync("k");
+        var marker = (await S3.DeleteObjectAsync(bucket, "k")).VersionId;
+
+        using var answer = await store.Http.GetAsync(await S3.GetPreSignedURLAsync(
+            new() { BucketName = bucket, Key = "k", VersionId = marker, Protocol = Protocol.HTTP, Expires = DateTime.UtcNow.AddHours(1) }));
+
+        Assert.Equal((405, true), ((int)answer.StatusCode, answer.Content.Headers.LastModified is not null));
+        await RefusedAsync(400, "InvalidRequest", S3.CopyObjectAsync(bucket, "k", marker, bucket, "copy"));
+    }
+
+    [Fact]
+    public async Task RuleForMarkers_CannotHaveDaysOrATag()
+    {
+        var bucket = await CreateAsync();
+
+        await RefusedAsync(400, "MalformedXML", PutRuleAsync(new(), days: 1));
+        await RefusedAsync(400, "InvalidRequest", PutRuleAsync(new() { Tag = new() { Key = "a", Value = "b" } }, days: null));
+
+        Task PutRuleAsync(LifecycleFilter filter, int? days) => S3.PutLifecycleConfigurationAsync(
+            bucket, new() { Rules = [new() { Status = "Enabled", Filter = filter, Expiration = new() { ExpiredObjectDeleteMarker = true, Days = days } }] });
+    }
+
+    [Fact]
+    public async Task MovedFile_IsListedWithTheTimeOfTheMove()
+    {
+        var (staging, bucket) = (await store.CreateBucketAsync("k"), await CreateAsync("k"));
+
+        await store.Administrator.Files.MoveAsync($"{staging}/k", $"{bucket}/k");
+
+        var versions = (await S3.ListVersionsAsync(bucket)).Versions;
+        Assert.True(versions[0].LastModified >= versions[1].LastModified);
+    }
+
+    [Fact]
+    public async Task LockedBucket_IsDeletedOnlyByAnOperator()
+    {
+        var bucket = await CreateAsync();
+        await S3.PutObjectLockConfigurationAsync(new() { BucketName = bucket, ObjectLockConfiguration = new() { ObjectLockEnabled = "Enabled" } });
+        await S3.InitiateMultipartUploadAsync(bucket, "k");
+        var key = await AccessTests.IssueAsync(store, "backup", $"{bucket}/");
+        using var writer = store.Connect(key.Credential.Id, key.Token!);
+
+        await RefusedAsync(403, "AccessDenied", writer.DeleteBucketAsync(bucket));
+
+        Assert.Single((await S3.ListMultipartUploadsAsync(bucket)).MultipartUploads);
+        await S3.DeleteBucketAsync(bucket);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task PublicFile_LosesItsAcl_OnlyInABucketThatBlocksIt(bool blocks)
+    {
+        var (bucket, files) = (await store.CreateBucketAsync(), store.Administrator.Files);
+        foreach (var key in (string[])["source", "undeleted"])
+        {
+            await S3.PutObjectAsync(new() { BucketName = bucket, Key = key, ContentBody = "x", CannedACL = S3CannedACL.PublicRead });
+        }
+
+        await S3.DeleteObjectAsync(bucket, "undeleted");
+        await S3.PutPublicAccessBlockAsync(new() { BucketName = bucket, PublicAccessBlockConfiguration = new() { BlockPublicAcls = blocks } });
+        await files.CopyAsync($"{bucket}/source", $"{bucket}/copied");
+        await files.MoveAsync($"{bucket}/source", $"{bucket}/moved");
+        await files.UndeleteAsync($"{bucket}/undeleted");
+
+        foreach (var key in (string[])["copied", "moved", "undeleted"])
+        {
+            using var answer = await store.Http.GetAsync($"{store.Endpoint}/{bucket}/{key}");
+            Assert.Equal(blocks ? 403 : 200, (int)answer.StatusCode);
+        }
+    }
+
     private static Task<PutBucketVersioningResponse> SetVersioningAsync(AmazonS3Client client, string bucket, VersionStatus status) =>
         client.PutBucketVersioningAsync(new() { BucketName = bucket, VersioningConfig = new() { Status = status } });
 

@@ -25,6 +25,9 @@ internal readonly ref struct AccessCheck
     /// <summary>The rights by which a request limits its result; null if the mode limits nothing.</summary>
     public KeyspaceRights? Limits => _decision.Mode == AccessMode.On ? Rights : null;
 
+    /// <summary>Whether <see cref="OldFiles"/> would refuse the caller.</summary>
+    public bool SeesOnlyCurrentFiles => _decision.Mode == AccessMode.On && _decision.Caller.Kind == CallerKind.Anonymous;
+
     private bool IsChecking => _decision.Mode != AccessMode.Off;
 
     private KeyspaceRights Rights => new(_decision.Caller, _keyspace.Name);
@@ -104,6 +107,15 @@ internal readonly ref struct AccessCheck
 
     /// <summary>As <see cref="File"/>, for all paths with a prefix.</summary>
     public void Files(StoreAction action, ReadOnlyMemory<byte> prefix) => Records(action, NamespaceId.Default, prefix);
+
+    /// <summary>Requires a credential. The rights of the anonymous user publish files, and deleting or replacing one must end that.</summary>
+    public void OldFiles()
+    {
+        if (RequireTable() && _decision.Caller.Kind == CallerKind.Anonymous)
+        {
+            _decision.Deny(_decision.Lacks("rights on these paths, because deleted files and old versions are never public"));
+        }
+    }
 
     /// <summary>Refuses the direct use of the records of files, in every mode.</summary>
     public void FileRecords() => _decision.Deny(
