@@ -87,6 +87,16 @@ internal static class RestorePlan
         }
     }
 
+    /// <summary>Refuses to restore lifecycle rules while a server may run that does not know how to pause them.</summary>
+    public static void CheckLifecycleRules(int buckets, ushort level)
+    {
+        if (buckets > 0 && level < FeatureLevels.Growth)
+        {
+            const string Reason = "The backup has lifecycle rules, by which release 0.4 would delete the restored files again.";
+            throw new StoreException(ErrorCode.NotUpgraded, $"{Reason} Finalize the upgrade first. Nothing was restored.");
+        }
+    }
+
     public static StoreException DefaultIsNotEmpty() => Refuse(
         $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
         $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");

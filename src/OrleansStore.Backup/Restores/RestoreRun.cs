@@ -1,3 +1,4 @@
+using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Buckets.Restores;
@@ -19,13 +20,14 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
+    private VersionRules _selectedVersioning;
 
     /// <summary>Plans the keyspaces, and checks them against the manifest and the existing keyspaces. It changes nothing.</summary>
     /// <exception cref="StoreException">The restore is refused.</exception>
     public async Task<List<KeyspaceRestore>> PlanAsync(CancellationToken cancellationToken)
     {
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
-        var plans = RestorePlan.Make(spec, reader.Manifest, router.Map.Topology, router.Wall);
+        var plans = RestorePlan.Make(spec, SelectVersioning(reader.Manifest), router.Map.Topology, router.Wall);
         RestorePlan.CheckVersions(plans, router.Map.Topology, router.Environment.Client.FeatureFloor);
         foreach (var plan in plans.Where(static plan => plan.FillsExisting))
         {
@@ -52,6 +54,8 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     public async Task RunAsync(RunningOperation operation, CancellationToken cancellationToken)
     {
         var contents = await VerifyAsync(await PlanAndCheckDefaultAsync(cancellationToken), operation, cancellationToken);
+        _selectedVersioning = contents.Values.First().SelectedVersioning;
+        RestorePlan.CheckLifecycleRules(contents.Values.Sum(static each => each.PausedBuckets), router.Environment.Client.FeatureFloor);
         var access = spec.Keyspace is null
             ? new AccessMerge(AccessRecords.ToTable(contents.Values.SelectMany(static each => each.SystemRecords).Where(IsAccessRecord)), spec.WithCredentials)
             : null;
@@ -74,6 +78,12 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     }
 
     private static bool IsAccessRecord(StoreRecord record) => record.Key.Bytes.Span.StartsWith(AccessRecords.Prefix.Span);
+
+    // A restore by prefix has one keyspace. Its rules name directories by their hashes, so only the verification can tell which of them it needs.
+    private BackupManifest SelectVersioning(BackupManifest manifest) => spec.Prefix.IsEmpty ? manifest : manifest with
+    {
+        Keyspaces = [.. manifest.Keyspaces.Select(each => each with { Versioning = _selectedVersioning.Count > 0 ? _selectedVersioning.Encode() : null })],
+    };
 
     // This wakes all buckets of the default keyspace, which can take longer than a request may.
     private async Task<List<KeyspaceRestore>> PlanAndCheckDefaultAsync(CancellationToken cancellationToken)

@@ -18,6 +18,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     private const string Advice = "Add --skip-damaged to restore everything that is intact";
 
     private readonly Lock _gate = new();
+    private readonly VersionRules _versioning = reader.Manifest.Keyspaces.First(each => each.Name == source.Name).GetVersions();
     private readonly List<StoreRecord> _systemRecords = [];
     private readonly List<StoreKey> _incompleteFiles = [];
     private readonly SortedSet<(uint Bucket, int Index)> _damagedChunks = [];
@@ -34,6 +35,9 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
 
     /// <summary>The number of S3 buckets whose lifecycle rules the restore pauses.</summary>
     public int PausedBuckets { get; private set; }
+
+    /// <summary>The rules of the versioned directories from which a prefix selects something.</summary>
+    public VersionRules SelectedVersioning { get; private set; }
 
     /// <summary>The users, roles and credentials.</summary>
     public IReadOnlyList<StoreRecord> SystemRecords => _systemRecords;
@@ -183,6 +187,15 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     private StoreException Refuse(string reason) =>
         new(ErrorCode.BackupDamaged, $"The keyspace {source.Name} of the backup {spec.Backup} cannot be restored: {reason}.");
 
+    private void SelectVersioning(StoreKey key)
+    {
+        if (!spec.Prefix.IsEmpty && key.Namespace.HoldsFiles && BucketMarker.Above(VersionKeys.NameOf(key).GetText()) is { } directory
+            && _versioning.OfDirectory(directory) is { } rule && SelectedVersioning.OfDirectory(directory) is null)
+        {
+            SelectedVersioning = SelectedVersioning.With(directory, rule);
+        }
+    }
+
     private void Take(List<BackupRecord> chunk, (uint Bucket, int Index) place)
     {
         lock (_gate)
@@ -191,6 +204,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
             {
                 Highest = new Revision(Math.Max(Highest.Value, Math.Max(record.ModifyRevision.Value, record.Version)));
                 PausedBuckets += LifecyclePause.HasRules(record) ? 1 : 0;
+                SelectVersioning(record.Key);
                 if (record.Key.Namespace == NamespaceId.System)
                 {
                     _systemRecords.Add(record);
