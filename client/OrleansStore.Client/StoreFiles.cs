@@ -20,6 +20,9 @@ public sealed class StoreFiles
 
     internal StoreFiles(FileScope scope) => _scope = scope;
 
+    /// <summary>The versioning of directories, and the protection and the deletion of single versions.</summary>
+    public StoreFileVersions Versions => new(_scope);
+
     private IFileTransport Transport => _scope.Transport;
 
     /// <summary>Returns the size, checksum and metadata of a file, or null if there is none.</summary>

@@ -117,6 +117,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(PutManyBody)), JsonSerializable(typeof(PutManyAnswer)), JsonSerializable(typeof(GetManyBody)), JsonSerializable(typeof(GetManyAnswer))]
 [JsonSerializable(typeof(OutcomeQueryBody)), JsonSerializable(typeof(OutcomeAnswer)), JsonSerializable(typeof(CountAnswer))]
 [JsonSerializable(typeof(FileWriteAnswer)), JsonSerializable(typeof(FileListAnswer)), JsonSerializable(typeof(FileBlocksAnswer))]
+[JsonSerializable(typeof(VersioningBody)), JsonSerializable(typeof(ProtectionBody))]
 [JsonSerializable(typeof(FileChangeEntry)), JsonSerializable(typeof(UploadBody)), JsonSerializable(typeof(CommitUploadBody))]
 [JsonSerializable(typeof(PageAnswer<UploadAnswer>))]
 internal sealed partial class ContractContext : JsonSerializerContext;

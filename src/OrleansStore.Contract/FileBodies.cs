@@ -18,7 +18,7 @@ internal record FileEntry(
     string Path, Revision Revision, long Size, string Crc32c, string ContentType, WallTime Modified, IReadOnlyDictionary<string, string>? Metadata = null,
     WallTime? Expires = null, LeaseId? Lease = null)
 {
-    /// <summary>The state of this version. Only a list of versions has it.</summary>
+    /// <summary>The state of this version. A list of versions has it, and so has the info of a file whose directory keeps versions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VersioningEntry? Versioning { get; init; }
 
@@ -29,13 +29,6 @@ internal record FileEntry(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PathText => PlainText.OfPath(Path);
 }
-
-/// <summary>The state of a version in a list of versions.</summary>
-/// <param name="Latest">Whether the path has no newer version.</param>
-/// <param name="DeleteMarker">Whether it records the deletion of the file, and so has no bytes.</param>
-/// <param name="LegalHold">Whether a legal hold keeps it from being deleted.</param>
-/// <param name="RetainUntil">The time until which object lock refuses to delete it.</param>
-internal sealed record VersioningEntry(bool Latest, bool DeleteMarker, bool LegalHold, WallTime? RetainUntil = null);
 
 /// <summary>The result of a write of a file: the new version, and how it was stored.</summary>
 /// <param name="Path">Its path, percent-encoded.</param>

@@ -12,9 +12,7 @@ internal static class FileEntries
         file.ContentType.Length > 0 ? file.ContentType : DefaultContentType, TimeOf(file.Modified), file.Metadata.Count > 0 ? file.Metadata : null,
         file.ExpiresAt is { } end ? TimeOf(end) : null, file.Lease)
     {
-        Versioning = file.Versioning is { } state
-            ? new(state.IsLatest, state.IsDeleteMarker, state.HasLegalHold, state.RetainUntil is { } until ? TimeOf(until) : null)
-            : null,
+        Versioning = file.Versioning?.ToEntry(),
     };
 
     public static StoreFileInfo ToInfo(this FileEntry file) => new()
@@ -28,9 +26,7 @@ internal static class FileEntries
         Metadata = file.Metadata ?? ReadOnlyDictionary<string, string>.Empty,
         ExpiresAt = file.Expires is { } end ? TimeOf(end) : null,
         Lease = file.Lease,
-        Versioning = file.Versioning is var (latest, marker, hold, retention)
-            ? new() { IsLatest = latest, IsDeleteMarker = marker, HasLegalHold = hold, RetainUntil = retention is { } until ? TimeOf(until) : null }
-            : null,
+        Versioning = file.Versioning?.ToState(file),
     };
 
     public static FileWriteAnswer ToAnswer(this FileWriteResult result, BucketId bucket, string requestId)

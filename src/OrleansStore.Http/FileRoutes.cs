@@ -48,6 +48,7 @@ internal static class FileRoutes
     {
         MapOneFile(api);
         MapManyFiles(api);
+        MapVersions(api);
         MapUploads(api);
     }
 
@@ -90,6 +91,26 @@ internal static class FileRoutes
             .WithDescription("This is not atomic. Repeat the request with `cursor` until `next` is null.")
             .With(PathPrefix with { IsRequired = true }, Flag("dry-run", "Only counts the files."), Cursor, HeldLocks, Idempotency[0], PositionHeader)
             .With(Number("expect", "Deletes nothing unless there are this many files.", 0)).Returns<PrefixDeletionAnswer>().Fails(CountDiffers);
+    }
+
+    private static void MapVersions(RouteGroup api)
+    {
+        const string Settings = "/v1/file-versioning/{**path}";
+        const string OneVersion = "/v1/file-versions/{**path}";
+        var directory = FilePath with { Description = "A top-level directory, with or without its slash." };
+        var bypass = Flag("bypass-governance", "Overrides a retention in the mode `governance`. This needs the right `operate`.");
+        api.Get(Settings, "getVersioning", VersionHandler.GetSettingsAsync, "Shows the versioning and the object lock of a directory.")
+            .With(directory).Returns<VersioningBody>();
+        api.Put(Settings, "putVersioning", VersionHandler.PutSettingsAsync, "Enables, suspends or locks the versioning of a directory.")
+            .WithDescription("Suspending and locking need the right `operate`. A locked directory stays locked. The answer has the settings in force.")
+            .With(directory).Body(typeof(VersioningBody)).Returns<VersioningBody>().Fails(PreconditionFailed, OutcomeUnknown);
+        api.Post(OneVersion, "protectVersion", VersionHandler.ProtectAsync, "Changes the retention or the legal hold of a version.")
+            .WithDescription("The directory must be locked. Lifting a hold needs the right `operate`.")
+            .With(FilePath, Number("version", "The version. The default is the current file.", 1), bypass)
+            .Body(typeof(ProtectionBody)).Returns<FileEntry>().Fails(NotFound, PreconditionFailed, FileChanged, QuotaExceeded, OutcomeUnknown);
+        api.Delete(OneVersion, "deleteVersion", VersionHandler.DeleteAsync, "Deletes one version or delete marker permanently.")
+            .With(FilePath, Number("version", "The version.", 1) with { IsRequired = true }, Flag("marker", "The version is a delete marker."), bypass)
+            .Returns(204, "Deleted.").Fails(NotFound, FileChanged, OutcomeUnknown);
     }
 
     private static void MapUploads(RouteGroup api)

@@ -11,7 +11,8 @@ namespace OrleansStore.Client.Orleans.Calls;
 internal sealed record ClusterTransfers(IGrainFactory Grains, TimeProvider Time, string Keyspace, SecretToken? Token)
 {
     /// <summary>Whether a request may need a grain of its own.</summary>
-    public static bool Handles(object request) => request is CopyFile or ReadFile { KeepsOpen: true } or IHasBody { Body.Length: > FileBatches.BatchBytes };
+    public static bool Handles(object request) =>
+        request is CopyFile or UndeleteFile { Version: not null } or ReadFile { KeepsOpen: true } or IHasBody { Body.Length: > FileBatches.BatchBytes };
 
     /// <summary>Performs a request for which <see cref="Handles"/> is true.</summary>
     /// <param name="request">The request.</param>

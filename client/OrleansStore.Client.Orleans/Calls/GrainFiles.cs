@@ -68,7 +68,7 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
         ChangeAsync(_transfers, new CopyFile(source, target, options.SourceRevision, TermsOf(options)), options, cancellationToken);
 
     public ValueTask<FileWriteResult> UndeleteAsync(string path, FileUndeleteOptions options, CancellationToken cancellationToken) =>
-        ChangeAsync(Retries, new UndeleteFile(path, options.Revision, TermsOf(options)), options, cancellationToken);
+        ChangeAsync(options.Revision is null ? Retries : _transfers, new UndeleteFile(path, options.Revision, TermsOf(options)), options, cancellationToken);
 
     public async ValueTask<bool> DeleteAsync(string path, FileChangeOptions options, CancellationToken cancellationToken) =>
         await UnlessAsync(ErrorCode.NotFound, ChangeAsync(Retries, new DeleteFile(path, TermsOf(options)), options, cancellationToken)) is not null;
@@ -76,6 +76,27 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
     public ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion step, CallOptions options, CancellationToken cancellationToken) => client.RunAsync(
         new DeleteFiles(step), static (router, request, time) => router.ExecuteAsync(request, time), static (_, result) => Verdicts.OfDeletion(result),
         options.Timeout, options.Seen, cancellationToken: cancellationToken);
+
+    public async ValueTask<DirectoryVersioning> GetVersioningAsync(string directory, CancellationToken cancellationToken) =>
+        (await RunAsync(Retries, new GetVersioning(directory), timeout: null, cancellationToken)).ToSettings();
+
+    public async ValueTask<DirectoryVersioning> SetVersioningAsync(
+        string directory, DirectoryVersioning settings, FileChangeOptions options, CancellationToken cancellationToken)
+    {
+        var attempts = AttemptsOf(new SetVersioning(directory, VersioningMessage.Of(settings)), options.Seen) with { Change = options };
+        return (await SendAsync(Retries, attempts, options.Timeout, cancellationToken)).ToSettings();
+    }
+
+    public async ValueTask<StoreFileInfo> ProtectAsync(string path, FileProtection protection, FileChangeOptions options, CancellationToken cancellationToken)
+    {
+        var request = new ProtectVersion(
+            path, protection.Revision, (byte?)protection.Mode, protection.End, protection.HasLegalHold, protection.BypassesGovernance);
+        return (await ChangeAsync(Retries, request, options, cancellationToken)).File;
+    }
+
+    public async ValueTask DeleteVersionAsync(string path, FileVersionDeletion deletion, FileChangeOptions options, CancellationToken cancellationToken) =>
+        await ChangeAsync(
+            Retries, new DeleteVersion(path, deletion.Revision, deletion.IsDeleteMarker, deletion.BypassesGovernance), options, cancellationToken);
 
     public async ValueTask<FileUploadInfo> BeginUploadAsync(string path, FileWriteOptions options, CancellationToken cancellationToken) =>
         (await RunAsync(Retries, new BeginUpload(path, DescriptionOf(options)), options.Timeout, cancellationToken)).ToInfo();

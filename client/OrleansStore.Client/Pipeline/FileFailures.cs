@@ -14,7 +14,9 @@ internal static class FileFailures
     public static StoreException OfChange(FileChangeOptions options, bool mayBeUnderWay, StoreException fault) =>
         fault.Code != ErrorCode.OutcomeUnknown && (!mayBeUnderWay || IsFinal(fault.Code)) ? fault : new StoreException(
             ErrorCode.OutcomeUnknown,
-            $"The change of the file may or may not take effect. Repeat it with the idempotency key '{options.IdempotencyKey}' to find out. {fault.Message}",
+            options.IdempotencyKey is { } key
+                ? $"The change of the file may or may not take effect. Repeat it with the idempotency key '{key}' to find out. {fault.Message}"
+                : $"The change may or may not take effect. It is safe to repeat. {fault.Message}",
             innerException: fault);
 
     private static bool IsFinal(ErrorCode code) => code is ErrorCode.IdempotencyMismatch or ErrorCode.LockLost or ErrorCode.LeaseEnded

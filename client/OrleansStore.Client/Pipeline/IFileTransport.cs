@@ -5,8 +5,8 @@ namespace OrleansStore.Client.Pipeline;
 
 /// <summary>Executes the file requests of one keyspace, each with all its retries. Safe for concurrent use. <see cref="StoreFiles"/> documents them.</summary>
 /// <remarks>
-/// Paths are whole and valid, and the options of every change have an idempotency key. Every failure is a <see cref="StoreException"/>; a change ends with
-/// <see cref="FileFailures.OfChange"/>. Bytes come with their CRC-32C, and their memory is reused after the call.
+/// Paths are whole and valid, and the options of every change of a name have an idempotency key. Every failure is a <see cref="StoreException"/>; a change
+/// ends with <see cref="FileFailures.OfChange"/>. Bytes come with their CRC-32C, and their memory is reused after the call.
 /// </remarks>
 internal interface IFileTransport
 {
@@ -38,6 +38,15 @@ internal interface IFileTransport
 
     /// <summary>Sends one step of a deletion by prefix. The namespace of the request has no meaning.</summary>
     ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion step, CallOptions options, CancellationToken cancellationToken);
+
+    ValueTask<DirectoryVersioning> GetVersioningAsync(string directory, CancellationToken cancellationToken);
+
+    ValueTask<DirectoryVersioning> SetVersioningAsync(
+        string directory, DirectoryVersioning settings, FileChangeOptions options, CancellationToken cancellationToken);
+
+    ValueTask<StoreFileInfo> ProtectAsync(string path, FileProtection protection, FileChangeOptions options, CancellationToken cancellationToken);
+
+    ValueTask DeleteVersionAsync(string path, FileVersionDeletion deletion, FileChangeOptions options, CancellationToken cancellationToken);
 
     /// <summary>Begins an upload with the content type and the metadata of the options. A retry may leave an empty upload behind, which expires.</summary>
     ValueTask<FileUploadInfo> BeginUploadAsync(string path, FileWriteOptions options, CancellationToken cancellationToken);

@@ -8,11 +8,16 @@ internal sealed record FileMessage(
     [Id(0)]
     public (bool IsLatest, bool IsDeleteMarker, bool HasLegalHold, DateTimeOffset? RetainUntil)? Versioning { get; init; }
 
+    /// <summary>The rest of the state of the version. A silo of release 0.5 does not send it.</summary>
+    [Id(1)]
+    public (ulong Revision, DateTimeOffset Since, byte Mode)? Version { get; init; }
+
     public static FileMessage Of(StoreFileInfo file) => new(
         file.Path, file.Size, file.Revision, file.Modified, file.Crc32C, DescriptionMessage.Of(file.ContentType, file.Metadata), file.ExpiresAt,
         file.Lease?.Value)
     {
         Versioning = file.Versioning is { } state ? (state.IsLatest, state.IsDeleteMarker, state.HasLegalHold, state.RetainUntil) : null,
+        Version = file.Versioning is { } version ? (version.Revision.Value, version.Since, (byte)version.Mode) : null,
     };
 
     public StoreFileInfo ToInfo() => new()
@@ -26,9 +31,16 @@ internal sealed record FileMessage(
         Metadata = Description.Metadata,
         ExpiresAt = ExpiresAt,
         Lease = Lease is { } id ? new LeaseId(id) : null,
-        Versioning = Versioning is var (latest, marker, hold, until)
-            ? new() { IsLatest = latest, IsDeleteMarker = marker, HasLegalHold = hold, RetainUntil = until }
-            : null,
+        Versioning = Versioning is not var (latest, marker, hold, until) ? null : new()
+        {
+            Revision = new(Version?.Revision ?? Revision.Value),
+            Since = Version?.Since ?? Modified,
+            IsLatest = latest,
+            IsDeleteMarker = marker,
+            Mode = (RetentionMode)(Version?.Mode ?? 0),
+            RetainUntil = until,
+            HasLegalHold = hold,
+        },
     };
 }
 

@@ -49,7 +49,7 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
             () => TransactionRequests.Of(ValueSizes.Checked(commit.Transaction), commit.Identity),
             static reply => ValueTask.FromResult(reply.Result),
             Linearizable),
-        _ => await TranslateUploadAsync(message),
+        _ => await TranslateUploadAsync(message) ?? await TranslateVersionsAsync(message),
     };
 
     private static FileBody BodyOf(BodyMessage body)
@@ -130,6 +130,19 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
         AbortUpload abort => await AnswerAsync(new AbortUploadRequest(new UploadName(abort.Upload)), static _ => new FileOutcome()),
         _ => null,
     };
+
+    private async ValueTask<object?> TranslateVersionsAsync(object message) => message switch
+    {
+        GetVersioning get => await AnswerRuleAsync(() => new GetVersionRuleRequest(get.Directory)),
+        SetVersioning set => await AnswerRuleAsync(() => new SetVersionRuleRequest(set.Directory, set.Settings.ToSettings().ToRule()) { CreatesMarker = true }),
+        ProtectVersion(var path, var version, var mode, var until, var hold, var bypasses) =>
+            await ChangeAsync(new ProtectionChange((RetentionMode?)mode, until, hold, bypasses).ToRequest(path, version)),
+        DeleteVersion delete => await ChangeAsync(DeleteVersionRequest.Of(delete.Path, delete.Version, delete.IsMarker, delete.BypassesGovernance)),
+        _ => null,
+    };
+
+    private ValueTask<RouterAnswer<VersioningMessage>> AnswerRuleAsync(Func<StoreRequest<VersionRule?>> create) =>
+        AnswerAsync(create, static rule => ValueTask.FromResult(VersioningMessage.Of(DirectoryVersioning.Of(rule))), Linearizable);
 
     private ValueTask<RouterAnswer<FileOutcome>> ChangeAsync(NameRequest request) =>
         AnswerAsync(request, static result => new FileOutcome(FileMessage.Of(result.File), result.Created, result.Durability));

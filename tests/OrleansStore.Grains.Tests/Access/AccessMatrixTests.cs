@@ -64,6 +64,12 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["DeleteFile"] = Owners,
         ["DeleteFiles"] = Owners,
         ["CommitFiles"] = Owners,
+        ["GetVersioning"] = Readers,
+
+        // These calls suspend versioning or bypass governance.
+        ["SetVersioning"] = ["administrator"],
+        ["ProtectVersion"] = ["administrator"],
+        ["DeleteVersion"] = ["administrator"],
         ["BeginUpload"] = Owners,
         ["GetUpload"] = Owners,
         ["ListUploads"] = Owners,

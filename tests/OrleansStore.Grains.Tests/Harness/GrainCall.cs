@@ -23,6 +23,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes), WatchRequest.ForKey(Key),
         new StreamId(1), new StreamBatch(new StreamId(1), "not a name", 0, [1], IsLast: false), new MembershipCopy(SiloAddress.Zero, 0, []),
         0L, 0U, NoTerms, new BodyMessage(0, 0, []), new DescriptionMessage("", []), Array.Empty<PartMessage>(), Array.Empty<ReadOnlyMemory<byte>>(),
+        (byte)0, VersioningMessage.Of(new() { State = VersioningState.Suspended }),
         new SiloIntroduction(0, "not a name", "not a name", "nowhere"),
         new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
     ];
@@ -68,6 +69,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
             "Prefix" => Key.Bytes.ToArray(),
             "Id" => lease.Value,
             "Path" or "PathPrefix" => Key.GetText(),
+            "Directory" => Envelope == typeof(SetVersioning) ? "suspended/" : "a/",
             "Source" => "a/source",
             "Upload" => upload,
             "leases" => new[] { lease.Value },

@@ -19,6 +19,34 @@ public abstract class FileBehaviour
 
     private StoreFiles Files => Store.Files;
 
+    [ContractFact]
+    public async Task Versions_AreKeptProtectedAndDeleted()
+    {
+        var (versions, path, until) = (Files.Versions, At("50% //../a"), new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        Assert.Equal(VersioningState.Off, (await versions.GetSettingsAsync(_root)).State);
+        await FailsAsync(ErrorCode.BadRequest, versions.SetSettingsAsync(_root, new() { State = VersioningState.Enabled, DefaultDays = 1 }));
+        await FailsAsync(ErrorCode.PreconditionFailed, versions.ProtectAsync(path, new() { HasLegalHold = true }));
+        await versions.SetSettingsAsync(_root, new() { State = VersioningState.Locked, DefaultMode = RetentionMode.Governance, DefaultYears = 2 });
+        await FailsAsync(ErrorCode.PreconditionFailed, versions.SetSettingsAsync(_root, new() { State = VersioningState.Suspended }));
+        Assert.True(await versions.GetSettingsAsync(At("below")) is { State: VersioningState.Locked, DefaultYears: 2, DefaultDays: null });
+
+        var first = (await Files.WriteAsync(path, Bytes(PartBytes))).File.Revision;
+        await versions.ProtectAsync(path, new() { Mode = RetentionMode.Governance, RetainUntil = until, HasLegalHold = true });
+        var state = (await Files.GetInfoAsync(path))!.Versioning!;
+        Assert.Equal((first, RetentionMode.Governance, until, true), (state.Revision, state.Mode, state.RetainUntil, state.HasLegalHold));
+        await Files.DeleteAsync(path);
+        await Files.UndeleteAsync(path, new() { Revision = first });
+
+        var bypassing = new FileVersionDeletion { Revision = first, BypassesGovernance = true };
+        await FailsAsync(ErrorCode.Forbidden, versions.DeleteAsync(path, bypassing));
+        await FailsAsync(ErrorCode.Forbidden, versions.ProtectAsync(path, new() { Revision = first, Mode = RetentionMode.None }));
+        await FailsAsync(ErrorCode.BadRequest, versions.ProtectAsync(path, new() { Mode = RetentionMode.Compliance }));
+        await versions.ProtectAsync(path, new() { Revision = first, HasLegalHold = false });
+        await FailsAsync(ErrorCode.Forbidden, versions.DeleteAsync(path, new() { Revision = first }));
+        Assert.Equal((true, false), (await versions.DeleteAsync(path, bypassing), await versions.DeleteAsync(path, bypassing)));
+        Assert.Equal(PartBytes, (await Files.GetInfoAsync(path))!.Size);
+    }
+
     [ContractTheory]
     [InlineData(0), InlineData(1), InlineData(PartBytes), InlineData(PartBytes + 1), InlineData(5 * PartBytes)]
     public async Task Write_StoresBytesAndDescription(int size)

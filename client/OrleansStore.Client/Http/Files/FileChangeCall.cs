@@ -12,7 +12,11 @@ internal sealed class FileChangeCall<TResult>(JsonRequest request, FileChangeOpt
     public override HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
         var message = base.CreateMessage(endpoint);
-        message.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, options.IdempotencyKey);
+        if (options.IdempotencyKey is { } key)
+        {
+            message.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, key);
+        }
+
         if (options.Condition.IsGiven)
         {
             message.Headers.TryAddWithoutValidation(

@@ -11,12 +11,12 @@ internal sealed class FileTarget(string route)
     private readonly StringBuilder _text = new(route);
     private char _separator = '?';
 
-    public static FileTarget Of(string path)
+    public static FileTarget Of(string path, string kind = "files")
     {
         // Intermediaries collapse dot segments and repeated slashes, unless the dots and slashes are escaped.
         var encoded = FileText.Encode(path);
         var isPlain = !$"/{path}".Contains("//", StringComparison.Ordinal) && !path.Split('/').Any(static segment => segment is "." or "..");
-        return new($"/v1/files/{(isPlain ? encoded : encoded.Replace("/", "%2F", StringComparison.Ordinal).Replace(".", "%2E", StringComparison.Ordinal))}");
+        return new($"/v1/{kind}/{(isPlain ? encoded : encoded.Replace("/", "%2F", StringComparison.Ordinal).Replace(".", "%2E", StringComparison.Ordinal))}");
     }
 
     public static FileTarget OfUpload(string id, string rest = "") => new($"/v1/uploads/{id}{rest}");
@@ -26,6 +26,8 @@ internal sealed class FileTarget(string route)
 
     /// <summary>Adds a parameter unless its number is null.</summary>
     public FileTarget Add(string name, ulong? number) => Add(name, number?.ToString(CultureInfo.InvariantCulture));
+
+    public FileTarget AddFlag(string name, bool isSet) => Add(name, isSet ? "true" : null);
 
     public FileTarget AddChecksum(uint? crc32C) => Add("crc32c", crc32C is { } known ? FileText.FormatChecksum(known) : null);
 

@@ -42,8 +42,7 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
     public ValueTask<FilePage> ListAsync(string prefix, FileListOptions list, string? cursor, ReadOptions options, CancellationToken cancellationToken)
     {
         var target = new FileTarget("/v1/files").Add("prefix", prefix).Add("delimiter", list.Delimiter).Add("limit", (ulong)list.PageSize)
-            .Add("deleted", list.ListsDeleted ? "true" : null).Add("versions", list.ListsVersions ? "true" : null)
-            .Add("cursor", cursor).AddConsistency(options);
+            .AddFlag("deleted", list.ListsDeleted).AddFlag("versions", list.ListsVersions).Add("cursor", cursor).AddConsistency(options);
         return environment.RunAsync(new JsonCall<FilePage>(Get("file-list", target), ReadPage), options, cancellationToken);
     }
 
@@ -84,10 +83,12 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
         return await _transfers.Value.RunAsync(call, options, cancellationToken).ConfigureAwait(false);
     }
 
-    public ValueTask<FileWriteResult> UndeleteAsync(string path, FileUndeleteOptions options, CancellationToken cancellationToken)
+    public async ValueTask<FileWriteResult> UndeleteAsync(string path, FileUndeleteOptions options, CancellationToken cancellationToken)
     {
         var request = Post("file-undelete", FileTarget.Of(path).Add("undelete", "true").Add("version", options.Revision?.Value), options);
-        return environment.RunAsync(new FileChangeCall<FileWriteResult>(request, options, ReadResult), options, cancellationToken);
+        var bytes = options.Revision is null ? 0 : await FindCopiedBytesAsync(path, options, cancellationToken).ConfigureAwait(false);
+        var call = new FileChangeCall<FileWriteResult>(request, options, ReadResult) { WorkTime = TimeSpan.FromSeconds(bytes / SlowestCopyBytesPerSecond) };
+        return await (bytes > 0 ? _transfers.Value : environment).RunAsync(call, options, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<bool> DeleteAsync(string path, FileChangeOptions options, CancellationToken cancellationToken)
@@ -106,6 +107,33 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
 
     public ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion step, CallOptions options, CancellationToken cancellationToken) =>
         environment.RunAsync(RecordCalls.DeletePrefix(step, "file-delete-prefix", "/v1/files"), options, cancellationToken);
+
+    public ValueTask<DirectoryVersioning> GetVersioningAsync(string directory, CancellationToken cancellationToken) => environment.RunAsync(
+        new JsonCall<DirectoryVersioning>(Get("get-versioning", FileTarget.Of(directory, "file-versioning")), ReadSettings), timeout: null, cancellationToken);
+
+    public ValueTask<DirectoryVersioning> SetVersioningAsync(
+        string directory, DirectoryVersioning settings, FileChangeOptions options, CancellationToken cancellationToken)
+    {
+        var target = FileTarget.Of(directory, "file-versioning").ToString();
+        var request = new JsonRequest("set-versioning", HttpMethod.Put, target, ContractJson.Write(settings.ToBody()));
+        return environment.RunAsync(new FileChangeCall<DirectoryVersioning>(request, options, ReadSettings), options, cancellationToken);
+    }
+
+    public ValueTask<StoreFileInfo> ProtectAsync(string path, FileProtection protection, FileChangeOptions options, CancellationToken cancellationToken)
+    {
+        var target = VersionOf(path, protection.Revision, protection.BypassesGovernance);
+        var body = ContractJson.Write(new ProtectionBody(protection.Mode?.ToText(), protection.End, protection.HasLegalHold));
+        var call = new FileChangeCall<StoreFileInfo>(
+            Post("file-protect", target, options) with { Body = body }, options, static (_, answer) => ContractJson.Read<FileEntry>(answer).ToInfo());
+        return environment.RunAsync(call, options, cancellationToken);
+    }
+
+    public async ValueTask DeleteVersionAsync(string path, FileVersionDeletion deletion, FileChangeOptions options, CancellationToken cancellationToken)
+    {
+        var target = VersionOf(path, deletion.Revision, deletion.BypassesGovernance).AddFlag("marker", deletion.IsDeleteMarker);
+        var call = new FileChangeCall<bool>(new("file-delete-version", HttpMethod.Delete, target.ToString()), options, static (_, _) => true);
+        await environment.RunAsync(call, options, cancellationToken).ConfigureAwait(false);
+    }
 
     public ValueTask<FileUploadInfo> BeginUploadAsync(string path, FileWriteOptions options, CancellationToken cancellationToken)
     {
@@ -159,6 +187,9 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
         new WatchRun(environment, request).RunAsync(cancellationToken);
 
+    private static FileTarget VersionOf(string path, Revision? version, bool bypassesGovernance) =>
+        FileTarget.Of(path, "file-versions").Add("version", version?.Value).AddFlag("bypass-governance", bypassesGovernance);
+
     private static JsonRequest Get(string operation, FileTarget target) => new(operation, HttpMethod.Get, target.ToString());
 
     private static JsonRequest Post(string operation, FileTarget target, FileChangeOptions options) =>
@@ -180,6 +211,23 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
     {
         var upload = ContractJson.Read<UploadAnswer>(body);
         return (upload.ToInfo(), [.. (upload.Parts ?? []).Select(static part => part.ToInfo())]);
+    }
+
+    private static DirectoryVersioning ReadSettings(HttpStatusCode status, ReadOnlySpan<byte> body) => ContractJson.Read<VersioningBody>(body).ToSettings();
+
+    /// <summary>Returns the size of a version that its directory keeps. Such a version is undeleted by copying it.</summary>
+    private async ValueTask<long> FindCopiedBytesAsync(string path, FileUndeleteOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var old = await GetInfoAsync(path, new() { Revision = options.Revision, Timeout = options.Timeout }, cancellationToken).ConfigureAwait(false);
+            return old is { Versioning: not null } ? old.Size : 0;
+        }
+        catch (StoreException refusal) when (refusal.Code is ErrorCode.Forbidden or ErrorCode.Compacted)
+        {
+            // The undeletion needs no right to read, and may be the repetition of one that has succeeded.
+            return 0;
+        }
     }
 
     private ValueTask<FileWriteResult> SendBytesAsync(
