@@ -44,6 +44,40 @@ public sealed class FileTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task Folder_IsLocked_AndAVersionIsProtectedAndRemoved()
+    {
+        await using var tab = await console.OpenAsync("files?prefix=vault/");
+        await tab.ClickAsync("Change…");
+        await tab.Field("State").SelectOptionAsync("locked");
+        await tab.Field("Default retention").SelectOptionAsync("governance");
+        await tab.AnswerAsync("Save");
+        await tab.AnswerAsync("Lock");
+        await tab.SeeAsync("governance, 30 days");
+        await (await tab.Page.RunAndWaitForFileChooserAsync(() => tab.ClickAsync("Upload…")))
+            .SetFilesAsync(new FilePayload { Name = "a.txt", MimeType = "text/plain", Buffer = [65] });
+        await tab.Link("a.txt").ClickAsync();
+
+        await ChooseAsync("Protect");
+        await tab.Field("Until").FillAsync("2100-06-01T00:00:00Z");
+        await tab.AnswerAsync("Save");
+        await tab.SeeAsync("governance until 2100");
+
+        await ChooseAsync("Remove");
+        await tab.AnswerAsync("Delete");
+        await tab.SeeAsync("Object lock retains the version");
+        await tab.Field("Bypass governance").CheckAsync();
+        await tab.AnswerAsync("Delete");
+        await tab.SeeAsync("This file does not exist.");
+
+        async Task ChooseAsync(string action)
+        {
+            await tab.SeeAsync("governance until");
+            await tab.ClickAsync("Show versions");
+            await tab.Main.GetByRole(AriaRole.Button, new() { Name = action }).ClickAsync();
+        }
+    }
+
+    [BrowserFact]
     public async Task HostileFile_NeverRunsAsAPageOfTheConsole()
     {
         const string Name = "<img src=x onerror=alert(1)>.html";

@@ -3,20 +3,26 @@ import { fromWire, toWire } from './names.js';
 
 const PAGE = 100;
 
-function pathOf(keyspace, name) {
+function pathOf(keyspace, name, route = 'files') {
   // A browser would resolve the segments of a/../b.
   const encoded = refuseDots(toWire(name));
-  return inKeyspace(keyspace, `files/${/(^|\/)\.{0,2}\/|\/\.{1,2}$/.test(encoded) ? encoded.replaceAll('/', '%2F') : encoded}`);
+  return inKeyspace(keyspace, `${route}/${/(^|\/)\.{0,2}\/|\/\.{1,2}$/.test(encoded) ? encoded.replaceAll('/', '%2F') : encoded}`);
 }
 
 const conditionOf = former => (former ? { 'If-Match': `"${former.revision}"` } : { 'If-None-Match': '*' });
+
+/** Returns the top-level folder in which a path lies, or undefined. */
+export const topFolderOf = name => /^[^/]+\//.exec(name)?.[0];
 
 export const urlOfFile = (keyspace, name, version) => urlOf(pathOf(keyspace, name), { version });
 
 export async function listFiles(keyspace, prefix, cursor, signal) {
   const page = await get(inKeyspace(keyspace, 'files'), { prefix: toWire(prefix), delimiter: '/', limit: PAGE, cursor }, signal);
   const folders = page.prefixes.map(folder => ({ name: fromWire(folder), isFolder: true }));
-  return { entries: [...folders, ...page.items.map(item => ({ ...item, name: fromWire(item.path) }))], next: page.next };
+  const files = page.items.map(item => ({ ...item, name: fromWire(item.path) }));
+
+  // The empty marker of a top-level folder holds its settings, which the page shows separately.
+  return { entries: [...folders, ...files.filter(file => file.size > 0 || file.name !== topFolderOf(prefix))], next: page.next };
 }
 
 /** Lists the versions of one file, or of all files below a prefix, the newest of each first. */
@@ -27,6 +33,16 @@ export async function listVersions(keyspace, { name, prefix = name }, cursor, si
 }
 
 export const bringBack = (keyspace, name, version) => call('POST', pathOf(keyspace, name), { query: { undelete: true, version }, timeout: null });
+
+export const getVersioning = (keyspace, folder, signal) => get(pathOf(keyspace, folder, 'file-versioning'), {}, signal);
+
+export const setVersioning = (keyspace, folder, settings) => call('PUT', pathOf(keyspace, folder, 'file-versioning'), { json: settings });
+
+export const protectVersion = (keyspace, { name, version }, change, bypasses) =>
+  call('POST', pathOf(keyspace, name, 'file-versions'), { query: { version, 'bypass-governance': bypasses }, json: change });
+
+export const deleteVersion = (keyspace, { name, version, versioning }, bypasses) =>
+  call('DELETE', pathOf(keyspace, name, 'file-versions'), { query: { version, marker: versioning.deleteMarker, 'bypass-governance': bypasses } });
 
 /** Returns the file info, or null. */
 export const describeFile = (keyspace, name, signal) => orNull(get(pathOf(keyspace, name), { info: true }, signal));

@@ -10,6 +10,7 @@ import { button, code, empty, facts, heading, hrefOf, muted, region } from '../u
 import { editor } from './editor.js';
 import { breadcrumbs, scopeOf } from './scope.js';
 import { asText, excerpt } from './values.js';
+import { retentionOf } from './versioning.js';
 import { download, versionsCard } from './versions.js';
 
 const MAX_EDITED_BYTES = 256 * 1024;
@@ -36,8 +37,9 @@ export function filePage({ parameters, signal, guard, reload }) {
   const [{ keyspace }, name] = [scopeOf(parameters), normalize(parameters.name)];
   const target = { read: () => read(keyspace, name, signal), write: (former, edits) => writeFile(keyspace, name, former, edits), done: reload };
 
-  async function remove({ revision }) {
-    const text = ['This deletes ', code(name), ` in keyspace ${keyspace}, if it still has version ${revision}.`];
+  async function remove({ revision, versioning }) {
+    const kept = versioning && ' Its versions stay, below a delete marker. If versioning is suspended, the marker replaces the null version.';
+    const text = ['This deletes ', code(name), ` in keyspace ${keyspace}, if it still has revision ${revision}.`, kept];
     if (await confirm({ title: 'Delete this file?', text, action: 'Delete', submit: () => deleteFile(keyspace, name, revision) })) {
       toast('Deleted the file.');
       guard(() => false);
@@ -62,8 +64,10 @@ export function filePage({ parameters, signal, guard, reload }) {
   const draw = file => [
     h('header', {},
       facts([
-        ['Version', file.version], ['Size', bytes(file.size)], ['Type', file.contentType], ['Modified', time(file.modified)], ['CRC-32C', code(file.crc32c)],
+        ['Version', file.versioning?.version ?? file.version], ['Revision', file.versioning && file.revision],
+        ['Size', bytes(file.size)], ['Type', file.contentType], ['Modified', time(file.modified)], ['CRC-32C', code(file.crc32c)],
         ['Expires', file.expires && time(file.expires)], ['Lease', file.lease && code(file.lease)],
+        ['Retention', retentionOf(file.versioning)], ['Legal hold', file.versioning?.legalHold && 'on'],
         ...Object.entries(file.metadata ?? {}).map(([key, value]) => [`meta.${key}`, code(value)]),
       ]),
       h('div.actions', {}, button('Download', () => download(keyspace, name, file)), button('Delete…', () => remove(file), { kind: 'danger' }))),

@@ -1,4 +1,4 @@
-import { listFiles } from '../api/files.js';
+import { listFiles, topFolderOf } from '../api/files.js';
 import { folderOf } from '../api/names.js';
 import { h } from '../ui/dom.js';
 import { bytes, time } from '../ui/format.js';
@@ -7,6 +7,7 @@ import { filePage } from './file.js';
 import { listing } from './listing.js';
 import { scopeOf } from './scope.js';
 import { uploadFiles } from './uploads.js';
+import { versioningCard } from './versioning.js';
 import { versionsCard } from './versions.js';
 
 const FILES = {
@@ -48,5 +49,6 @@ export function filesPage(context) {
   onFiles('dragover');
   onFiles('drop', upload);
   const versions = versionsCard(keyspace, { prefix }, signal, context.reload);
-  return [heading('Files', null, chooser, button('Upload…', () => chooser.click(), { kind: 'primary' })), ...files.elements, versions];
+  const versioning = topFolderOf(prefix) ? [versioningCard(keyspace, folderOf(prefix), signal)] : [];
+  return [heading('Files', null, chooser, button('Upload…', () => chooser.click(), { kind: 'primary' })), ...files.elements, ...versioning, versions];
 }

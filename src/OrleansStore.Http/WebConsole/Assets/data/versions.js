@@ -7,6 +7,7 @@ import { bytes, time } from '../ui/format.js';
 import { toast } from '../ui/notices.js';
 import { button, card, code, pagedTable, rowButton } from '../ui/widgets.js';
 import { saveAddress, saveBytes } from './downloads.js';
+import { askDeletion, askProtection, retentionOf } from './versioning.js';
 
 export async function download(keyspace, name, { version }) {
   if (session.canUseLinks) {
@@ -16,11 +17,11 @@ export async function download(keyspace, name, { version }) {
   }
 }
 
-function stateOf({ versioning: { latest, deleteMarker, retainUntil, legalHold } }) {
+function stateOf({ versioning: { latest, deleteMarker, mode, retainUntil, legalHold } }) {
   const place = latest ? 'current' : 'old';
   return [
     deleteMarker ? 'deleted' : place,
-    retainUntil && h('div.muted', {}, 'locked to ', time(retainUntil)), legalHold && h('div.muted', {}, 'legal hold'),
+    retainUntil && h('div.muted', {}, retentionOf({ mode, retainUntil })), legalHold && h('div.muted', {}, 'legal hold'),
   ];
 }
 
@@ -34,13 +35,22 @@ export function versionsCard(keyspace, selection, signal, reload) {
     }
   }
 
-  const actions = file => !file.versioning.deleteMarker && [
-    rowButton('Download', `version ${file.version}`, () => download(keyspace, file.name, file)),
-    !file.versioning.latest && rowButton('Bring back…', `version ${file.version}`, () => restore(file)),
-  ];
+  function actions(file) {
+    const action = (label, run) => rowButton(label, `version ${file.version}`, run);
+    const changing = dialog => async () => await dialog(keyspace, file) && reload();
+    return [
+      !file.versioning.deleteMarker && [
+        action('Download', () => download(keyspace, file.name, file)),
+        !file.versioning.latest && action('Bring back…', () => restore(file)),
+        action('Protect…', changing(askProtection)),
+      ],
+      action('Remove…', changing(askDeletion)),
+    ];
+  }
+
   const columns = [
     ['File', file => code(file.name)], ['Version', file => file.version], ['State', stateOf], ['Size', file => bytes(file.size)],
-    ['Modified', file => time(file.modified)], ['', actions],
+    ['Since', file => time(file.versioning.since)], ['', actions],
   ];
   const list = h('div');
   const show = () => list.replaceChildren(pagedTable(columns, next => listVersions(keyspace, selection, next, signal), 'There are no versions.').element);
