@@ -10,7 +10,7 @@ namespace OrleansStore.Cli.Transfer;
 internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
 {
     /// <summary>Whether the file describes its keyspaces and names them in its records.</summary>
-    public bool HasFrame => Keyspaces.Count > 1;
+    public bool HasFrame => Keyspaces.Count > 1 || Keyspaces[0].HasPolicy;
 
     /// <summary>Whether no datacenter returned the list of keyspaces, so that only <c>default</c> is exported.</summary>
     public bool LacksKeyspaces { get; private init; }

@@ -29,13 +29,15 @@ internal sealed record KeyspaceDefinition(string Name)
 
     public bool IsDefault => Name == StoreKeyspace.DefaultName;
 
+    public bool HasPolicy => Policy != Default.Policy;
+
     /// <summary>The datacenters that the definition names.</summary>
     public IEnumerable<string> Datacenters =>
         new[] { Primary == FollowCallers ? null : Primary, Policy.Witness }.OfType<string>()
             .Concat(Policy.Synchronous ?? []).Concat(Policy.Asynchronous ?? []).Distinct();
 
     public static KeyspaceDefinition Of(StoreKeyspace keyspace) => keyspace.Name == StoreKeyspace.DefaultName
-        ? Default
+        ? Default with { Policy = keyspace.Policy with { SplitBytes = null, MaxBuckets = null } }
         : new(keyspace.Name) { Buckets = keyspace.Buckets, Primary = keyspace.FollowsCallers ? FollowCallers : keyspace.Primary, Policy = keyspace.Policy };
 
     /// <summary>Converts an entry of a datacenter's status, which has the policy as text: <c>synchronous=dc1,dc2 default-ttl=30s</c>.</summary>
@@ -108,7 +110,7 @@ internal sealed record KeyspaceDefinition(string Name)
     };
 
     /// <summary>Describes the settings for a message.</summary>
-    public string Describe() => $"buckets={Buckets} primary={Primary ?? Ring} {Policy}".TrimEnd();
+    public string Describe() => Buckets is not null ? $"buckets={Buckets} primary={Primary ?? Ring} {Policy}".TrimEnd() : HasPolicy ? $"{Policy}" : "no policy";
 
     private static KeyspacePolicy ReadSetting(JsonProperty member, KeyspacePolicy policy) => member.Name switch
     {

@@ -19,13 +19,14 @@ internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlace
     public async Task RestoreAsync(IEnumerable<KeyspaceDefinition> keyspaces, CancellationToken cancellationToken)
     {
         List<KeyspaceDefinition> missing = [];
-        foreach (var keyspace in keyspaces.Where(static keyspace => !keyspace.IsDefault))
+        foreach (var keyspace in keyspaces.Where(static keyspace => !keyspace.IsDefault || keyspace.HasPolicy))
         {
             if (await FindAsync(keyspace.Name, cancellationToken) is not { } present)
             {
                 missing.Add(keyspace);
             }
-            else if (keyspace.Buckets is not null && KeyspaceDefinition.Of(present).Describe() is var actual && actual != keyspace.Describe())
+            else if ((keyspace.Buckets is not null || keyspace.HasPolicy)
+                && KeyspaceDefinition.Of(present).Describe() is var actual && actual != keyspace.Describe())
             {
                 session.Notify($"ostore: The keyspace {keyspace.Name} exists and keeps its settings ({actual}). The file has others ({keyspace.Describe()}).");
             }

@@ -112,6 +112,18 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
     }
 
     [Fact]
+    public async Task PolicyOfDefault_IsExported_AndAnImportReportsTheDifference()
+    {
+        (await RunAsync("keyspace", "set", "default", "--history", "1h")).Ends(ExitCode.Ok);
+        var export = (await RunAsync("export", "-", "--prefix", "none/")).Ends(ExitCode.Ok).Output;
+        Assert.DoesNotContain("keeps its settings", (await PipeAsync(export, "import", "-")).Ends(ExitCode.Ok).Errors);
+
+        (await RunAsync("keyspace", "set", "default", "--history", "none")).Ends(ExitCode.Ok);
+
+        Assert.Matches("default exists and keeps its settings .*history=1h", (await PipeAsync(export, "import", "-")).Ends(ExitCode.Ok).Errors);
+    }
+
+    [Fact]
     public async Task Import_CreatesNothing_IfAPolicyNamesAnUnknownDatacenter()
     {
         var file = Backup(
