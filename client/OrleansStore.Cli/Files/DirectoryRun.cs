@@ -16,6 +16,11 @@ internal sealed class DirectoryRun(CliSession session, string path, string statu
     private long _bytes;
     private long _kept;
     private long _skipped;
+    private long _leftAlone;
+    private long? _deleted;
+
+    /// <summary>Whether <see cref="WriteAsync"/> only counts.</summary>
+    public bool IsDryRun { get; init; }
 
     /// <summary>Counts a file that is done.</summary>
     public void Count(StoreFileInfo file)
@@ -33,7 +38,42 @@ internal sealed class DirectoryRun(CliSession session, string path, string statu
         }
         catch (StoreException e) when (e.Code == ErrorCode.PreconditionFailed)
         {
-            Interlocked.Increment(ref _kept);
+            Keep();
+        }
+    }
+
+    /// <summary>Makes and counts the write that stems from a listed file.</summary>
+    public async ValueTask WriteAsync(StoreFileInfo listed, Func<ValueTask<FileWriteResult>> write)
+    {
+        if (IsDryRun)
+        {
+            Count(listed);
+            return;
+        }
+
+        try
+        {
+            await CountAsync(write());
+        }
+        catch (Exception e) when (e is ArgumentException or StoreException { Code: ErrorCode.NotFound or ErrorCode.Compacted or ErrorCode.FileDamaged })
+        {
+            // A file can go away between the list and its turn, and its new path can be too long. Neither is a reason to leave the other files behind.
+            Skip(listed.Path, e.Message);
+        }
+    }
+
+    /// <summary>Counts an existing file that needs no write.</summary>
+    public void Keep() => Interlocked.Increment(ref _kept);
+
+    /// <summary>Counts a file that the command does not select.</summary>
+    public void LeaveAlone() => Interlocked.Increment(ref _leftAlone);
+
+    /// <summary>Counts a path that must have no file, if it had one.</summary>
+    public void CountDeleted(bool hadFile)
+    {
+        lock (_lock)
+        {
+            _deleted = (_deleted ?? 0) + (hadFile ? 1 : 0);
         }
     }
 
@@ -56,21 +96,33 @@ internal sealed class DirectoryRun(CliSession session, string path, string statu
             var work = Parallel.ForEachAsync(items, new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken }, operation);
             await new ProgressDisplay(session.Host).ShowAsync($"files {status}", total: null, () => Interlocked.Read(ref _files), work);
         }
-        catch (Exception e) when (e is StoreException or OperationCanceledException)
+        catch (Exception e) when (!IsDryRun && e is StoreException or OperationCanceledException)
         {
             session.Notify($"ostore: Stopped after {_files} files were {status}. Run the same command again to finish.");
             throw;
         }
 
-        if (_files + _kept + _skipped == 0)
+        return Report();
+    }
+
+    private ExitCode Report()
+    {
+        if (_files + _kept + _skipped == 0 && _deleted is null)
         {
-            throw new FailureException(ErrorCode.NotFound, $"No file was {status}, because there is none below '{TerminalText.Plain(path)}'.");
+            var reason = _leftAlone > 0 ? $"all {_leftAlone} were left alone" : "there is none";
+            throw new FailureException(ErrorCode.NotFound, $"No file was {status}, because {reason} below '{TerminalText.Plain(path)}'.");
         }
 
+        (long? Count, string Text)[] others =
+        [
+            (_deleted, $"; deleted {_deleted}"), (_kept, $"; kept {_kept} existing"), (_leftAlone, $"; left {_leftAlone} alone"),
+            (_skipped, $"; skipped {_skipped}"),
+        ];
+        var rest = string.Concat(others.Where(static each => each.Count > 0).Select(static each => each.Text));
         session.WriteResult(
-            new DirectoryOutput(path, status, _files, _bytes, _kept, _skipped),
+            new DirectoryOutput(path, IsDryRun ? "counted" : status, _files, _bytes, _kept, _skipped, _deleted, _leftAlone > 0 ? _leftAlone : null),
             FileJson.Default.DirectoryOutput,
-            $"{status} {_files} files: {_bytes} bytes{(_kept > 0 ? $"; kept {_kept} existing" : "")}{(_skipped > 0 ? $"; skipped {_skipped}" : "")}");
+            $"{(IsDryRun ? "would have " : "")}{status} {_files} files: {_bytes} bytes{rest}");
         return _skipped == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 }

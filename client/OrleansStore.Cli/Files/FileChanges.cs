@@ -6,7 +6,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Files;
 
-/// <summary><c>ostore file mv</c>, <c>cp</c>, <c>mkdir</c> and <c>undelete</c></summary>
+/// <summary><c>ostore file mv</c>, <c>cp</c> and <c>mkdir</c></summary>
 internal sealed class FileChanges(FileArguments shared)
 {
     private readonly Argument<string> _source = new("source") { Description = "The present path." };
@@ -18,8 +18,6 @@ internal sealed class FileChanges(FileArguments shared)
     public Symbol[] MoveSymbols => [_source, _target, shared.Recursive, _sourceRevision, .. shared.ForWrite];
 
     public Symbol[] CopySymbols => [.. MoveSymbols, shared.TimeToLive, shared.Lease];
-
-    public Symbol[] UndeleteSymbols => [shared.Path, shared.Recursive, shared.Revision, .. shared.ForWrite];
 
     public Task<ExitCode> MoveAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -60,42 +58,6 @@ internal sealed class FileChanges(FileArguments shared)
         return session.WriteResult(new FileOutput(path, status, Directory: true), FileJson.Default.FileOutput, $"{status} {TerminalText.Plain(path)}");
     }
 
-    public async Task<ExitCode> UndeleteAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
-    {
-        var (files, path) = (session.Store.Files, arguments.GetRequiredValue(shared.Path));
-        if (shared.IsRecursive(arguments))
-        {
-            var run = new DirectoryRun(session, FileArguments.AsDirectory(path), "restored");
-            var deleted = files.ListAsync(FileArguments.AsDirectory(path), new() { ListsDeleted = true, Timeout = session.PageTimeout }, cancellationToken);
-            return await run.RunAsync(
-                deleted.Select(static entry => entry.Path),
-                (each, end) => CountAsync(run, each, () => files.UndeleteAsync(each, options: null, end)),
-                cancellationToken);
-        }
-
-        var report = new FileChangeReport(session, shared.ReadId(arguments));
-        var options = new FileUndeleteOptions
-        {
-            Revision = shared.ReadRevision(arguments),
-            Condition = shared.ReadCondition(arguments),
-            IdempotencyKey = report.Id,
-        };
-        return report.Write(await report.RunAsync(() => files.UndeleteAsync(path, options, cancellationToken), cancellationToken), "restored");
-    }
-
-    // A file can go away between the list and its turn, and its new path can be too long. Neither is a reason to leave the other files behind.
-    private static async ValueTask CountAsync(DirectoryRun run, string path, Func<ValueTask<FileWriteResult>> write)
-    {
-        try
-        {
-            await run.CountAsync(write());
-        }
-        catch (Exception e) when (e is ArgumentException or StoreException { Code: ErrorCode.NotFound or ErrorCode.Compacted or ErrorCode.FileDamaged })
-        {
-            run.Skip(path, e.Message);
-        }
-    }
-
     private Revision? ReadSource(ParseResult arguments) => arguments.GetValue(_sourceRevision) is { } number ? new Revision(number) : null;
 
     private async Task<ExitCode> TransferAsync(CliSession session, ParseResult arguments, string status, Transfer transfer, CancellationToken cancellationToken)
@@ -117,7 +79,7 @@ internal sealed class FileChanges(FileArguments shared)
         var run = new DirectoryRun(session, from, status);
         return await run.RunAsync(
             session.Store.Files.ListAsync(from, new() { Timeout = session.PageTimeout }, cancellationToken),
-            (entry, end) => CountAsync(run, entry.Path, () => transfer(entry.Path, to + entry.Path[from.Length..], id: null, end)),
+            (entry, end) => run.WriteAsync(entry.File!, () => transfer(entry.Path, to + entry.Path[from.Length..], id: null, end)),
             cancellationToken);
     }
 }

@@ -93,7 +93,7 @@ internal sealed class FileReports(FileArguments shared)
         (string Name, object? Value)[] rows =
         [
             ("path", file.Path), ("size", file.Size), ("revision", file.Revision), ("modified", file.Modified), ("type", file.ContentType),
-            ("crc32c", file.Crc32c), ("expires", file.Expires), ("lease", file.Lease),
+            ("crc32c", file.Crc32c), ("expires", file.Expires), ("lease", file.Lease), ("version", file.Version), ("lock", file.DescribeProtection()),
             .. file.Metadata?.Select(static pair => ("meta", (object?)$"{pair.Key}={pair.Value}")) ?? [],
             ("blocks", file.Blocks is [] ? "none; the bytes are stored with the name" : file.Blocks?.Count),
         ];

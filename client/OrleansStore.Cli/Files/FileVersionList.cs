@@ -18,19 +18,13 @@ internal sealed class FileVersionList(FileArguments shared)
         await foreach (var entry in entries)
         {
             var (file, state) = (entry.File!, entry.File!.Versioning!);
-            var output = FileOutput.Of(file) with
-            {
-                Status = state.IsDeleteMarker ? "deleted" : state.IsLatest ? "current" : "old",
-                Latest = state.IsLatest,
-                RetainUntil = state.RetainUntil is { } until ? FileOutput.Show(until) : null,
-                LegalHold = state.HasLegalHold ? true : null,
-            };
-            var protection = (output.RetainUntil is null ? "" : $"  (retained until {output.RetainUntil})") + (state.HasLegalHold ? "  (legal hold)" : "");
-            var line = $"{output.Modified,-24}  {output.Revision,10}  {output.Size,13}  {output.Status,-7}  {TerminalText.Plain(file.Path)}{protection}";
+            var output = FileOutput.Of(file) with { Status = state.IsDeleteMarker ? "deleted" : state.IsLatest ? "current" : "old" };
+            var protection = output.DescribeProtection() is { } text ? $"  ({text})" : "";
+            var line = $"{output.Since,-24}  {output.Revision,10}  {output.Size,13}  {output.Status,-7}  {TerminalText.Plain(file.Path)}{protection}";
             session.WriteResult(output, FileJson.Default.FileOutput, line);
             exists = true;
         }
 
-        return exists ? ExitCode.Ok : throw FileChangeReport.NotFound(path);
+        return exists ? ExitCode.Ok : throw new FailureException(ErrorCode.NotFound, $"There is no version at or below '{TerminalText.Plain(path)}'.");
     }
 }

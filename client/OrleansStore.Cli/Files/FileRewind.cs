@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Sessions;
+using OrleansStore.Client;
+
+namespace OrleansStore.Cli.Files;
+
+/// <summary><c>ostore file rewind</c>. It only adds versions and delete markers, so the state at every earlier time stays available.</summary>
+internal sealed class FileRewind(FileArguments shared)
+{
+    private readonly Option<DateTimeOffset?> _to = TimeOption.Create("--to", "The time whose state comes back. Required.");
+    private readonly Option<bool> _dryRun = NewOption.Flag("--dry-run", "Count the files, and change nothing.");
+
+    public Symbol[] Symbols => [shared.Path, _to, _dryRun];
+
+    public async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var directory = FileArguments.AsDirectory(arguments.GetRequiredValue(shared.Path));
+        var time = arguments.GetValue(_to) ?? throw new UsageException("Give the time with --to, such as --to 2030-01-31T12:00:00Z.");
+        if ((await session.Store.Files.Versions.GetSettingsAsync(directory, cancellationToken)).State is VersioningState.Off or VersioningState.Suspended)
+        {
+            throw new FailureException(
+                ErrorCode.PreconditionFailed,
+                $"Versioning is not enabled for '{TerminalText.Plain(directory)}', so a rewind would destroy its present files. Nothing changed.",
+                "If it is suspended, enable it with `ostore file versioning`. Otherwise restore the directory from a backup.");
+        }
+
+        var run = new DirectoryRun(session, directory, "restored") { IsDryRun = arguments.GetValue(_dryRun) };
+        return await run.RunAsync(
+            PathHistory.ListAsync(session, directory, version => version.Since <= time, cancellationToken),
+            (path, end) => RewindAsync(session.Store.Files, path, run, end),
+            cancellationToken);
+    }
+
+    private static async ValueTask RewindAsync(StoreFiles files, PathHistory path, DirectoryRun run, CancellationToken cancellationToken)
+    {
+        if (path.Wanted is not { Versioning.IsDeleteMarker: false } wanted)
+        {
+            run.CountDeleted(!path.IsDeleted && (run.IsDryRun || await files.DeleteAsync(path.Path, options: null, cancellationToken)));
+        }
+        else if (path.Successor is null || (!path.IsDeleted && await AreEqualAsync(files, wanted, path.Latest, cancellationToken)))
+        {
+            run.Keep();
+        }
+        else
+        {
+            await run.WriteAsync(wanted, () => files.UndeleteAsync(path.Path, new() { Revision = wanted.Revision }, cancellationToken));
+        }
+    }
+
+    /// <summary>Recognizes the copy that an earlier run has made. It reads the bytes, because a forged file can have any CRC.</summary>
+    private static async ValueTask<bool> AreEqualAsync(StoreFiles files, StoreFileInfo wanted, StoreFileInfo present, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return present is { ExpiresAt: null, Lease: null }
+                && (wanted.Size, wanted.Crc32C, wanted.ContentType) == (present.Size, present.Crc32C, present.ContentType)
+                && wanted.Metadata.ToHashSet().SetEquals(present.Metadata)
+                && await HashAsync(wanted) == await HashAsync(present);
+        }
+        catch (Exception failure) when (failure.GetBaseException() is StoreException { Code: ErrorCode.FileDamaged or ErrorCode.Compacted })
+        {
+            // The copy replaces an unreadable present file, or reports an unreadable old one.
+            return false;
+        }
+
+        async Task<string> HashAsync(StoreFileInfo version)
+        {
+            await using var bytes = await files.OpenReadAsync(version.Path, new() { Revision = version.Revision }, cancellationToken);
+            return Convert.ToHexString(await SHA256.HashDataAsync(bytes, cancellationToken));
+        }
+    }
+}
