@@ -92,7 +92,8 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         var credentials = options.Store.Security.Load(options.Store.Datacenter);
         var logger = loggers.CreateLogger($"OrleansStore.{options.Store.Datacenter}");
         credentials?.Watch(logger, options.Store.Time ?? TimeProvider.System);
-        var host = Build(options, credentials, loggers);
+        var listeners = new SiloListeners();
+        var host = Build(options, credentials, listeners, loggers);
         try
         {
             await host.StartAsync();
@@ -102,6 +103,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         {
             // Stop the host first. Otherwise its running components would use disposed services and crash the process with their own exception.
             await AbandonAsync(host.StopAsync(new CancellationToken(canceled: true)), LeaveTimeout, logger);
+            await listeners.CloseAsync();
             await AbandonAsync(DisposeAsync(host).AsTask(), LeaveTimeout / 2, logger);
             credentials?.Dispose();
             throw;
@@ -168,7 +170,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         }
     }
 
-    private static IHost Build(OrleansDatacenterOptions options, PeerCredentials? credentials, ILoggerFactory loggers)
+    private static IHost Build(OrleansDatacenterOptions options, PeerCredentials? credentials, SiloListeners listeners, ILoggerFactory loggers)
     {
         var store = options.Store;
 
@@ -207,6 +209,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
                 silo.UseTls(credentials, store.Datacenter);
             }
         });
+        listeners.Track(builder.Services);
         return builder.Build();
     }
 

@@ -32,6 +32,23 @@ public sealed class OrleansDatacenterTests
         Assert.Equal("dc1", datacenter.Name);
     }
 
+    [Fact]
+    public async Task FailedStart_FreesItsPorts_ForTheNextAttempt()
+    {
+        using var folder = new TestFolder();
+        var options = new OrleansDatacenterOptions
+        {
+            SiloPort = FreePorts.Take(),
+            GatewayPort = FreePorts.Take(),
+            Store = new OrleansStoreOptions { Datacenter = "dc1", DataDirectory = folder.Path },
+            Clustering = static silo => silo.UseLocalhostClustering()
+                .AddStartupTask(static (_, _) => throw new TimeoutException("The database is away."), ServiceLifecycleStage.RuntimeServices),
+        };
+
+        await Assert.ThrowsAsync<TimeoutException>(() => OrleansDatacenter.StartAsync(options, NullLoggerFactory.Instance));
+        await Assert.ThrowsAsync<TimeoutException>(() => OrleansDatacenter.StartAsync(options, NullLoggerFactory.Instance));
+    }
+
     // Without clustering each would be a cluster of its own, and take the buckets from the other with every request.
     [PostgresFact]
     public async Task SecondSilo_IsRefused_WhereNobodyToldItOfTheFirst()

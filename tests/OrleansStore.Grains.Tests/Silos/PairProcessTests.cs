@@ -36,7 +36,7 @@ public sealed class PairProcessTests(ITestOutputHelper output)
             Assert.True(load.LongestGap < WorstGap, $"A writer waited {load.LongestGap}.");
 
             processes.Start(victim);
-            await Until.TrueAsync("the silo is ready again", () => processes[victim].Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
+            await AwaitReadyAsync(processes[victim]);
             await load.MoreAsync(200);
             await load.StopAsync();
             await load.VerifyAsync(processes.Clients);
@@ -68,14 +68,7 @@ public sealed class PairProcessTests(ITestOutputHelper output)
         await Until.TrueAsync("the silo tries again", () => processes[0].Errors.Contains("cannot start yet", StringComparison.Ordinal));
         await processes.Server(0).StartAgainAsync();
 
-        try
-        {
-            await Until.TrueAsync("the silo is ready", () => processes[0].Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
-        }
-        finally
-        {
-            output.WriteLine($"{processes[0].Errors}\nIts sibling:\n{processes[1].Errors}");
-        }
+        await AwaitReadyAsync(processes[0]);
     }
 
     [PostgresFact]
@@ -94,6 +87,18 @@ public sealed class PairProcessTests(ITestOutputHelper output)
             Assert.Equal(1, await processes[0].ExitAsync());
             Assert.Contains("ostore schema apply", processes[0].Errors, StringComparison.Ordinal);
             Assert.DoesNotContain("Unhandled exception", processes[0].Errors, StringComparison.Ordinal);
+        }
+    }
+
+    private async Task AwaitReadyAsync(SiloRun silo)
+    {
+        try
+        {
+            await Until.TrueAsync("the silo is ready", () => silo.Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
+        }
+        finally
+        {
+            output.WriteLine(silo.Errors);
         }
     }
 }
