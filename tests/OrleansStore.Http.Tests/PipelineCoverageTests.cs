@@ -40,6 +40,8 @@ public sealed class PipelineCoverageTests
         ["changeFile"] = [("/v1/files/a?append=true", "1"), ("/v1/files/a?move-from=b", null), ("/v1/files/a?copy-from=b", null)],
         ["deleteFiles"] = [("/v1/files?prefix=a", null)],
         ["beginUpload"] = [("/v1/uploads", """{"path":"a"}""")],
+        ["putVersioning"] = [("/v1/file-versioning/versioned", """{"state":"enabled"}""")],
+        ["deleteVersion"] = [("/v1/file-versions/a?version=1", null)],
         ["putPart"] = [("/v1/uploads/u/parts/1", "1")],
         ["drainDisk"] = [("/v1/disks/0000000000000001/drain", null)],
         ["resumeDisk"] = [("/v1/disks/0000000000000001/resume", null)],
