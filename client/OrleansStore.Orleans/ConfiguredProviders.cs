@@ -8,6 +8,8 @@ using OrleansStore.Orleans;
 [assembly: RegisterProvider(ConfiguredProviders.ProviderType, "GrainStorage", "Silo", typeof(ConfiguredProviders.StorageBuilder))]
 [assembly: RegisterProvider(ConfiguredProviders.ProviderType, "Reminders", "Silo", typeof(ConfiguredProviders.RemindersBuilder))]
 [assembly: RegisterProvider(ConfiguredProviders.ProviderType, "GrainDirectory", "Silo", typeof(ConfiguredProviders.DirectoryBuilder))]
+[assembly: RegisterProvider(ConfiguredProviders.ProviderType, "Streaming", "Silo", typeof(ConfiguredProviders.StreamsBuilder))]
+[assembly: RegisterProvider(ConfiguredProviders.ProviderType, "Streaming", "Client", typeof(ConfiguredProviders.StreamsBuilder))]
 
 namespace OrleansStore.Orleans;
 
@@ -36,6 +38,15 @@ internal static class ConfiguredProviders
     {
         public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) =>
             builder.UseOrleansStoreReminders(new ProviderSection(builder.Configuration, configurationSection).Apply);
+    }
+
+    internal sealed class StreamsBuilder : IProviderBuilder<ISiloBuilder>, IProviderBuilder<IClientBuilder>
+    {
+        public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) =>
+            builder.AddOrleansStoreStreams(name!, new ProviderSection(builder.Configuration, configurationSection).ApplyToStreams);
+
+        public void Configure(IClientBuilder builder, string? name, IConfigurationSection configurationSection) =>
+            builder.AddOrleansStoreStreams(name!, new ProviderSection(builder.Configuration, configurationSection).ApplyToStreams);
     }
 
     internal sealed class DirectoryBuilder : IProviderBuilder<ISiloBuilder>

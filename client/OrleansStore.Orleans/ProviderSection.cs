@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Configuration;
 using OrleansStore.Client;
 using OrleansStore.Client.Connections;
@@ -10,17 +11,39 @@ namespace OrleansStore.Orleans;
 internal sealed class ProviderSection(IConfiguration configuration, IConfigurationSection section)
 {
     private static readonly string[] Names = ["ProviderType", "ConnectionString", "ConnectionName", "ServiceKey", "Keyspace"];
+    private static readonly string[] StreamNames = [.. Names, "SharedName", "QueueCount", "Retention", "SendTimeout", "CacheBytes"];
 
     private string? this[string name] => section[name] is { Length: > 0 } value ? value : null;
 
     /// <summary>Copies the settings to the provider's options.</summary>
     /// <exception cref="OrleansConfigurationException">A setting is unknown or invalid.</exception>
-    public void Apply(OrleansStoreProviderOptions options)
+    public void Apply(OrleansStoreProviderOptions options) => ApplyStore(options, Names);
+
+    /// <inheritdoc cref="Apply"/>
+    public void ApplyToStreams(OrleansStoreStreamOptions options)
+    {
+        ApplyStore(options, StreamNames);
+        options.SharedName = this["SharedName"];
+        options.QueueCount = Parse("QueueCount", options.QueueCount);
+        options.Retention = Parse("Retention", options.Retention);
+        options.SendTimeout = Parse("SendTimeout", options.SendTimeout);
+        options.CacheBytes = Parse("CacheBytes", options.CacheBytes);
+    }
+
+    private T Parse<T>(string name, T standard)
+        where T : IParsable<T> => this[name] switch
+        {
+            null => standard,
+            var text when T.TryParse(text, CultureInfo.InvariantCulture, out var value) => value,
+            var text => throw new OrleansConfigurationException($"The setting {section.Path}:{name} is '{text}'. It must be a value such as {standard}."),
+        };
+
+    private void ApplyStore(OrleansStoreProviderOptions options, string[] names)
     {
         // With a misspelled setting, the provider would use another store or keyspace, and grains would start without their state.
-        if (section.GetChildren().FirstOrDefault(static setting => !Names.Contains(setting.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
+        if (section.GetChildren().FirstOrDefault(setting => !names.Contains(setting.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
-            throw new OrleansConfigurationException($"The setting {unknown.Path} is unknown. The settings are {string.Join(", ", Names)}.");
+            throw new OrleansConfigurationException($"The setting {unknown.Path} is unknown. The settings are {string.Join(", ", names)}.");
         }
 
         try

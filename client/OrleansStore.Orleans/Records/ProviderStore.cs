@@ -32,28 +32,15 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
     }
 
     /// <summary>Reads the records with a prefix in key order. The optional bounds are whole keys, and the end is exclusive.</summary>
-    public async IAsyncEnumerable<StoreItem> ScanAsync(
-        StoreKey prefix, StoreKey start = default, StoreKey end = default, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        var options = new ScanOptions { Prefix = prefix.Bytes, Start = start.Bytes, End = end.Bytes, PageSize = ScanRequest.MaxLimit };
-        await using var items = getStore().ScanAsync(options, cancellationToken).GetAsyncEnumerator(cancellationToken);
-        while (await MoveNextAsync())
-        {
-            yield return items.Current;
-        }
+    public IAsyncEnumerable<StoreItem> ScanAsync(
+        StoreKey prefix, StoreKey start = default, StoreKey end = default, CancellationToken cancellationToken = default) =>
+        ScanAsync(prefix, new ScanOptions { Start = start.Bytes, End = end.Bytes, PageSize = ScanRequest.MaxLimit }, cancellationToken);
 
-        async ValueTask<bool> MoveNextAsync()
-        {
-            try
-            {
-                return await items.MoveNextAsync();
-            }
-            catch (StoreException error)
-            {
-                throw Failure($"list {prefix}", error);
-            }
-        }
-    }
+    public IAsyncEnumerable<StoreItem> ScanAsync(StoreKey prefix, ScanOptions options, CancellationToken cancellationToken) =>
+        EnumerateAsync($"list {prefix}", getStore().ScanAsync(options with { Prefix = prefix.Bytes }, cancellationToken), cancellationToken);
+
+    public IAsyncEnumerable<WatchEvent> WatchAsync(StoreKey prefix, CancellationToken cancellationToken) =>
+        EnumerateAsync($"watch {prefix}", getStore().WatchAsync(WatchRequest.ForPrefix(prefix.GetText()), cancellationToken), cancellationToken);
 
     /// <summary>Commits operations atomically.</summary>
     /// <returns>The revision of the changes, which is zero if they span buckets; or null if the store reported that a guard failed.</returns>
@@ -90,6 +77,27 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
 
     public OrleansException Failure(string action, StoreException error) =>
         ProviderFailure.Create(error.Code, $"{provider} could not {action} ({error.Code}). {error.Message}");
+
+    private async IAsyncEnumerable<T> EnumerateAsync<T>(string action, IAsyncEnumerable<T> source, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using var items = source.GetAsyncEnumerator(cancellationToken);
+        while (await MoveNextAsync())
+        {
+            yield return items.Current;
+        }
+
+        async ValueTask<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await items.MoveNextAsync();
+            }
+            catch (StoreException error)
+            {
+                throw Failure(action, error);
+            }
+        }
+    }
 
     /// <summary>Asks for the outcome of a write whose response was lost. The query also prevents the write from being applied later.</summary>
     private async ValueTask<Revision?> SettleAsync(StoreKey key, RequestId requestId, CancellationToken cancellationToken)
