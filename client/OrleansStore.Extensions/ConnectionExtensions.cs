@@ -42,7 +42,7 @@ public static class ConnectionExtensions
         var connection = new StoreConnectionString(connectionString);
         if (services.Any(static service => service.ServiceType == typeof(StoreConnectionString)))
         {
-            throw new InvalidOperationException("AddOrleansStore was already called with a connection string. For a second store, create an HttpStore.");
+            throw new InvalidOperationException("A store with a connection string is already registered. For another one, call AddKeyedOrleansStoreClient.");
         }
 
         // The container disposes of the client. A view of a keyspace does not own the connections.

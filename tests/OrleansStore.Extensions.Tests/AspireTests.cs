@@ -51,6 +51,8 @@ public sealed class AspireTests
             async () => await container.GetRequiredService<IStore>().ScanAsync(ScanOptions.OfPrefix("orleans/clusters/") with { IncludeValues = true })
                 .AnyAsync(static row => row.Value.Span.IndexOf("Active"u8) >= 0),
             120);
+        await Until.TrueAsync(
+            "its streams have started", async () => await container.GetRequiredService<IStore>().GetAsync("orleans/streams/shop/events/queues") is not null);
         await application.StopAsync(deadline.Token);
     }
 
@@ -75,14 +77,14 @@ public sealed class AspireTests
 
         var variables = settings.EnvironmentVariables.ToDictionary();
         Assert.Contains("ConnectionStrings__store", variables.Keys);
-        Assert.All(["Clustering", "GrainStorage__Default", "Reminders", "GrainDirectory__Default"], provider =>
+        Assert.All(["Clustering", "GrainStorage__Default", "Reminders", "GrainDirectory__Default", "Streaming__events"], provider =>
             Assert.Equal(("OrleansStore", "store"), (variables[$"Orleans__{provider}__ProviderType"], variables[$"Orleans__{provider}__ServiceKey"])));
     }
 
     private static IResourceBuilder<ExecutableResource> AddSilo(IDistributedApplicationBuilder builder, IResourceBuilder<IResourceWithConnectionString> store)
     {
         var orleans = builder.AddOrleans("shop").WithServiceId("shop").WithClusterId("shop-1")
-            .WithClustering(store).WithGrainStorage("Default", store).WithReminders(store).WithGrainDirectory("Default", store);
+            .WithClustering(store).WithGrainStorage("Default", store).WithReminders(store).WithGrainDirectory("Default", store).WithStreaming("events", store);
         return builder.AddExecutable("silo", "dotnet", ".", BuiltFiles.Output("tests/OrleansStore.Orleans.TestSilo")).WithReference(orleans);
     }
 
