@@ -46,6 +46,7 @@ internal static class DependencyRule
         ["Samples.OrleansApp"] = ["Abstractions", "Client", "Client.Orleans", "Grains", "Grains.Abstractions"],
         ["Samples.ClusterClient"] = ["Abstractions", "Client", "Client.Orleans", "Grains.Abstractions"],
         ["Samples.Providers"] = ["Abstractions", "Client", "Client.Orleans", "Orleans"],
+        ["Samples.TwoClusters"] = ["Abstractions", "Client", "Client.Orleans", "Orleans", "Testing", "Http"],
         ["Samples.QuickStart"] = ["Abstractions", "Client"],
         ["Samples.Coordination"] = ["Abstractions", "Client"],
         ["Samples.Counter"] = ["Abstractions", "Client"],
