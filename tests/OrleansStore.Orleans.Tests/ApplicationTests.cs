@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace OrleansStore.Orleans.Tests;
 
-/// <summary>Orleans applications in processes of their own, with all four providers and no database.</summary>
+/// <summary>Orleans applications in processes of their own, with all providers and no database.</summary>
 [Collection(StoreSilo.Collection), Trait("Category", "Slow")]
 public sealed class ApplicationTests(StoreSilo store, ITestOutputHelper output)
 {
@@ -22,6 +22,17 @@ public sealed class ApplicationTests(StoreSilo store, ITestOutputHelper output)
 
         Assert.Single(await store.ListKeysAsync("orleans/reminders/shop/"));
         Assert.Empty(await store.ListKeysAsync("orleans/directory/shop-1/"));
+    }
+
+    [Fact]
+    public async Task SampleWithTwoClusters_ShipsAndReplaysItsOrders()
+    {
+        var program = SiloBinary.Of("client/samples/OrleansStore.Samples.TwoClusters", "OrleansStore.Samples.TwoClusters");
+
+        await using var run = SiloRun.OfRelease(program, AppContext.BaseDirectory, $"{FreePorts.Take(2)}");
+
+        Assert.True(await run.ExitAsync(seconds: 240) == 0, $"{run.Output}\n{run.Errors}");
+        Assert.Equal("ordered tea, 96 left\nshipped tea\nordered cake, 90 left\nshipped cake\nreplayed tea and cake", run.Output);
     }
 
     [Fact]

@@ -5,9 +5,11 @@ using Microsoft.Extensions.Hosting;
 using Orleans.GrainDirectory;
 using Orleans.Messaging;
 using Orleans.Storage;
+using Orleans.Streams;
 using OrleansStore.Orleans.Clustering;
 using OrleansStore.Orleans.Directories;
 using OrleansStore.Orleans.Reminders;
+using OrleansStore.Orleans.Streams;
 using OrleansStore.Orleans.Tests.Support;
 
 namespace OrleansStore.Orleans.Tests;
@@ -28,6 +30,7 @@ public sealed class ConfigurationTests(StoreSilo store)
 
         Assert.Single(await store.ListKeysAsync("orleans/state/billing/Default/"));
         Assert.IsType<MembershipTable>(host.Services.GetRequiredService<IMembershipTable>());
+        Assert.IsType<StreamAdapter>(host.Services.GetRequiredKeyedService<IQueueAdapterFactory>("events"));
         Assert.IsType<ReminderTable>(host.Services.GetRequiredService<IReminderTable>());
         Assert.IsType<ActivationDirectory>(host.Services.GetRequiredKeyedService<IGrainDirectory>(GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY));
     }
@@ -72,6 +75,21 @@ public sealed class ConfigurationTests(StoreSilo store)
         Assert.Contains("Orleans:Reminders", error.Message, StringComparison.Ordinal);
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("QueueCount=many", "Orleans:Streaming:events:QueueCount is 'many'")]
+    [InlineData("Queues=4", "Queues is unknown")]
+    [InlineData("QueueCount=0 Retention=00:00:00 SendTimeout=01:00:00 CacheBytes=5", "QueueCount is 0.*Retention is.*SendTimeout is.*CacheBytes is 5")]
+    public void StreamSettings_AreValidated(string settings, string expected)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddCommandLine([.. $"ProviderType=OrleansStore {settings}".Split(' ').Select(setting => $"Orleans:Streaming:events:{setting}")]);
+        using var host = builder.UseOrleansClient().Build();
+
+        var error = Assert.Throws<OrleansConfigurationException>(() => host.Services.GetRequiredKeyedService<IQueueAdapterFactory>("events"));
+
+        Assert.Matches(expected, error.Message);
     }
 
     private static OrleansStoreProviderOptions Read(string settings)

@@ -13,7 +13,7 @@ internal sealed class Application : IAsyncDisposable
     public const int Size = 3;
     private const int Ledgers = 6;
 
-    private static readonly string[] Providers = ["Clustering", "GrainStorage:Default", "Reminders", "GrainDirectory:Default"];
+    private static readonly string[] Providers = ["Clustering", "GrainStorage:Default", "Reminders", "GrainDirectory:Default", "Streaming:events"];
 
     private readonly int _port = FreePorts.Take(2 * Size);
     private readonly SiloRun?[] _silos = new SiloRun?[Size];
@@ -30,6 +30,8 @@ internal sealed class Application : IAsyncDisposable
             .Configure<ClusterOptions>(cluster => cluster.ClusterId = Id)
             .Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(1))
             .Configure<ClientMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5))
+            .UseTransactions()
+            .AddOrleansStoreStreams("events", options => options.SendTimeout = TimeSpan.FromMinutes(5))
             .UseOrleansStoreClustering(options => options.Client = new StoreClientOptions
             {
                 Endpoints = [.. addresses.Select(address => new Uri(address))],
@@ -39,6 +41,8 @@ internal sealed class Application : IAsyncDisposable
     }
 
     public string Id { get; } = StoreSilo.NewName();
+
+    public IClusterClient Client => _client.Services.GetRequiredService<IClusterClient>();
 
     public int AcknowledgedWrites => _acknowledged.Sum(entries => entries.Count);
 
@@ -100,7 +104,7 @@ internal sealed class Application : IAsyncDisposable
     }
 
     /// <summary>Repeats a call that fails as calls do while a silo is down.</summary>
-    private static async Task<T> RetryAsync<T>(Func<Task<T>> call)
+    public static async Task<T> RetryAsync<T>(Func<Task<T>> call)
     {
         for (var deadline = DateTime.UtcNow.AddMinutes(2); ; await Task.Delay(100))
         {
@@ -116,5 +120,5 @@ internal sealed class Application : IAsyncDisposable
     }
 
     private Task<T[]> ForEachLedgerAsync<T>(Func<ILedgerGrain, int, Task<T>> action) => Task.WhenAll(
-        Enumerable.Range(0, Ledgers).Select(i => action(_client.Services.GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>($"{i}"), i)));
+        Enumerable.Range(0, Ledgers).Select(i => action(Client.GetGrain<ILedgerGrain>($"{i}"), i)));
 }

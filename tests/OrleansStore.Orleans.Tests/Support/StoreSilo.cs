@@ -36,6 +36,7 @@ public sealed class StoreSilo : IAsyncLifetime, IDisposable
             .AddOrleansStoreGrainStorageAsDefault()
             .AddOrleansStoreGrainStorage(OverHttp, options => options.Client = ClientOptions())
             .AddOrleansStoreGrainDirectory("named")
+            .AddOrleansStoreStreams("events", options => options.QueueCount = 1)
             .UseOrleansStoreReminders());
         builder.Services.AddOrleansStoreClient(client => client.Timeout = CallTimeout);
         builder.Services.AddOrleansStoreHttp(http => http.Listen = new IPEndPoint(IPAddress.Loopback, port + 2));
