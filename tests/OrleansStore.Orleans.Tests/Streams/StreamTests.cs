@@ -136,9 +136,13 @@ public sealed class StreamTests(StreamFixture store)
     public async Task FullKeyspace_FailsTheSend_UntilDeliveredEventsExpire()
     {
         await store.Administrator.CreateKeyspaceAsync("quota", new KeyspaceOptions { MustExist = true, Policy = new() { QuotaBytes = 200_000 } });
-        var (stream, full, sent) = (_cluster.Stream<string>("quota"), new TaskCompletionSource(), new List<string>());
-        var inbox = new Inbox<string> { OnEvent = _ => full.Task };
+        var (stream, full, sent) = (_cluster.Stream<string>("quota"), new TaskCompletionSource(), new List<string> { "first" });
+        var inbox = new Inbox<string> { OnEvent = item => item == "first" ? Task.CompletedTask : full.Task };
         await stream.SubscribeAsync(inbox);
+
+        // Orleans writes to the keyspace before the first delivery of a stream.
+        await stream.OnNextAsync("first");
+        await inbox.ExpectAsync(sent);
 
         await Until.TrueAsync("a send is refused", async () => !await TrySendAsync());
         full.SetResult();
