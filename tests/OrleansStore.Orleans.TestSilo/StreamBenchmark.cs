@@ -44,6 +44,12 @@ internal sealed class StreamBenchmark
                 var stream = client.GetStreamProvider(provider).GetStream<long>("numbers", $"{provider}{key}");
                 while (watch.Elapsed < length)
                 {
+                    // A memory queue refuses more than 16,384 events.
+                    while (sent - _milliseconds.Count > 10_000 && watch.Elapsed < length)
+                    {
+                        await Task.Delay(10);
+                    }
+
                     await stream.OnNextAsync(Stopwatch.GetTimestamp());
                     Interlocked.Increment(ref sent);
                     await Task.Delay(pauseMilliseconds);

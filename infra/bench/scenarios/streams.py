@@ -2,6 +2,7 @@
 
 rate     1,000 producers each await one event after another on a stream with one subscriber grain. The time ends with the last delivery.
          The store and Orleans' memory streams take turns, both with 8 queues and a pull period of 10 ms.
+         Producers pause while 10,000 events are undelivered.
 latency  One producer pauses for 20 ms between events. The time runs from the call of OnNextAsync to the subscriber.
 idle     The HTTP requests that the store counts while the provider has no events.
 """
