@@ -13,7 +13,7 @@ public sealed class FifthReleaseTests : IDisposable
     [ReleasedDataFact(ReleasedStore.Python)]
     public async Task Store_IsOpenedByBothEngines_AndIsUpgraded()
     {
-        _store.UnpackData("three");
+        await _store.UnpackSparseDataAsync("three");
         await _store.ServeAsync(_store.Embedded, async client =>
         {
             await AssertWholeAsync(client);

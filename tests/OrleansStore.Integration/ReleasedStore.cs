@@ -38,6 +38,10 @@ internal sealed class ReleasedStore : IDisposable
 
     public void UnpackData(string name) => ReleasedData.Unpack(PathOf($"data-{_release}-{name}.tgz"), Data);
 
+    /// <summary>Unpacks an archive that has sparse files, which .NET cannot read.</summary>
+    public Task UnpackSparseDataAsync(string name) =>
+        ProgramRun.SucceedAsync(Directory.CreateDirectory(Data).FullName, "tar", "--no-same-owner", "-xzf", PathOf($"data-{_release}-{name}.tgz"));
+
     public async Task ServeAsync(string flags, Func<StoreClient, Task> use)
     {
         var fronts = $"--http-port {_port} --s3 127.0.0.1:{_port + 30} --etcd 127.0.0.1:{_port + 40} --consul 127.0.0.1:{_port + 50}";

@@ -58,6 +58,11 @@ internal static class ExampleCompiler
     {
         var sample = BuiltFiles.Output("client/samples/OrleansStore.Samples.ClusterClient");
         CopyRuntimeConfiguration(sample, folder);
+
+        // Orleans reads the program's list of dependencies.
+        var dependencies = File.ReadAllText(Path.ChangeExtension(sample, "deps.json"));
+        File.WriteAllText(
+            Path.Combine(folder, "Program.deps.json"), dependencies.Replace(Path.GetFileNameWithoutExtension(sample), "Program", StringComparison.Ordinal));
         foreach (var library in Directory.GetFiles(Path.GetDirectoryName(sample)!, "*.dll").Where(path => Path.GetFileName(path) != Path.GetFileName(sample)))
         {
             File.Copy(library, Path.Combine(folder, Path.GetFileName(library)));
