@@ -12,7 +12,7 @@ using OrleansStore.Service.Requests;
 
 namespace OrleansStore.S3.Tests;
 
-/// <summary>What each request for files does with old versions and delete markers, for a user and for a caller without a credential.</summary>
+/// <summary>The effect of each file request on old versions and delete markers, for a user and for a caller without a credential.</summary>
 /// <remarks>
 /// Each case has a directory in a versioned bucket, with a file that has replaced an old version, and a deleted file. The anonymous user may read and write
 /// all of it. An outcome has the result, and then the change in the numbers of versions and of markers.
