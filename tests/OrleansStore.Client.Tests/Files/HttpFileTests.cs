@@ -10,6 +10,8 @@ public sealed class HttpFileTests(ReplicatedStoreFixture real) : FileBehaviour, 
 
     protected override IStore Store => _store.Namespace("files");
 
+    protected override IStore WholeStore => _store;
+
     [Fact]
     public async Task Transfers_Continue_WhenTheirEndpointIsLost()
     {

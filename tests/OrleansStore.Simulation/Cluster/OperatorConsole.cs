@@ -32,11 +32,14 @@ internal sealed class OperatorConsole(SimCluster cluster)
     public static string StateOf(Type request) => $"command {request.Name}";
 
     public Task<Reply<T>> IssueAsync<T>(StoreRequest<T> request, string? keyspace = null, SimDatacenter? through = null) =>
-        IssueAsync(through ?? cluster.Any(), request.GetType(), () => request.ChangeDescription, async store =>
-        {
-            var context = new RequestContext(TimeSpan.FromSeconds(10), Root);
-            return await (keyspace is null ? store : await store.OpenKeyspaceAsync(keyspace, default)).ExecuteAsync(request, context, default);
-        });
+        IssueAsync(through ?? cluster.Any(), request.GetType(), () => request.ChangeDescription, store => ExecuteAsync(store, request, keyspace));
+
+    /// <summary>Executes a request with the credential of the operator.</summary>
+    public static async ValueTask<T> ExecuteAsync<T>(IStoreService store, StoreRequest<T> request, string? keyspace)
+    {
+        var context = new RequestContext(TimeSpan.FromSeconds(10), Root);
+        return await (keyspace is null ? store : await store.OpenKeyspaceAsync(keyspace, default)).ExecuteAsync(request, context, default);
+    }
 
     /// <summary>Makes a call for which there is no request, because a starting silo makes it.</summary>
     public Task<Reply<T>> CallAsync<T>(SimDatacenter through, string description, Func<Task<T>> call) =>

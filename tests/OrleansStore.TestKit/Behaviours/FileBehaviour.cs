@@ -17,12 +17,16 @@ public abstract class FileBehaviour
     /// <summary>The store; owned by the derived class.</summary>
     protected abstract IStore Store { get; }
 
+    /// <summary>The store without a namespace, in which a test can create a top-level directory.</summary>
+    protected virtual IStore WholeStore => Store;
+
     private StoreFiles Files => Store.Files;
 
     [ContractFact]
     public async Task Versions_AreKeptProtectedAndDeleted()
     {
-        var (versions, path, until) = (Files.Versions, At("50% //../a"), new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        var files = WholeStore.Files;
+        var (versions, path, until) = (files.Versions, At("50% //../a"), new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero));
         Assert.Equal(VersioningState.Off, (await versions.GetSettingsAsync(_root)).State);
         await FailsAsync(ErrorCode.BadRequest, versions.SetSettingsAsync(_root, new() { State = VersioningState.Enabled, DefaultDays = 1 }));
         await FailsAsync(ErrorCode.PreconditionFailed, versions.ProtectAsync(path, new() { HasLegalHold = true }));
@@ -30,12 +34,12 @@ public abstract class FileBehaviour
         await FailsAsync(ErrorCode.PreconditionFailed, versions.SetSettingsAsync(_root, new() { State = VersioningState.Suspended }));
         Assert.True(await versions.GetSettingsAsync(At("below")) is { State: VersioningState.Locked, DefaultYears: 2, DefaultDays: null });
 
-        var first = (await Files.WriteAsync(path, Bytes(PartBytes))).File.Revision;
+        var first = (await files.WriteAsync(path, Bytes(PartBytes))).File.Revision;
         await versions.ProtectAsync(path, new() { Mode = RetentionMode.Governance, RetainUntil = until, HasLegalHold = true });
-        var state = (await Files.GetInfoAsync(path))!.Versioning!;
+        var state = (await files.GetInfoAsync(path))!.Versioning!;
         Assert.Equal((first, RetentionMode.Governance, until, true), (state.Revision, state.Mode, state.RetainUntil, state.HasLegalHold));
-        await Files.DeleteAsync(path);
-        await Files.UndeleteAsync(path, new() { Revision = first });
+        await files.DeleteAsync(path);
+        await files.UndeleteAsync(path, new() { Revision = first });
 
         var bypassing = new FileVersionDeletion { Revision = first, BypassesGovernance = true };
         await FailsAsync(ErrorCode.Forbidden, versions.DeleteAsync(path, bypassing));
@@ -44,7 +48,7 @@ public abstract class FileBehaviour
         await versions.ProtectAsync(path, new() { Revision = first, HasLegalHold = false });
         await FailsAsync(ErrorCode.Forbidden, versions.DeleteAsync(path, new() { Revision = first }));
         Assert.Equal((true, false), (await versions.DeleteAsync(path, bypassing), await versions.DeleteAsync(path, bypassing)));
-        Assert.Equal(PartBytes, (await Files.GetInfoAsync(path))!.Size);
+        Assert.Equal(PartBytes, (await files.GetInfoAsync(path))!.Size);
     }
 
     [ContractTheory]

@@ -66,11 +66,9 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
 
     private string ChoosePath() => $"{Directory}{Next(2)}";
 
-    private Task<T> SendAsync<T>(StoreRequest<T> request)
-    {
-        var through = Cluster.Any();
-        return through.CallAsync(async _ => await Cluster.Machines.ExecuteAsync(through.Number, request, SimulatedFiles.Keyspace));
-    }
+    // Old versions are never public, so these requests need a credential.
+    private Task<T> SendAsync<T>(StoreRequest<T> request) =>
+        Cluster.Any().CallAsync(store => OperatorConsole.ExecuteAsync(store, request, SimulatedFiles.Keyspace));
 
     private async Task ChangeRuleAsync()
     {
@@ -148,9 +146,9 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
         foreach (var (file, bytes) in _kept)
         {
             var (through, request) = (Cluster.Any(), new OpenFileRequest(file.Path) { Kept = file.Version.Number });
-            var read = await through.CallAsync(async _ =>
+            var read = await through.CallAsync(async store =>
             {
-                using var opened = await Cluster.Machines.ExecuteAsync(through.Number, request, SimulatedFiles.Keyspace);
+                using var opened = await OperatorConsole.ExecuteAsync(store, request, SimulatedFiles.Keyspace);
                 return opened is null ? null : await opened.ReadBytesAsync(0, opened.Info.Size);
             });
             Require(read?.SequenceEqual(bytes) == true, VerifiedProperty.Files, $"the version {IdOf(file)} does not have its bytes");

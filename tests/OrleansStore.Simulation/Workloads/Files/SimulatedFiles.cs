@@ -117,8 +117,10 @@ internal sealed class SimulatedFiles(SimCluster cluster, int home, SplitMix64 ra
         }
     }
 
-    private Task<T> SendAsync<T>(SimDatacenter through, StoreRequest<T> request, bool mayWrite) =>
-        through.CallAsync(async _ => await cluster.Machines.ExecuteAsync(through.Number, request, Keyspace), mayWrite);
+    // An undeletion needs a credential.
+    private Task<T> SendAsync<T>(SimDatacenter through, StoreRequest<T> request, bool mayWrite) => request is UndeleteFileRequest
+        ? through.CallAsync(store => OperatorConsole.ExecuteAsync(store, request, Keyspace), mayWrite)
+        : through.CallAsync(async _ => await cluster.Machines.ExecuteAsync(through.Number, request, Keyspace), mayWrite);
 
     private sealed class Reader(SimDatacenter datacenter, VirtualProcess process, OpenedFile file) : IFileReader
     {
