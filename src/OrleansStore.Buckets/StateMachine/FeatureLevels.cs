@@ -25,6 +25,9 @@ public static class FeatureLevels
     /// <summary>The level of release 0.5. The manual's page on upgrades lists the changes that wait for it.</summary>
     internal const ushort Growth = 5;
 
+    /// <summary>The level of release 0.6. The release notes list the changes that wait for it.</summary>
+    internal const ushort Hardening = 6;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = Growth;
+    public const ushort Supported = Hardening;
 }

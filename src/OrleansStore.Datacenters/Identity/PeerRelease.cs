@@ -38,6 +38,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
             linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination
                 : linkLevel == PeerIdentity.RestoreLevel ? FeatureLevels.Restore
                 : linkLevel < PeerIdentity.GrowthLevel ? FeatureLevels.Trimming
+                : linkLevel == PeerIdentity.GrowthLevel ? FeatureLevels.Growth
                 : FeatureLevels.Supported,
             levels.Store, levels.Store, 0, string.Empty);
 

@@ -58,6 +58,7 @@ public sealed class UpgradeTests
     [InlineData(3, FeatureLevels.Coordination, "0.2.0")]
     [InlineData(4, FeatureLevels.Restore, "0.3.0")]
     [InlineData(5, FeatureLevels.Trimming, "0.4.0")]
+    [InlineData(6, FeatureLevels.Growth, "0.5.0")]
     public void StoreOfAnEarlierRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized(uint linkLevel, ushort level, string name)
     {
         var earlier = new ProgramRelease(linkLevel, level, name);
