@@ -45,6 +45,11 @@ internal static class UpgradeDecider
             levels = levels.Raise(common, 0, program);
             upgrade = ScheduledUpgrade.None;
         }
+        else if (upgrade.DueLevel(now) > common)
+        {
+            // The wait for a level covers the lower ones. A new store gets here if one of its founders runs an earlier release.
+            upgrade = ScheduledUpgrade.WithoutWait(common, now);
+        }
         else if (upgrade.Level != common || upgrade.IsAhead(now))
         {
             upgrade = ScheduledUpgrade.Begin(common, now);

@@ -23,6 +23,15 @@ public sealed class UpgradeDeciderTests
     }
 
     [Fact, Trait("Category", "Unit")]
+    public void NewStore_OfTwoReleases_RisesToTheirCommonLevelAtOnce()
+    {
+        ImmutableArray<PeerRelease?> peers = [new PeerRelease(2, 1, 1, 2, "0.2.0")];
+        var (floors, rise) = Decide(MinimumFeatureLevels.Initial, ScheduledUpgrade.WithoutWait(3, Start), peers, Start);
+
+        Assert.Equal(2, Decide(floors, rise, peers, Start).Floors.Own);
+    }
+
+    [Fact, Trait("Category", "Unit")]
     public void Wait_BeginsAnew_WhenTheReleaseBeforeComesBack()
     {
         ImmutableArray<PeerRelease?> peers = [new PeerRelease(2, 1, 1, 2, "0.2.0")];
