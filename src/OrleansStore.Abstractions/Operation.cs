@@ -126,6 +126,17 @@ public sealed partial class Operation
         return marked;
     }
 
+    /// <summary>Whether the deletion of a name adds a delete marker in a versioned directory even if there is no file, as S3 requires.</summary>
+    internal bool AlwaysMarks { get; private set; }
+
+    /// <summary>Creates a deletion with <see cref="AlwaysMarks"/>. It needs feature level 6, below which every deletion of a name acts so.</summary>
+    internal static Operation MarkDeleted(StoreKey name)
+    {
+        var delete = Delete(name);
+        delete.AlwaysMarks = true;
+        return delete;
+    }
+
     /// <summary>Returns a copy of a put with 64-bit flags. Above 32 bits, its transaction has the limits of one with a <see cref="KeyRange"/>.</summary>
     internal Operation WithWideFlags(ulong flags)
     {

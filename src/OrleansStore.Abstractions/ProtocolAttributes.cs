@@ -15,4 +15,11 @@ internal sealed record ProtocolAttributes
 
     /// <summary>Headers that are returned with the file, such as <c>Cache-Control</c>.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Returns these attributes with one header replaced, or removed if the value is null.</summary>
+    public ProtocolAttributes WithHeader(string name, string? value)
+    {
+        var others = Headers.Where(header => header.Key != name);
+        return this with { Headers = (value is null ? others : others.Append(new(name, value))).ToDictionary() };
+    }
 }

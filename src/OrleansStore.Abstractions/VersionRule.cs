@@ -12,7 +12,10 @@ internal sealed record VersionRule(
     public const int MaxYears = 100;
     public const int MaxDays = 365 * MaxYears;
 
-    public bool IsValid() => !(IsSuspended && IsLocked) && Enum.IsDefined(DefaultMode)
+    /// <summary>Whether buckets refuse new versions, because the directory and its lock are being deleted. It needs feature level 6.</summary>
+    public bool IsClosing { get; init; }
+
+    public bool IsValid() => !(IsLocked ? IsSuspended : IsClosing) && Enum.IsDefined(DefaultMode)
         && (DefaultMode == RetentionMode.None ? Period == 0 : IsLocked && Period > 0 && Period <= (CountsYears ? MaxYears : MaxDays));
 
     /// <summary>Returns the stamp of a new version, without its number.</summary>

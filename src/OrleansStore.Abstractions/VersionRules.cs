@@ -21,6 +21,7 @@ internal readonly record struct VersionRules
     private const int SuspendedFlag = 1;
     private const int LockedFlag = 2;
     private const int YearsFlag = 4;
+    private const int ClosingFlag = 8;
 
     private readonly Dictionary<UInt128, VersionRule>? _rules;
 
@@ -59,6 +60,9 @@ internal readonly record struct VersionRules
 
     public VersionRules Without(string directory) => new(Entries.ExceptBy([HashOf(directory)], static each => each.Key));
 
+    /// <summary>Returns these rules as they are when no directory is being deleted.</summary>
+    public VersionRules Reopened() => new(Entries.Select(static each => KeyValuePair.Create(each.Key, each.Value with { IsClosing = false })));
+
     public bool Equals(VersionRules other) =>
         ReferenceEquals(_rules, other._rules) || (Count == other.Count && Encode().AsSpan().SequenceEqual(other.Encode()));
 
@@ -77,14 +81,15 @@ internal readonly record struct VersionRules
     {
         var (flags, mode, period) = (bytes[HashBytes], (RetentionMode)bytes[HashBytes + 1], BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(^2)));
         var rule = new VersionRule((flags & SuspendedFlag) != 0, (flags & LockedFlag) != 0, mode, period, (flags & YearsFlag) != 0);
-        return new(BinaryPrimitives.ReadUInt128BigEndian(bytes), rule);
+        return new(BinaryPrimitives.ReadUInt128BigEndian(bytes), rule with { IsClosing = (flags & ClosingFlag) != 0 });
     }
 
     private static byte[] WriteEntry(UInt128 hash, VersionRule rule)
     {
         var bytes = new byte[RuleBytes];
         BinaryPrimitives.WriteUInt128BigEndian(bytes, hash);
-        bytes[HashBytes] = (byte)((rule.IsSuspended ? SuspendedFlag : 0) | (rule.IsLocked ? LockedFlag : 0) | (rule.CountsYears ? YearsFlag : 0));
+        bytes[HashBytes] = (byte)((rule.IsSuspended ? SuspendedFlag : 0) | (rule.IsLocked ? LockedFlag : 0) | (rule.CountsYears ? YearsFlag : 0)
+            | (rule.IsClosing ? ClosingFlag : 0));
         bytes[HashBytes + 1] = (byte)rule.DefaultMode;
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(^2), (ushort)rule.Period);
         return bytes;

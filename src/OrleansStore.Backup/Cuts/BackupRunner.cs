@@ -57,7 +57,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         new(keyspace.Id.Value, keyspace.Name, buckets)
         {
             Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,
-            Versioning = keyspace.Versions.Count > 0 ? keyspace.Versions.Encode() : null,
+            Versioning = keyspace.Versions.Count > 0 ? keyspace.Versions.Reopened().Encode() : null,
 
             // The status does not tell the usual size from none. A new keyspace splits by itself, and the default one does not.
             Policy = topology.SplitPlanOf(keyspace.Id).SplitBytes is var bytes && buckets > 1 && (bytes > 0) == (keyspace.Id == KeyspaceId.Default)

@@ -22,7 +22,7 @@ namespace OrleansStore.Buckets.Commands;
 /// put           kind 1 | key | flags 4 | expiry kind 1 | milliseconds 8 unless the expiry is Never
 ///               | owner kind 1, 0 for none | owner id 16 unless none | content type length 1, bytes | value length 4, bytes
 /// lock          as a put, without owner and content type; the key is the requested queue entry (LockToken)
-/// delete        kind 1 | key
+/// delete        kind 1 | key; with 128 added to the kind if it always adds a delete marker
 /// handing over  as a put or a delete, with 64 added to the kind
 /// increment     kind 1 | key | StepCodec; with an expiry: 132 | key | StepCodec | expiry as in a put, not Never
 /// others        StepCodec
@@ -41,6 +41,9 @@ public static class TransactionCodec
 
     // The kind of an increment with an expiry. Release 0.2 refuses it as unknown.
     private const byte ExpiringIncrement = 0x80 | (byte)OperationKind.Increment;
+
+    // The kind of a deletion that always adds a delete marker. Release 0.5 refuses it as unknown.
+    private const byte MarkingDelete = 0x80 | (byte)OperationKind.Delete;
 
     // Added to the kind of a put or delete that hands over a content. Release 0.2 refuses the sum as unknown.
     private const byte HandsOverFlag = 0x40;
@@ -239,7 +242,9 @@ public static class TransactionCodec
 
     internal static void WriteOperation(ref SpanWriter writer, Operation operation)
     {
-        writer.Write(IsExpiringIncrement(operation) ? ExpiringIncrement : (byte)((byte)operation.Kind | (operation.HandsOver ? HandsOverFlag : 0)));
+        writer.Write(IsExpiringIncrement(operation) ? ExpiringIncrement
+            : operation.AlwaysMarks ? MarkingDelete
+            : (byte)((byte)operation.Kind | (operation.HandsOver ? HandsOverFlag : 0)));
         WriteKey(ref writer, operation.Key);
         if (operation.Kind is not (OperationKind.Put or OperationKind.Lock))
         {
@@ -364,8 +369,8 @@ public static class TransactionCodec
             return ReadOperation(ref reader, bytes, marked).HandingOver();
         }
 
-        return kind <= OperationKind.DeleteRange
-            ? ReadOperation(ref reader, bytes, kind)
+        return kind <= OperationKind.DeleteRange ? ReadOperation(ref reader, bytes, kind)
+            : (byte)kind == MarkingDelete ? Operation.MarkDeleted(ReadKey(ref reader, bytes))
             : throw new UnknownCommandException($"This release does not support operations of kind {(byte)kind}.");
     }
 

@@ -9,30 +9,15 @@ internal static class FileGrowth
     public static bool IsUpkeep(RecordReader records, Operation step) =>
         step.Key.Namespace == NamespaceId.Contents ? !AddsBytes(records, step) : OnlyRelabels(records, step);
 
-    /// <summary>Whether a step writes a version of a file, and so frees nothing.</summary>
-    public static bool AddsVersion(Operation step) =>
-        step.Key.Namespace == NamespaceId.Files && !step.HandsOver && FileRecordLayout.StampOf(step.Value.Span) is not null;
-
-    /// <summary>Whether a step makes a file larger. New blocks do not count, because they may belong to a smaller replacement.</summary>
-    public static bool LengthensFile(RecordReader records, Operation step) => step.Key.Namespace == NamespaceId.Files && AddsBytes(records, step);
-
-    // The settings of a bucket may even grow, because a public access block is one of them.
+    // The settings of a bucket may even grow, because a public access block is one of them. So may a file from before versioning, by the stamp for a hold.
     private static bool OnlyRelabels(RecordReader records, Operation step) =>
         step is { HandsOver: true, Kind: OperationKind.Put, Key.Namespace.HoldsFiles: true } && records.TryGet(step.Key, out var present)
         && FileRecordLayout.SizeOf(step.Value.Span) == FileRecordLayout.SizeOf(present.Value.Span)
-        && (step.Value.Length <= present.ValueBytes || BucketMarker.IsKey(step.Key));
+        && (LengthWithoutStamp(step.Value.Span) <= LengthWithoutStamp(present.Value.Span) || BucketMarker.IsKey(step.Key));
 
-    /// <summary>Whether a step makes a file larger, or creates an upload, a part or a block.</summary>
-    private static bool AddsBytes(RecordReader records, Operation step)
-    {
-        if (step.Kind != OperationKind.Put || !step.Key.Namespace.BelongsToFiles)
-        {
-            return false;
-        }
+    private static int LengthWithoutStamp(ReadOnlySpan<byte> value) => value.Length - (FileRecordLayout.StampOf(value) is null ? 0 : VersionStamp.Bytes);
 
-        var exists = records.TryGet(step.Key, out var present);
-        return step.Key.Namespace == NamespaceId.Files
-            ? FileRecordLayout.SizeOf(step.Value.Span) > (exists && !AddsVersion(step) ? FileRecordLayout.SizeOf(present.Value.Span) : 0)
-            : !exists && ContentKeys.KindOf(step.Key.Bytes.Span) is ContentKind.Upload or ContentKind.Part or ContentKind.Block;
-    }
+    /// <summary>Whether a step creates an upload, a part or a block.</summary>
+    private static bool AddsBytes(RecordReader records, Operation step) => step.Kind == OperationKind.Put
+        && ContentKeys.KindOf(step.Key.Bytes.Span) is ContentKind.Upload or ContentKind.Part or ContentKind.Block && !records.TryGet(step.Key, out _);
 }

@@ -19,7 +19,7 @@ internal static class MarkerRule
     {
         var key = new StoreKey(removed.Namespace, removed.Key);
         var former = BucketMarker.IsKey(key) ? Decode(removed.Value) : null;
-        if (former is null || (former.Attributes.Headers.Count == 0 && versions.OfDirectory(key.GetText()) is null))
+        if (former is null || !HasSettings(key, former, versions))
         {
             return null;
         }
@@ -27,6 +27,13 @@ internal static class MarkerRule
         var empty = new StoreFileInfo { Path = "", Size = 0, Modified = former.Modified, Attributes = new() { Headers = former.Attributes.Headers } };
         return Operation.Put(key, FileRecordLayout.Encode(empty, []), expiry: Expiry.Permanent);
     }
+
+    /// <summary>Whether a record is a marker with settings or versioning that has nothing else to delete.</summary>
+    public static bool Stays(StoreRecord record, VersionRules versions) => BucketMarker.IsKey(record.Key)
+        && Decode(record.Value) is { Size: 0, Metadata.Count: 0 } marker && HasSettings(record.Key, marker, versions);
+
+    private static bool HasSettings(StoreKey key, StoreFileInfo marker, VersionRules versions) =>
+        marker.Attributes.Headers.Count > 0 || versions.OfDirectory(key.GetText()) is not null;
 
     private static StoreFileInfo Decode(ReadOnlyMemory<byte> value) => FileRecordLayout.Decode("", value.Span, "", Revision.None);
 }

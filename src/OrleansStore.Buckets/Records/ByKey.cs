@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Tables;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Records;
 
@@ -10,6 +11,8 @@ internal readonly struct ByKey : IStoredKey
     public static bool IsIndex => false;
 
     public static bool StaysInMemory(byte[] item) => new PackedRecord(item).Namespace == NamespaceId.System;
+
+    public static byte[] Complete(byte[] item, ITableSet tables) => VersionStub.Complete(new PackedRecord(item), tables).Item;
 
     public static ReadOnlySpan<byte> Of(byte[] item) =>
         item.AsSpan(PackedRecord.NamespaceOffset(item), PackedRecord.NamespaceBytes + PackedRecord.KeyLength(item));

@@ -42,6 +42,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     internal const int NamespaceBytes = 4;
     internal const int HeaderBytes = 32;
     internal const int OwnerBytes = 17;
+    internal const int OptionsOffset = 28;
 
     /// <summary>A value up to this size takes less memory than a reference to it.</summary>
     internal const int SmallValueBytes = 256;
@@ -51,7 +52,6 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     private const int ModifyOffset = 8;
     private const int VersionOffset = 16;
     private const int FlagsOffset = 24;
-    private const int OptionsOffset = 28;
     private const int ContentTypeLengthOffset = 29;
     private const int KeyLengthOffset = 30;
 

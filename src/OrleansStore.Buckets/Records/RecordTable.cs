@@ -98,7 +98,7 @@ internal sealed class RecordTable
             Forget(replaced);
         }
 
-        Bytes += record.Item.Length;
+        Bytes += record.Item.Length + VersionStub.MissingBytesOf(record);
         _own.Count(record, 1);
         _files.Count(record, 1);
         if (record.Owner is not null)
@@ -201,7 +201,7 @@ internal sealed class RecordTable
     private void Forget(byte[] item)
     {
         var record = new PackedRecord(item);
-        Bytes -= item.Length;
+        Bytes -= item.Length + VersionStub.MissingBytesOf(record);
         _own.Count(record, -1);
         _files.Count(record, -1);
         if (record.Owner is not null)

@@ -119,6 +119,8 @@ public sealed class BucketState
 
     internal Lineage Lineage => _state.Records.Own.Lineage ?? Lineage.None;
 
+    internal StepEffects Effects => _state.Effects;
+
     internal bool HasTables => Tables.Current is not null;
 
     /// <summary>The size of the records that stay in memory, and that every snapshot writes again.</summary>
@@ -325,6 +327,7 @@ public sealed class BucketState
         Files = _state.Records.Files.Names,
         FileBytes = _state.Records.Files.FileBytes,
         Time = AppliedTime,
+        Policy = FeatureLevel >= FeatureLevels.Hardening ? Policy.Epoch : Epoch.None,
     };
 
     /// <summary>Returns the result that rejects a transaction, or null if it would be applied. Does not change the state.</summary>

@@ -9,12 +9,16 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <param name="IsDetached">Whether it is sealed, and no bucket of another keyspace still needs one of its votes.</param>
 public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDetached)
 {
-    private const int ValueBytes = 41;
+    private const int PolicyOffset = 41;
+    private const int ValueBytes = PolicyOffset + sizeof(ulong);
 
     /// <summary>The key to read, in every bucket.</summary>
     public static readonly StoreKey Key = new(NamespaceId.System, "survey"u8.ToArray());
 
     internal static readonly StoreKey SealKey = new(NamespaceId.System, "sealed"u8.ToArray());
+
+    /// <summary>A write that brings the time and the policy of a bucket up to date. Its guard holds, so it always goes through the log.</summary>
+    internal static readonly Transaction Advance = new([Guard.Before(Key, WallTime.Max)], []);
 
     internal long Files { get; init; }
 
@@ -24,16 +28,20 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
     /// <summary>The applied time; zero if release 0.2 answered.</summary>
     internal WallTime Time { get; init; }
 
-    /// <summary>Reads the value of the record: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8, little-endian.</summary>
+    /// <summary>The epoch of the applied policy; none below feature level 6.</summary>
+    internal Epoch Policy { get; init; }
+
+    /// <summary>Reads the value of the record: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8 | policy 8, little-endian.</summary>
     /// <remarks>Release 0.2 writes and reads only the first three fields.</remarks>
     public static BucketSurvey Read(ReadOnlySpan<byte> value)
     {
         var survey = new BucketSurvey(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]), value[16] != 0);
-        return value.Length < ValueBytes ? survey : survey with
+        return value.Length < PolicyOffset ? survey : survey with
         {
             Files = BinaryPrimitives.ReadInt64LittleEndian(value[17..]),
             FileBytes = BinaryPrimitives.ReadInt64LittleEndian(value[25..]),
             Time = new WallTime(BinaryPrimitives.ReadInt64LittleEndian(value[33..])),
+            Policy = value.Length < ValueBytes ? Epoch.None : new(BinaryPrimitives.ReadUInt64LittleEndian(value[PolicyOffset..])),
         };
     }
 
@@ -55,6 +63,7 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(17), Files);
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(25), FileBytes);
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(33), Time.UnixMilliseconds);
+        BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(PolicyOffset), Policy.Value);
         return new StoreRecord
         {
             Key = Key,

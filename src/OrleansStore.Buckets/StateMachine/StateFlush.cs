@@ -1,5 +1,6 @@
 using System.Buffers;
 using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -21,7 +22,8 @@ internal sealed record StateFlush(StateTables Source, BucketView View, Revision 
 
     // A record and its event share their bytes only in memory.
     private long ExpectedBytes { get; } =
-        Source.FlushableBytes + Math.Min(Source.FlushableBytes, View.Totals.EventBytes) + Source.RunBytes + View.RecordTrees.SweptBytes;
+        Source.FlushableBytes + Math.Min(Source.FlushableBytes, View.Totals.EventBytes) + Source.RunBytes + View.RecordTrees.SweptBytes
+        + VersionStub.MissingBytesOf(View.RecordTrees.ByKey);
 
     public TableFlush ToTableFlush()
     {

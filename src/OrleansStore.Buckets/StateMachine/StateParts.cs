@@ -26,16 +26,17 @@ internal sealed class StateParts
         Tables = new StateTables(records, keys, journal, tables);
         Outbox = new OutboxReader(records);
         Leases = new LeaseReader(records);
-        Writer = new RecordWriter(settings, journal, records, Outbox);
+        Effects = new StepEffects(settings, records);
+        Writer = new RecordWriter(settings, journal, records, Outbox, Effects);
         Deduplicator = new Deduplicator(settings.Limits, journal, records, sessions, keys);
         Locks = new PreparedLocks(records, parts);
         Seal = new KeyspaceSeal(records, parts);
         Preconditions = new Preconditions(settings, journal, records, Leases);
-        var transactions = new TransactionRunner(settings, journal, records, Leases, Preconditions, new PlanApplier(settings, journal, records, Writer));
+        var transactions = new TransactionRunner(settings, journal, records, Leases, Preconditions, Effects, new PlanApplier(settings, journal, records, Writer));
         Queries = new QueryRunner(journal, records, transactions);
         Loader = new BackupLoader(settings, journal, records, Writer, keys, parts);
-        Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader);
-        Voter = new PartVoter(journal, Deduplicator, parts, Locks, Seal, Preconditions, transactions, Loader);
+        Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader, Effects);
+        Voter = new PartVoter(journal, Deduplicator, parts, Locks, Seal, Preconditions, transactions, Loader, Effects);
     }
 
     public BucketSettings Settings { get; }
@@ -55,6 +56,8 @@ internal sealed class StateParts
     public OutboxReader Outbox { get; }
 
     public LeaseReader Leases { get; }
+
+    public StepEffects Effects { get; }
 
     public RecordWriter Writer { get; }
 

@@ -209,7 +209,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
     private OrderedStepResult Delete(PlanStep.DeletePage step)
     {
         var (found, bytes, hasMore) = (new List<PackedRecord>(), 0L, false);
-        foreach (var record in Visit(step.Range))
+        foreach (var record in Visit(step.Range).Where(each => !bucket.Stays(each)))
         {
             hasMore = found.Count == step.Limit || bytes >= StoreLimits.MaxRangeDeletionBytes;
             if (hasMore)

@@ -21,6 +21,9 @@ internal interface IEvaluatedBucket
     /// <summary>Returns the expiry with which a put keeps that of a record.</summary>
     Expiry KeepExpiry(PackedRecord record);
 
+    /// <summary>Whether a deletion by prefix passes over a record.</summary>
+    bool Stays(PackedRecord record);
+
     /// <summary>Whether a request for a lock would be granted at once.</summary>
     bool IsLockFree(Operation request);
 

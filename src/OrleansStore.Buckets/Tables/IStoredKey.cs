@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Map;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Tables;
 
@@ -15,4 +16,7 @@ internal interface IStoredKey : IItemKey
 
     /// <summary>Whether an item that a sweep has changed still belongs to the tree.</summary>
     static virtual bool Includes(byte[] item) => true;
+
+    /// <summary>Returns the whole of an item in memory, which may have left some of its bytes in the tables.</summary>
+    static virtual byte[] Complete(byte[] item, ITableSet tables) => item;
 }

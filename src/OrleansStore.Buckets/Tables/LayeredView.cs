@@ -43,7 +43,7 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     public int StoredCount => stored is null ? 0 : stored.Count - hidden.Count;
 
     /// <summary>The item with this key; null if there is none.</summary>
-    public byte[]? Find(ReadOnlySpan<byte> key) => resident.Find(key) ?? FindStored(key);
+    public byte[]? Find(ReadOnlySpan<byte> key) => resident.Find(key) is { } item ? Complete(item) : FindStored(key);
 
     /// <summary>The item with this key, if it is only in tables.</summary>
     public byte[]? FindStored(ReadOnlySpan<byte> key) => Hides(key) ? null : stored?.Find(key);
@@ -70,7 +70,7 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
         {
             for (; hasResident && TKey.Of(cursor.Current).SequenceCompareTo(TKey.Of(item)) < 0; hasResident = cursor.MoveNext())
             {
-                yield return cursor.Current;
+                yield return Complete(cursor.Current);
             }
 
             yield return item;
@@ -78,7 +78,7 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
 
         for (; hasResident; hasResident = cursor.MoveNext())
         {
-            yield return cursor.Current;
+            yield return Complete(cursor.Current);
         }
     }
 
@@ -101,13 +101,15 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
             }
             else if (!TKey.StaysInMemory(puts.Current))
             {
-                yield return StoredItems<TKey>.EncodePut(puts.Current, replaces: order == 0, buffer);
+                yield return StoredItems<TKey>.EncodePut(Complete(puts.Current), replaces: order == 0, buffer);
             }
 
             hasPut = order <= 0 ? puts.MoveNext() : hasPut;
             hasRemoval = order >= 0 ? removals.MoveNext() : hasRemoval;
         }
     }
+
+    private byte[] Complete(byte[] item) => stored is null ? item : TKey.Complete(item, stored.Tables);
 
     private int CountBelow(byte[] key) => resident.CountBelow(key) + (stored is null ? 0 : stored.CountBelow(key) - hidden.CountBelow(key));
 

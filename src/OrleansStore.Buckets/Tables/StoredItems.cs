@@ -50,6 +50,9 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
 
     public static byte[] Decode(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => [.. value.Slice(1, value[0]), .. key[1..], .. value[(1 + value[0])..]];
 
+    /// <summary>Returns an item as the tables have it, without regard to sweeps; null if they have none.</summary>
+    public static byte[]? Read(ITableSet source, ReadOnlySpan<byte> key) => source.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode);
+
     public byte[]? Find(ReadOnlySpan<byte> key)
     {
         if (count == 0 || key.SequenceEqual(_lastMissingKey))
@@ -62,7 +65,7 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
             return last;
         }
 
-        var item = ApplySweeps(tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode));
+        var item = ApplySweeps(Read(tables, key));
         if (item is null)
         {
             _lastMissingKey = key.ToArray();

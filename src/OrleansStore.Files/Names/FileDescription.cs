@@ -26,7 +26,8 @@ internal sealed record FileDescription
     {
         var utf8 = Encoding.UTF8;
         return utf8.GetByteCount(attributes.EntityTag) + utf8.GetByteCount(attributes.Checksum)
-            + attributes.Headers.Sum(header => header.Key == Arrival.Header ? 0 : utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
+            + attributes.Headers.Where(static header => header.Key is not (Arrival.Header or CurrentPeriods.Header))
+                .Sum(header => utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
     }
 
     /// <exception cref="StoreException">The attributes are too long.</exception>
@@ -39,11 +40,7 @@ internal sealed record FileDescription
     }
 
     /// <summary>Returns this description with one stored header replaced, or removed if the value is null.</summary>
-    public FileDescription WithHeader(string name, string? value)
-    {
-        var others = Attributes.Headers.Where(header => header.Key != name);
-        return this with { Attributes = Attributes with { Headers = (value is null ? others : others.Append(new(name, value))).ToDictionary() } };
-    }
+    public FileDescription WithHeader(string name, string? value) => this with { Attributes = Attributes.WithHeader(name, value) };
 
     /// <summary>Returns a file with this description.</summary>
     /// <exception cref="StoreException">The description is invalid.</exception>

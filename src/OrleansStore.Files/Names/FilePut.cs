@@ -16,10 +16,6 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
 
     private StoreKey Upload => ContentKeys.Of(ContentKind.Upload, _content);
 
-    // The end of a lease turns all its files into old versions in one command, which holds their inline bytes.
-    private int InlineBytes =>
-        terms.Lease is null || scope.RuleOf(_name) is null ? scope.InlineBytes : Math.Min(scope.InlineBytes, KeyspacePolicy.DefaultInlineBytes);
-
     /// <summary>Writes a new file with the bytes of an opened one, and with its description unless another is given.</summary>
     public static async ValueTask<FileWriteResult> CopyAsync(
         FileScope scope, OpenedFile source, string target, FileDescription? description, FileTerms terms, string request, CancellationToken cancellationToken)
@@ -48,7 +44,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
         }
 
         var commit = new NameCommit(scope, _name, terms);
-        if (await reader.ReadIfShortAsync(InlineBytes, cancellationToken) is { } bytes)
+        if (await reader.ReadIfShortAsync(scope.InlineBytes, cancellationToken) is { } bytes)
         {
             var inline = NameChange.Put(await CompleteAsync(body, reader, cancellationToken), bytes.Span, terms.Expiry, terms.Lease);
             return await commit.RunAsync(request ?? Describe(inline.File), _ => new(inline), cancellationToken);
@@ -92,7 +88,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
 
     private async ValueTask<StoreFileInfo> CompleteAsync(FileBody body, BodyReader reader, CancellationToken cancellationToken) => scope.Stamp(file) with
     {
-        Attributes = body.Complete is null ? file.Attributes : FileDescription.Checked(await reader.CompleteAsync(cancellationToken)),
+        Attributes = CurrentPeriods.Clear(body.Complete is null ? file.Attributes : FileDescription.Checked(await reader.CompleteAsync(cancellationToken))),
         Size = reader.Length,
         Crc32C = reader.Crc32C,
         Content = _content,

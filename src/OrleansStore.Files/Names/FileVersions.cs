@@ -26,7 +26,7 @@ internal sealed class FileVersions(FileScope scope, StoreKey name)
             return OpenCurrent(present);
         }
 
-        if (await new KeptVersions(scope, name).OpenAsync(VersionId.OfFile(version), cancellationToken) is { } kept)
+        if (await new KeptVersions(scope, name).OpenAsync(version, cancellationToken) is { } kept)
         {
             return kept;
         }

@@ -74,6 +74,7 @@ internal sealed class NameCommit(FileScope scope, StoreKey name, FileTerms terms
                 terms.AddGuards(plan, name);
             }
 
+            await LockRemoval.CancelAsync(scope, name, cancellationToken);
             planned = (change, plan.StepCount);
             plan.Add(change.Step);
             receipt?.Add(plan, change.File, change.Durability ?? 0);
@@ -84,11 +85,10 @@ internal sealed class NameCommit(FileScope scope, StoreKey name, FileTerms terms
     private async ValueTask<Revision> FindRevisionAsync(Operation put, CancellationToken cancellationToken)
     {
         var read = (await scope.Router.Service.ReadAsync(name, ReadConsistency.Linearizable, scope.Records.Context, cancellationToken)).Result;
+        return read.Record is { } record && AsSent(record.Value).AsSpan().SequenceEqual(AsSent(put.Value)) ? record.ModifyRevision : Revision.None;
 
-        // The bucket may have added a stamp.
-        return read.Record is { } record
-            && FileRecordLayout.WithStamp(record.Value.Span, default).AsSpan().SequenceEqual(FileRecordLayout.WithStamp(put.Value.Span, default))
-                ? record.ModifyRevision
-                : Revision.None;
+        // The bucket may have added a stamp and a time of arrival.
+        static byte[] AsSent(ReadOnlyMemory<byte> value) => FileRecordLayout.Encode(
+            Arrival.Note(FileRecordLayout.Decode("", value.Span, "", Revision.None), default) with { Stamp = null }, FileRecordLayout.TailOf(value).Span);
     }
 }

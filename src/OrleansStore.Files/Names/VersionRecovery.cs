@@ -14,8 +14,8 @@ internal sealed class VersionRecovery(FileScope scope, StoreKey name, FileTerms 
     /// <summary>Recovers a version, or the newest one of a deleted file for null. Returns null if the directory keeps no such old version.</summary>
     public async ValueTask<FileWriteResult?> TryAsync(Revision? version, CancellationToken cancellationToken)
     {
-        var wanted = version is { } given ? VersionId.OfFile(given) : await FindNewestFileAsync(cancellationToken);
-        using var old = wanted is { } id ? await _kept.OpenAsync(id, cancellationToken) : null;
+        var wanted = version ?? (await FindNewestFileAsync(cancellationToken))?.Revision;
+        using var old = wanted is { } revision ? await _kept.OpenAsync(revision, cancellationToken) : null;
         if (old is not { Info.Version.IsLatest: false })
         {
             return null;

@@ -74,7 +74,7 @@ internal sealed class QuotaReservation(QuotaLedger? ledger, FileRecords records,
                 throw new StoreException(
                     ErrorCode.QuotaExceeded,
                     $"Files and open uploads use {ByteText.Of(used)} of the keyspace's quota of {ByteText.Of(quota)}, so {ByteText.Of(bytes)} do not fit. "
-                    + "Nothing changed. Delete files, abort uploads or raise the quota.");
+                    + "Nothing changed. Delete files and their old versions, abort uploads or raise the quota.");
             }
         }
     }

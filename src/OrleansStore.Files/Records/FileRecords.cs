@@ -27,8 +27,11 @@ internal sealed class FileRecords(KeyspaceRouter router, RequestContext context)
 
     public KeyspaceRules Rules => router.Rules;
 
+    /// <summary>The feature level that all silos support.</summary>
+    public ushort FeatureFloor => router.Environment.Client.FeatureFloor;
+
     /// <summary>Whether all silos know <see cref="NamespaceId.Versions"/>.</summary>
-    public bool SupportsVersions => router.Environment.Client.FeatureFloor >= FeatureLevels.Growth || router.Rules.Versions.Count > 0;
+    public bool SupportsVersions => FeatureFloor >= FeatureLevels.Growth || router.Rules.Versions.Count > 0;
 
     /// <summary>Reads a record linearizably; null if there is none.</summary>
     public ValueTask<StoreRecord?> GetAsync(StoreKey key, CancellationToken cancellationToken) =>

@@ -17,7 +17,8 @@ internal static class RecordFailures
             ErrorCode.OutcomeUnknown, "The write may or may not take effect. Repeat it with the same idempotency key, or read the file.", isTransient: true),
         WriteStatus.DiskFull => new(ErrorCode.DiskFull, "The free disk space is below the reserve. Nothing changed. Delete data or add space.", true),
         WriteStatus.MemoryFull => new(ErrorCode.MemoryFull, "The memory of the store is used up. Nothing changed. Delete data or add memory.", true),
-        WriteStatus.QuotaExceeded => new(ErrorCode.QuotaExceeded, "The keyspace has used up its quota. Nothing changed. Delete data or raise the quota."),
+        WriteStatus.QuotaExceeded => new(
+            ErrorCode.QuotaExceeded, "The keyspace has used up its quota. Nothing changed. Delete data, including old versions of files, or raise the quota."),
         WriteStatus.NotUpgraded => new(ErrorCode.NotUpgraded, "Files need all datacenters on this release, and the upgrade finalized. Nothing changed."),
         WriteStatus.LockLost => new(ErrorCode.LockLost, "The lock that protects the write has been lost. Nothing changed."),
         WriteStatus.LeaseEnded => new(ErrorCode.LeaseEnded, "The lease has ended. Nothing changed."),

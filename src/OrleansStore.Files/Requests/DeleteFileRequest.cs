@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 
@@ -42,6 +43,8 @@ internal sealed class DeleteFileRequest(string path, FileTerms terms) : NameRequ
         }
 
         VersionStamp? marker = rule is null ? null : new() { IsNull = rule.IsSuspended };
-        return new NameChange(Operation.Delete(Name), new StoreFileInfo { Path = path, Size = 0, Modified = scope.Now, Stamp = marker });
+        var marks = AlwaysMarks && rule is not null && scope.Records.FeatureFloor >= FeatureLevels.Hardening;
+        var step = marks ? Operation.MarkDeleted(Name) : Operation.Delete(Name);
+        return new NameChange(step, new StoreFileInfo { Path = path, Size = 0, Modified = scope.Now, Stamp = marker });
     }
 }

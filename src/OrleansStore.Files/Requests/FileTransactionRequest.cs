@@ -97,6 +97,11 @@ internal sealed class FileTransactionRequest(
 
     protected override async ValueTask<StoreReply<WriteResult>> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
+        foreach (var (_, name) in _names.Where(static each => each.Action == StoreAction.Write))
+        {
+            await LockRemoval.CancelAsync(scope, name, cancellationToken);
+        }
+
         var hasId = identity.Id != RequestId.None;
         for (var attempt = 1; ; attempt++)
         {

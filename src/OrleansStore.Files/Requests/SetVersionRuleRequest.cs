@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Service.Routing.Access;
@@ -66,6 +67,12 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
             {
                 throw new StoreException(ErrorCode.Throttled, $"Versioning can be changed {limit.Rate} times a second. Try again.", isTransient: true);
             }
+        }
+
+        if (_endsLock && scope.Records.FeatureFloor >= FeatureLevels.Hardening)
+        {
+            await new LockRemoval(scope, directory).RunAsync(cancellationToken);
+            return null;
         }
 
         var keyspace = await router.Status.PutKeyspaceAsync(new(router.Routes.Name) { MustExist = true, ChangeVersions = Apply }, cancellationToken);

@@ -45,7 +45,8 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
 
     private async ValueTask<NameChange> RenewAsync(FileScope scope, StoreFileInfo file, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        var renewed = await PublicAcl.DropIfBlockedAsync(scope, Arrival.Note(file with { Stamp = null }, scope.Now), cancellationToken);
+        file = file with { Stamp = null, Attributes = CurrentPeriods.Clear(file.Attributes) };
+        var renewed = await PublicAcl.DropIfBlockedAsync(scope, Arrival.Note(file, scope.Now), cancellationToken);
         return NameChange.Put(renewed, bytes.Span, Terms.Expiry, Terms.Lease);
     }
 

@@ -49,11 +49,14 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
         return new(path);
     }
 
-    protected override ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
+    protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
     {
         Precondition?.Invoke(scope);
         var commit = new NameCommit(scope, Name, Terms);
-        return commit.RunAsync("update", PlanAsync, cancellationToken);
+        var result = await commit.RunAsync("update", PlanAsync, cancellationToken);
+
+        // The revision at which an old version was changed does not read it.
+        return result.File.Versioning is { IsLatest: false } old ? result with { File = result.File with { Revision = old.Revision } } : result;
 
         async ValueTask<NameChange> PlanAsync(FilePlan plan)
         {
@@ -87,7 +90,7 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
         }
 
         // A read of versions shows a stamp even for a file that has none. Storing it would begin to keep the versions of that file.
-        var isPlain = before.IsLatest && after is { IsNull: true, Mode: RetentionMode.None, HasLegalHold: false } && scope.RuleOf(Name) is null;
-        return file with { Stamp = file.Stamp is null || isPlain ? null : after };
+        var isPlain = file.Stamp is null || (before.IsLatest && after is { IsNull: true, Mode: RetentionMode.None, HasLegalHold: false });
+        return file with { Stamp = isPlain && scope.RuleOf(Name) is null ? null : after };
     }
 }

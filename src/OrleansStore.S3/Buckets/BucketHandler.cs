@@ -106,7 +106,7 @@ internal static class BucketHandler
 
         if (hasRule)
         {
-            await exchange.ExecuteAsync(new SetVersionRuleRequest(name.Directory, rule: null));
+            await RemoveRuleAsync(exchange);
         }
 
         try
@@ -142,9 +142,24 @@ internal static class BucketHandler
         var page = await exchange.ExecuteAsync(new ListFilesRequest(name.Directory) { After = name.Directory, Limit = 1, HasVersions = hasVersions });
         if (!page.Items.IsEmpty)
         {
-            throw S3Error.BucketNotEmpty.With($"The bucket '{name.Bucket}' has objects or versions. Delete them first.");
+            throw NotEmpty(name);
         }
     }
+
+    private static async Task RemoveRuleAsync(S3Exchange exchange)
+    {
+        try
+        {
+            await exchange.ExecuteAsync(new SetVersionRuleRequest(exchange.Name.Directory, rule: null));
+        }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed)
+        {
+            throw NotEmpty(exchange.Name);
+        }
+    }
+
+    private static S3Exception NotEmpty(ObjectName name) =>
+        S3Error.BucketNotEmpty.With($"The bucket '{name.Bucket}' has objects or versions. Delete them first.");
 
     // A directory without a marker has no time of creation.
     private static async Task<XElement> DescribeAsync(S3Exchange exchange, string directory)

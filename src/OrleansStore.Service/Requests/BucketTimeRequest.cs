@@ -10,9 +10,6 @@ namespace OrleansStore.Service.Requests;
 /// <remarks>The time is committed: from now on the bucket refuses every <see cref="Guard.Before"/> whose deadline is not later.</remarks>
 internal sealed class BucketTimeRequest(StoreKey key) : StoreRequest<WallTime>
 {
-    // It changes no record, and its guard holds, so it always goes through the log.
-    private static readonly Transaction Advance = new([Guard.Before(BucketSurvey.Key, WallTime.Max)], []);
-
     public override string OperationName => "bucket-time";
 
     public override void RequireEntry(AccessCheck access) => access.Client();
@@ -31,7 +28,7 @@ internal sealed class BucketTimeRequest(StoreKey key) : StoreRequest<WallTime>
             {
                 var map = router.Map;
                 var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
-                var advanced = await router.BucketWriter.DeliverAsync(map, bucket, Advance, cancellationToken);
+                var advanced = await router.BucketWriter.DeliverAsync(map, bucket, BucketSurvey.Advance, cancellationToken);
                 return advanced.Status == WriteStatus.Applied
                     && await router.Statistics.ReadAsync(map, bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
                     ? survey.Time

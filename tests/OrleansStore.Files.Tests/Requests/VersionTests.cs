@@ -138,6 +138,122 @@ public sealed class VersionTests : IDisposable
     }
 
     [Fact]
+    public void AboveTheQuota_MarkersForMissingFilesAreRefused_ButDeletionsAndHoldsWork()
+    {
+        _store.Put(Path, Bytes(1));
+        SetRule(new(IsLocked: true));
+        _store.Run(new PutKeyspaceRequest(new(Keyspace) { Policy = new() { QuotaBytes = 1 } }));
+        var delete = () => new DeleteFileRequest(Path, FileTerms.None) { AlwaysMarks = true };
+
+        _store.Run(new ProtectionChange(Mode: null, RetainUntil: null, HasLegalHold: true, BypassesGovernance: false).ToRequest(Path, version: null));
+        _store.Run(delete());
+
+        Assert.Equal(ErrorCode.QuotaExceeded, _store.Refuse(delete()));
+        Assert.Equal([false, true], List().Select(static each => each.Version.HasLegalHold));
+    }
+
+    [Fact]
+    public void Transaction_ThatFindsNoFile_ChangesNoVersion()
+    {
+        _store.Put(Path, Bytes(1));
+        SetRule(new());
+        _store.Run(new DeleteFileRequest(Path, FileTerms.None));
+        SetRule(new(IsSuspended: true));
+        var before = List().ConvertAll(static each => each.Version);
+
+        _store.Run(new FileTransactionRequest([], [new FileStep.Delete(Path)], default, default, 1024));
+
+        Assert.Equal(before, List().Select(static each => each.Version));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void DeletionByPrefix_PassesOverTheMarkersThatStay(bool isFenced)
+    {
+        var setting = new string('x', 40_000);
+        for (var i = 0; i < 40; i++)
+        {
+            _store.Put($"test-{i}/", []);
+            _store.Run(new UpdateFileRequest($"test-{i}/", marker => FileDescription.Of(marker).WithHeader("rules", setting), FileTerms.None));
+            _store.Put($"test-{i}/file", Bytes(1));
+        }
+
+        var token = _store.Run(new AcquireLockRequest(Keyspace, StoreKey.FromText("lock"), TimeSpan.FromMinutes(1), default, _store.Time)).Value;
+        var result = _store.Run(new DeleteFilesRequest(new(NamespaceId.Files, "test-"u8.ToArray()) { Locks = isFenced ? [token] : [] }));
+
+        Assert.Equal((40, null), (result.Count, result.Next));
+        Assert.Equal(40, _store.Run(new ListFilesRequest("test-")).Items.Length);
+    }
+
+    [Fact]
+    public void EveryReportedRevision_ReadsItsVersion_AndNoOther()
+    {
+        List<Revision> reported = [_store.Put(Path, Bytes(Block)).File.Revision];
+        SetRule(new());
+        Update();
+        var other = _store.Put(Path, Bytes(2)).File;
+        _store.Run(new DeleteVersionRequest(Path, other.Version.Id));
+        reported.Add(_store.Info(Path)!.Revision);
+        _store.Run(new DeleteFileRequest(Path, FileTerms.None));
+        reported.Add(_store.Run(new UndeleteFileRequest(Path, version: null, FileTerms.None)).File.Revision);
+        Update();
+        Update();
+        _store.Put(Path, Bytes(3));
+        _store.RunFor(3 * History);
+        _store.Put(Path, Bytes(4));
+
+        Assert.All(reported, revision => Assert.Equal(Bytes(Block), _store.Read(Path, version: revision)));
+        Assert.Equal(ErrorCode.Compacted, _store.Refuse(new OpenFileRequest(Path, version: other.Revision)));
+
+        void Update() => reported.Add(_store.Run(new UpdateFileRequest(Path, FileDescription.Of, FileTerms.None) { KeepsTime = true }).File.Revision);
+    }
+
+    [Fact]
+    public void TimesOfVersions_NeverFall_WhenClocksDiffer()
+    {
+        SetRule(new());
+        _store.SetSkew(1, TimeSpan.FromMinutes(3));
+        _store.Put(Path, Bytes(1));
+        _store.Run(PutOf(Path, Bytes(2)), through: 2);
+        _store.Run(new DeleteFileRequest(Path, FileTerms.None), through: 2);
+        _store.Run(PutOf(Path, Bytes(3)), through: 3);
+
+        var times = List().ConvertAll(static each => each.Versioning!.Since);
+        Assert.Equal(times.OrderDescending(), times);
+    }
+
+    [Fact]
+    public void Lock_Stays_ExactlyIfAConcurrentPutIsRetained()
+    {
+        HashSet<bool> outcomes = [];
+        for (var delay = 0; outcomes.Count < 2; delay++)
+        {
+            var (directory, held) = ($"vault-{delay}/", new FileDescription { Protection = new() { HasLegalHold = true } });
+            _store.Run(new SetVersionRuleRequest(directory, new(IsLocked: true)));
+            var removal = _store.Start(new SetVersionRuleRequest(directory, rule: null));
+            _store.RunFor(TimeSpan.FromMilliseconds(delay * delay));
+            var put = _store.Start(new PutFileRequest($"{directory}a", BodyOf(Bytes(1)), held, FileTerms.None), through: 2);
+            _store.RunUntil(() => removal.IsCompleted && put.IsCompleted);
+            _store.RunFor(TimeSpan.FromSeconds(1));
+
+            var isKept = put.IsCompletedSuccessfully;
+            Assert.Equal((isKept, isKept), (removal.IsFaulted, _store.Info($"{directory}a") is not null));
+            Assert.Equal(isKept ? new(IsLocked: true) : null, _store.Run(new GetVersionRuleRequest(directory)));
+            outcomes.Add(isKept);
+        }
+    }
+
+    [Fact]
+    public void Put_CancelsARemovalOfTheLock_ThatWasInterrupted()
+    {
+        SetRule(new(IsLocked: true) { IsClosing = true });
+
+        _store.Put(Path, Bytes(1));
+
+        Assert.Equal(new(IsLocked: true), _store.Run(new GetVersionRuleRequest(Directory)));
+    }
+
+    [Fact]
     public void SettingsOfABucket_CanChange_WhileNoDataCanBeAdded()
     {
         _store.Put(Directory, []);

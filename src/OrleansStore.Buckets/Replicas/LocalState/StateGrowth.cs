@@ -42,10 +42,7 @@ internal static class StateGrowth
         return false;
     }
 
-    /// <summary>An increment counts only if it creates a record. The few digits that it may add are ignored.</summary>
-    public static bool Grows(BucketState state, Operation operation) =>
-        Stores(state, operation)
-        && (FileGrowth.AddsVersion(operation) || !(state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length));
+    public static bool Grows(BucketState state, Operation operation) => state.Effects.GrowthOf(operation).IsPositive && !IsExempt(state, operation);
 
     public static bool OnlyDeletes(BucketState state, Transaction transaction)
     {
@@ -65,7 +62,10 @@ internal static class StateGrowth
         operation.Kind == OperationKind.Put && (operation.Key.Namespace == NamespaceId.System || operation.Key.Namespace == NamespaceId.Fronts)
         && !Grows(state, operation);
 
-    // The upkeep of files counts as deleting, because it frees the space of their blocks.
+    // A put takes space in the log even if it does not grow the state.
     private static bool Stores(BucketState state, Operation operation) =>
-        !operation.IsDeletion && !operation.IsRead && !FileGrowth.IsUpkeep(state.Records, operation) && !BackupKeys.IsWrittenBy(operation);
+        operation.IsDeletion || operation.IsRead ? Grows(state, operation) : !IsExempt(state, operation);
+
+    // The upkeep of files counts as deleting, because it frees the space of their blocks.
+    private static bool IsExempt(BucketState state, Operation operation) => FileGrowth.IsUpkeep(state.Records, operation) || BackupKeys.IsWrittenBy(operation);
 }

@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Commands;
-using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.Leader;
@@ -26,7 +25,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
     public bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
         (request.IsOverQuota && transaction.AllOperations.Any(each => CountsForQuota(each) && StateGrowth.Grows(State, each)))
-        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => FileGrowth.LengthensFile(State.Records, each)));
+        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => State.Effects.GrowthOf(each).FileBytes > 0));
 
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>

@@ -135,6 +135,22 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
         _open = isSilent ? _open : null;
     }
 
+    /// <summary>Adds the event of a version that has the inline bytes of a stored name. Returns it, or its stub if the command has loaded much.</summary>
+    public PackedRecord AddVersion(PackedRecord version, ITableSet tables)
+    {
+        var change = new ChangeEvent(ChangeKind.Put, version, Time);
+        if ((LoadedBytes += version.Bytes.Length) > LoadBytesOf(tables))
+        {
+            var slot = change with { Record = VersionStub.Of(version) };
+            var run = new ChangeRun(tables, _ => [slot with { Record = VersionStub.Complete(slot.Record, tables) }]) { Count = 1, Bytes = change.SizeBytes };
+            change = slot with { Run = run };
+        }
+
+        AddSlot(change);
+        (EventCount, _open) = (EventCount + 1, null);
+        return change.Record;
+    }
+
     /// <summary>Adds the event of the next record of a sweep to a run. Runs are kept short, because they can be read only from their start.</summary>
     /// <param name="sweep">The sweep.</param>
     /// <param name="kind">The kind of its removals.</param>

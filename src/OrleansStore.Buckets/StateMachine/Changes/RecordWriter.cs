@@ -13,7 +13,7 @@ namespace OrleansStore.Buckets.StateMachine.Changes;
 /// A change can cause others in the same command: the end of a lease removes its records and sends outbox messages, the removal of a lock's entry deletes its
 /// checkpoint, and the removal of a file writes a trash entry.
 /// </remarks>
-internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox)
+internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox, StepEffects effects)
 {
     // The memory of an event, its tombstone and a hidden key.
     private const int RemovalBytes = 256;
@@ -21,7 +21,7 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     // Every read tests every sweep, so a selection with less than this share of a command's removals does not become one.
     private const int MinSweepDivisor = 64;
 
-    private VersionWriter Versions => field ??= new VersionWriter(settings, journal, records, this);
+    private VersionWriter Versions => field ??= new VersionWriter(settings, journal, records, effects, this);
 
     public OperationOutcome Put(Operation put, RecordExtension extension = default) =>
         HasFileRules(put.Key.Namespace) ? Versions.Put(put) : PutOne(put, extension);
@@ -51,6 +51,22 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
         FollowPut(put.Key, replaces);
         MoveToTrash(previous, put);
         return replaces ? OperationOutcome.Replaced : OperationOutcome.Created;
+    }
+
+    /// <summary>Puts the old version of a name that the command is about to replace or remove. Its inline bytes may stay in the tables.</summary>
+    public void PutVersion(Operation put, PackedRecord name)
+    {
+        var inlineBytes = FileRecordLayout.TailOf(put.Value).Length;
+        if (records.SourceOf(name) is { Tables: var tables } && inlineBytes > Math.Min(PackedRecord.SmallValueBytes, tables.LoadBytes)
+            && inlineBytes == FileRecordLayout.SizeOf(put.Value.Span) && !records.Reader.TryGet(put.Key, out _))
+        {
+            var revision = journal.BeginChange();
+            records.Put(journal.AddVersion(PackedRecord.Pack(put, revision, revision, version: 1, expiresAt: null), tables));
+        }
+        else
+        {
+            PutOne(put);
+        }
     }
 
     /// <summary>Stores a record that already has its revision, and adds its event. No other changes follow from it.</summary>

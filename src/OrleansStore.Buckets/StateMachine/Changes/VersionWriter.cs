@@ -10,8 +10,10 @@ namespace OrleansStore.Buckets.StateMachine.Changes;
 /// Invariants: the name is the newest version of its path; without a name, the newest version is a delete marker; a path has at most one null version.
 /// No change here can fail, because a prepared transaction must commit whatever rule has arrived since its vote.
 /// </remarks>
-internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, RecordWriter writer)
+internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, StepEffects effects, RecordWriter writer)
 {
+    private bool KeepsNotes => settings.FeatureLevel >= FeatureLevels.Hardening;
+
     public OperationOutcome Put(Operation put)
     {
         var exists = records.Reader.TryGet(put.Key, out var previous);
@@ -25,15 +27,15 @@ internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journ
             return writer.PutOne(MarkerRule.Replace(previous, put));
         }
 
-        var (rule, requested) = (settings.Policy.Versions.OfFile(put.Key.Bytes.Span), FileRecordLayout.StampOf(put.Value.Span));
-        if (rule is null && requested is null && !IsStamped(previous))
+        if (!effects.AddsVersion(put, previous))
         {
             return writer.PutOne(put);
         }
 
-        var stamp = rule?.Stamp(requested, journal.Time) ?? requested ?? new() { IsNull = true };
+        var requested = FileRecordLayout.StampOf(put.Value.Span);
+        var stamp = effects.RuleOf(put.Key.Bytes.Span)?.Stamp(requested, journal.Time) ?? requested ?? new() { IsNull = true };
         stamp = stamp with { Number = VersionId.OfFile(journal.BeginChange()), IsNull = stamp.IsNull && TryFreeNullId(put.Key.Bytes) };
-        var stamped = WithStamp(put, stamp);
+        var stamped = WithStamp(put, AfterNewest(put.Key.Bytes, put.Value), stamp);
         return writer.PutOne(TryKeep(previous, stamp.IsNull) ? stamped.HandingOver() : stamped);
     }
 
@@ -51,7 +53,7 @@ internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journ
             return OperationOutcome.Deleted;
         }
 
-        if (settings.Policy.Versions.OfFile(key.Bytes.Span) is { } rule)
+        if (effects.MarksMissing(step) && effects.RuleOf(key.Bytes.Span) is { } rule)
         {
             AddMarker(key.Bytes, rule.IsSuspended && TryFreeNullId(key.Bytes));
         }
@@ -62,8 +64,8 @@ internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journ
     /// <summary>Ends a name.</summary>
     public void Remove(PackedRecord name, ChangeKind kind, Operation? step)
     {
-        var rule = settings.Policy.Versions.OfFile(name.Key.Span);
-        if (rule is null && !IsStamped(name))
+        var rule = effects.RuleOf(name.Key.Span);
+        if (rule is null && !StepEffects.IsStamped(name))
         {
             writer.RemoveOne(name, kind, step);
             if (MarkerRule.RemainderOf(name, settings.Policy.Versions) is { } remainder)
@@ -83,18 +85,19 @@ internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journ
         AddMarker(name.Key, isNull);
     }
 
-    private static bool IsStamped(PackedRecord name) => name.IsValid && FileRecordLayout.StampOf(name.Value.Span) is not null;
-
     private static Operation HandOver(PackedRecord record) => Operation.Delete(new StoreKey(record.Namespace, record.Key)).HandingOver();
 
-    private static Operation WithStamp(Operation put, VersionStamp stamp) =>
-        Operation.Put(put.Key, FileRecordLayout.WithStamp(put.Value.Span, stamp), put.ContentType, put.Expiry, put.Owner);
+    private static Operation WithStamp(Operation put, ReadOnlyMemory<byte> value, VersionStamp stamp) =>
+        Operation.Put(put.Key, FileRecordLayout.WithStamp(value.Span, stamp), put.ContentType, put.Expiry, put.Owner);
+
+    private ReadOnlyMemory<byte> AfterNewest(ReadOnlyMemory<byte> path, ReadOnlyMemory<byte> value) =>
+        KeepsNotes ? VersionNotes.OfNew(value, records.Reader.FindVersion(path, VersionId.Newest)) : value;
 
     // The router has checked the change by its own clock, which may be ahead.
     private Operation KeepCompliance(PackedRecord previous, Operation update) =>
         (VersionReader.StampOf(previous), FileRecordLayout.StampOf(update.Value.Span)) is (var former, { } next)
         && former.IsWeakenedBy(next, journal.Time, bypassesGovernance: true)
-            ? WithStamp(update, next with { Mode = former.Mode, RetainUntil = former.RetainUntil }).HandingOver()
+            ? WithStamp(update, update.Value, next with { Mode = former.Mode, RetainUntil = former.RetainUntil }).HandingOver()
             : update;
 
     private OperationOutcome DeleteVersion(ReadOnlyMemory<byte> path, VersionId id)
@@ -142,20 +145,21 @@ internal sealed class VersionWriter(BucketSettings settings, ChangeJournal journ
             return false;
         }
 
-        Add(name.Key, VersionReader.StampOf(name), name.Value.Span, Encoding.ASCII.GetString(name.ContentType));
+        Add(name.Key, VersionReader.StampOf(name), KeepsNotes ? VersionNotes.OfEnded(name) : name.Value, name);
         return true;
     }
 
     private void AddMarker(ReadOnlyMemory<byte> path, bool isNull)
     {
         var marker = new StoreFileInfo { Path = "", Size = 0, Modified = DateTimeOffset.FromUnixTimeMilliseconds(journal.Time.UnixMilliseconds) };
-        Add(path, new() { Number = VersionId.OfMarker(journal.BeginChange()), IsNull = isNull }, FileRecordLayout.Encode(marker, []), contentType: null);
+        var stamp = new VersionStamp { Number = VersionId.OfMarker(journal.BeginChange()), IsNull = isNull };
+        Add(path, stamp, AfterNewest(path, FileRecordLayout.Encode(marker, [])), name: default);
     }
 
-    private void Add(ReadOnlyMemory<byte> path, VersionStamp stamp, ReadOnlySpan<byte> value, string? contentType)
+    private void Add(ReadOnlyMemory<byte> path, VersionStamp stamp, ReadOnlyMemory<byte> value, PackedRecord name)
     {
-        var key = VersionKeys.Of(path, stamp.Number);
-        writer.PutOne(Operation.Put(key, FileRecordLayout.WithStamp(value, stamp), contentType, Expiry.Permanent));
+        var (key, contentType) = (VersionKeys.Of(path, stamp.Number), name.IsValid ? Encoding.ASCII.GetString(name.ContentType) : null);
+        writer.PutVersion(Operation.Put(key, FileRecordLayout.WithStamp(value.Span, stamp), contentType, Expiry.Permanent), name);
         if (stamp.IsNull)
         {
             writer.PutOne(Operation.Put(VersionKeys.Of(path, VersionId.Null), key.Bytes[path.Length..], expiry: Expiry.Permanent));

@@ -13,7 +13,7 @@ namespace OrleansStore.Buckets.StateMachine.Requests;
 /// <remarks>A transaction commits if and only if all its buckets vote yes. Every vote is in a replicated log, so no coordinator is needed.</remarks>
 internal sealed class PartVoter(
     ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, KeyspaceSeal seal, Preconditions preconditions,
-    TransactionRunner transactions, BackupLoader loader)
+    TransactionRunner transactions, BackupLoader loader, StepEffects effects)
 {
     /// <summary>Whether an earlier attempt of a part's request is prepared or answered.</summary>
     public bool Knows(TransactionPart part) => parts.IsPending(part.Identity.Id) || FindAnswer(part) is not null;
@@ -62,7 +62,7 @@ internal sealed class PartVoter(
 
         // Check locks before guards, because a locked record may be stale.
         if (lookup.Admission == Admission.Throttled || locks.IsBlocked(part.Transaction) || parts.IsPending(part.Identity.Id)
-            || locks.UsesOverdueRecord(part.Transaction, journal.Time) || loader.IsClosedFor(part.Transaction))
+            || locks.UsesOverdueRecord(part.Transaction, journal.Time) || loader.IsClosedFor(part.Transaction) || effects.ConflictsWithRules(part.Transaction))
         {
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.Throttled, journal.Revision));
         }

@@ -10,7 +10,8 @@ namespace OrleansStore.Buckets.StateMachine.Requests;
 
 /// <summary>Decides each write and outcome query once, however many attempts arrive (invariants "exactly once" and "unknown is not failed").</summary>
 internal sealed class RequestDecider(
-    ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, TransactionRunner transactions, BackupLoader loader)
+    ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, TransactionRunner transactions, BackupLoader loader,
+    StepEffects effects)
 {
     /// <summary>Returns the answer to a request if no command in flight can change it, and otherwise null. Changes nothing.</summary>
     public WriteResult? FindAnswer(TransactionCommand command)
@@ -45,6 +46,11 @@ internal sealed class RequestDecider(
         if (loader.IsClosedFor(command.Transaction))
         {
             return new ApplyResult(new WriteResult(WriteStatus.Unavailable, journal.Revision), null, IsRepeat: false, default);
+        }
+
+        if (effects.ConflictsWithRules(command.Transaction))
+        {
+            return new ApplyResult(new WriteResult(WriteStatus.Throttled, journal.Revision), null, IsRepeat: false, default);
         }
 
         var answer = loader.IsStep(command.Transaction) ? loader.Run(RestoreStep.Of(command.Transaction)) : transactions.Run(command.Transaction);

@@ -12,7 +12,8 @@ namespace OrleansStore.Buckets.StateMachine.Transactions;
 /// <summary>Runs a transaction of any form: decodes it to a plan, evaluates and applies that, and returns the result in the form of the request.</summary>
 /// <remarks>It does not look at request ids or at the locks of prepared parts.</remarks>
 internal sealed class TransactionRunner(
-    BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases, Preconditions preconditions, PlanApplier applier)
+    BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases, Preconditions preconditions, StepEffects effects,
+    PlanApplier applier)
     : IEvaluatedBucket
 {
     private static readonly ImmutableArray<OperationOutcome> OneCreated = [OperationOutcome.Created];
@@ -63,6 +64,8 @@ internal sealed class TransactionRunner(
         : ReplayReads(transaction, answer);
 
     WriteStatus? IEvaluatedBucket.FindAttachObstacle(LeaseId lease, StoreKey key) => leases.FindAttachObstacle(lease, key);
+
+    bool IEvaluatedBucket.Stays(PackedRecord record) => effects.Stays(record);
 
     bool IEvaluatedBucket.IsLockFree(Operation request) => LockQueue.Of(records.Reader, request.Key).HasCapacityFor(request.Permits);
 

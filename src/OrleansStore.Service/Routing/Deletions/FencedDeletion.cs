@@ -13,6 +13,9 @@ internal sealed class FencedDeletion(
 {
     private const int BatchSize = StoreLimits.MaxOperations;
 
+    /// <summary>Selects the records that a deletion would only put back; null if there can be none.</summary>
+    public Predicate<StoreRecord>? Stays { get; init; }
+
     /// <summary>Returns the id of a command in one bucket. The lock's bucket takes part in the commands of all buckets, so their ids must differ.</summary>
     public static RequestId IdOf(RequestId command, uint bucket) => RequestId.ForKey($"{command.Key}-{bucket:x}");
 
@@ -28,7 +31,7 @@ internal sealed class FencedDeletion(
     public async ValueTask<WriteResult> RunAsync(Transaction command)
     {
         var prefix = command.Operations[0].Key;
-        var page = await readAsync(new ScanRequest(prefix.Namespace, prefix.Bytes, limit: BatchSize, includeValues: false));
+        var page = await ReadBatchAsync(prefix);
         if (page.Status != ReadStatus.Found)
         {
             var status = page.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable;
@@ -71,4 +74,25 @@ internal sealed class FencedDeletion(
             },
         ],
     };
+
+    private async ValueTask<ScanPage> ReadBatchAsync(StoreKey prefix)
+    {
+        List<StoreRecord> batch = [];
+        for (ReadOnlyMemory<byte> start = default; ;)
+        {
+            var page = await readAsync(new ScanRequest(prefix.Namespace, prefix.Bytes, start, limit: BatchSize, includeValues: Stays is not null));
+            if (page.Status != ReadStatus.Found)
+            {
+                return page;
+            }
+
+            batch.AddRange(page.Records.Where(record => Stays?.Invoke(record) != true));
+            if (batch.Count >= BatchSize || page.Next is not { } next)
+            {
+                return page with { Records = [.. batch.Take(BatchSize)] };
+            }
+
+            start = next;
+        }
+    }
 }

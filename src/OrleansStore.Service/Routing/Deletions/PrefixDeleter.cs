@@ -1,4 +1,5 @@
 using System.Numerics;
+using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
@@ -139,7 +140,12 @@ internal sealed class PrefixDeleter(
             async batch => batch.IsReadOnly
                 ? await WriteAsync(deletion, map, bucket, batch, id)
                 : (await transactions.TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
-            () => SettleAsync(deletion, map, bucket, id));
+            () => SettleAsync(deletion, map, bucket, id))
+        {
+            Stays = deletion.Request.Namespace == NamespaceId.Files && environment.Client.FeatureFloor >= FeatureLevels.Growth
+                ? record => MarkerRule.Stays(record, routes.Rules.Versions)
+                : null,
+        };
         return await fenced.RunAsync(command);
 
         // A batch must stay in one bucket, whose remembered result says whether more records follow.

@@ -29,7 +29,7 @@ internal sealed class ByteQuota(int buckets, bool countsFiles = false)
 
     /// <summary>Returns an upper bound for the growth that a transaction causes.</summary>
     public long GrowthOf(Transaction transaction) => transaction.AllOperations.Sum(operation =>
-        operation.IsRead || operation.IsDeletion ? 0
+        operation.IsRead || operation is { IsDeletion: true, AlwaysMarks: false } ? 0
         : !countsFiles ? RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length
         : operation.Key.Namespace == NamespaceId.Files ? FileRecordLayout.SizeOf(operation.Value.Span) : 0);
 

@@ -3,6 +3,8 @@ using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Verification;
 
@@ -13,10 +15,26 @@ namespace OrleansStore.Simulation.Workloads.Files;
 internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
 {
     private const string Directory = "versioned/";
+    private const string ShortLived = "short-lived/";
 
     private readonly List<(StoreFileInfo File, byte[] Bytes)> _kept = [];
     private readonly HashSet<(string Path, VersionId Number)> _deleted = [];
     private bool _isEnabled;
+    private LeaseId? _lease;
+
+    // Half of the runs use object lock, a quota and large inline files, in a keyspace of their own. The others use blocks, and suspend the versioning.
+    private bool IsLocked => Cluster.Faults.Seed % 2 == 0;
+
+    private string Keyspace => IsLocked ? "vault" : SimulatedFiles.Keyspace;
+
+    public override void Prepare()
+    {
+        if (IsLocked)
+        {
+            var policy = new KeyspacePolicy { History = KeyspacePolicy.MinHistory, InlineBytes = KeyspacePolicy.MaxInlineBytes, QuotaBytes = 400_000 };
+            Cluster.Machines.PutKeyspace(new KeyspaceWish(Keyspace) { Buckets = 2, Policy = policy });
+        }
+    }
 
     public override void Finish()
     {
@@ -31,13 +49,15 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
         World.RunUntil(() => finishing.IsCompleted, TimeSpan.FromMinutes(5));
     }
 
-    protected override Task WorkAsync() => RepeatAsync(maxPauseMs: 800, () => TryCallAsync((_isEnabled ? Next(12) : 0) switch
+    protected override Task WorkAsync() => RepeatAsync(maxPauseMs: 800, () => TryCallAsync((_isEnabled ? Next(14) : 0) switch
     {
         0 => ChangeRuleAsync,
         1 => () => SendAsync(new DeleteFileRequest(ChoosePath(), FileTerms.None) { AlwaysMarks = true }),
         2 => () => SendAsync(new UndeleteFileRequest(ChoosePath(), version: null, FileTerms.None)),
         3 => CheckListAsync,
         4 or 5 when _kept.Count > 0 => DeleteVersionAsync,
+        6 => ReplaceLeaseAsync,
+        7 when IsLocked => PutBesideDeletionAsync,
         _ => PutAsync,
     }));
 
@@ -58,7 +78,8 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
             return true;
         }
         catch (StoreException failure) when (failure.IsTransient
-            || failure.Code is ErrorCode.NotFound or ErrorCode.PreconditionFailed or ErrorCode.Compacted or ErrorCode.DiskFull or ErrorCode.OutcomeUnknown)
+            || failure.Code is ErrorCode.NotFound or ErrorCode.PreconditionFailed or ErrorCode.Compacted or ErrorCode.DiskFull or ErrorCode.OutcomeUnknown
+                or ErrorCode.QuotaExceeded or ErrorCode.LeaseEnded)
         {
             return false;
         }
@@ -68,24 +89,43 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
 
     // Old versions are never public, so these requests need a credential.
     private Task<T> SendAsync<T>(StoreRequest<T> request) =>
-        Cluster.Any().CallAsync(store => OperatorConsole.ExecuteAsync(store, request, SimulatedFiles.Keyspace));
+        Cluster.Any().CallAsync(store => OperatorConsole.ExecuteAsync(store, request, Keyspace));
 
     private async Task ChangeRuleAsync()
     {
-        var rule = new VersionRule(IsSuspended: _isEnabled && Next(4) == 0);
-        _isEnabled |= (await Console.IssueAsync(new SetVersionRuleRequest(Directory, rule), SimulatedFiles.Keyspace)).IsDone;
+        var rule = new VersionRule(IsSuspended: _isEnabled && !IsLocked && Next(4) == 0, IsLocked);
+        _isEnabled |= (await Console.IssueAsync(new SetVersionRuleRequest(Directory, rule), Keyspace)).IsDone;
     }
 
     private async Task PutAsync()
     {
-        var bytes = ClusterCalls.RandomBytes(Next(300), World.Random.NextUInt64());
-        var description = new FileDescription { Protection = Next(3) == 0 ? new() { HasLegalHold = true } : null };
-        var terms = new FileTerms { Expiry = Next(4) == 0 ? Expiry.After(TimeSpan.FromSeconds(1)) : default };
+        var bytes = ClusterCalls.RandomBytes(Next(IsLocked ? KeyspacePolicy.MaxInlineBytes : 300), World.Random.NextUInt64());
+        var description = new FileDescription { Protection = IsLocked && Next(3) == 0 ? new() { HasLegalHold = true } : null };
+        var terms = Next(4) == 0 ? new FileTerms { Expiry = Expiry.After(TimeSpan.FromSeconds(1)) } : new() { Lease = Next(3) == 0 ? _lease : null };
         var file = (await SendAsync(new PutFileRequest(ChoosePath(), new FileBody(new MemoryStream(bytes)), description, terms))).File;
         if (!file.Version.IsNull)
         {
             _kept.Add((file, bytes));
         }
+    }
+
+    // No one keeps the lease alive.
+    private async Task ReplaceLeaseAsync() =>
+        _lease = await SendAsync(new GrantLeaseRequest(TimeSpan.FromSeconds(5), default)) is { Status: CoordinationStatus.Ok } granted ? granted.Value : null;
+
+    private async Task PutBesideDeletionAsync()
+    {
+        await DeleteListedAsync(ShortLived);
+        if (!(await Console.IssueAsync(new SetVersionRuleRequest(ShortLived, new(IsLocked: true)), Keyspace)).IsDone)
+        {
+            return;
+        }
+
+        var removal = Console.IssueAsync(new SetVersionRuleRequest(ShortLived, rule: null), Keyspace);
+        await World.Delay(World.Milliseconds(100));
+        var held = new FileDescription { Protection = new() { HasLegalHold = true } };
+        var isPut = await TryCallAsync(() => SendAsync(new PutFileRequest($"{ShortLived}{Next(4)}", new FileBody(Stream.Null), held, FileTerms.None)));
+        Require(!((await removal).IsDone && isPut), VerifiedProperty.Files, "a lock was removed beside a version with a legal hold");
     }
 
     private async Task DeleteVersionAsync()
@@ -118,15 +158,15 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
     }
 
     private async Task<bool> TryDeleteAsync(StoreFileInfo file) =>
-        (!file.Version.HasLegalHold || (await Console.IssueAsync(LiftHold(file), SimulatedFiles.Keyspace)).IsDone)
-        && (await Console.IssueAsync(new DeleteVersionRequest(file.Path, file.Version.Number) { Overrides = true }, SimulatedFiles.Keyspace)).IsDone;
+        (!file.Version.HasLegalHold || (await Console.IssueAsync(LiftHold(file), Keyspace)).IsDone)
+        && (await Console.IssueAsync(new DeleteVersionRequest(file.Path, file.Version.Number) { Overrides = true }, Keyspace)).IsDone;
 
-    private async Task<List<StoreFileInfo>> ListAsync()
+    private async Task<List<StoreFileInfo>> ListAsync(string directory)
     {
         List<StoreFileInfo> versions = [];
         for (var after = ""; after is not null;)
         {
-            var page = await SendAsync(new ListFilesRequest(Directory) { HasVersions = true, After = after, Limit = 4 + Next(20) });
+            var page = await SendAsync(new ListFilesRequest(directory) { HasVersions = true, After = after, Limit = 4 + Next(20) });
             versions.AddRange(page.Items);
             after = page.Next;
         }
@@ -136,7 +176,11 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
 
     private async Task CheckListAsync()
     {
-        var listed = (await ListAsync()).ToLookup(IdOf);
+        var versions = await ListAsync(Directory);
+        Require(
+            !versions.Zip(versions.Skip(1)).Any(static pair => pair.First.Path == pair.Second.Path && Arrival.Of(pair.First) < Arrival.Of(pair.Second)),
+            VerifiedProperty.Files, "a version has an earlier time than its predecessor");
+        var listed = versions.ToLookup(IdOf);
         var wrong = _kept.Select(static each => IdOf(each.File)).Where(id => listed[id].Count() != 1).Concat(_deleted.Where(listed.Contains)).ToList();
         Require(wrong.Count == 0, VerifiedProperty.Files, $"these versions are missing, repeated or back: {string.Join(' ', wrong)}");
     }
@@ -148,7 +192,7 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
             var (through, request) = (Cluster.Any(), new OpenFileRequest(file.Path) { Kept = file.Version.Number });
             var read = await through.CallAsync(async store =>
             {
-                using var opened = await OperatorConsole.ExecuteAsync(store, request, SimulatedFiles.Keyspace);
+                using var opened = await OperatorConsole.ExecuteAsync(store, request, Keyspace);
                 return opened is null ? null : await opened.ReadBytesAsync(0, opened.Info.Size);
             });
             Require(read?.SequenceEqual(bytes) == true, VerifiedProperty.Files, $"the version {IdOf(file)} does not have its bytes");
@@ -158,12 +202,20 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
     private async Task DeleteAllAsync()
     {
         _kept.Clear();
-        while (await ListAsync() is [_, ..] versions)
+        while (await DeleteListedAsync(Directory) > 0)
         {
-            foreach (var version in versions)
-            {
-                await (await TryDeleteAsync(version) ? Task.CompletedTask : World.Delay(TimeSpan.FromSeconds(1)));
-            }
+            await World.Delay(TimeSpan.FromSeconds(1));
         }
+    }
+
+    private async Task<int> DeleteListedAsync(string directory)
+    {
+        var versions = await ListAsync(directory);
+        foreach (var version in versions)
+        {
+            await TryDeleteAsync(version);
+        }
+
+        return versions.Count;
     }
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace OrleansStore.Files.Names;
+namespace OrleansStore;
 
 /// <summary>The time at which a file came to its path. Lifecycle rules count from it, because a move or an undeletion keeps the time of modification.</summary>
 internal static class Arrival
@@ -10,7 +10,7 @@ internal static class Arrival
 
     public static StoreFileInfo Note(StoreFileInfo file, DateTimeOffset now) => BucketMarker.IsPath(file.Path)
         ? file
-        : file with { Attributes = FileDescription.Of(file).WithHeader(Header, now.ToString("O", CultureInfo.InvariantCulture)).Attributes };
+        : file with { Attributes = file.Attributes.WithHeader(Header, now.ToString("O", CultureInfo.InvariantCulture)) };
 
     public static DateTimeOffset Of(StoreFileInfo file) =>
         DateTimeOffset.TryParse(file.Attributes.Headers.GetValueOrDefault(Header), CultureInfo.InvariantCulture, out var time) && time > file.Modified
