@@ -28,6 +28,7 @@ internal sealed class FileGroup : IAsyncDisposable
     private readonly List<string> _findings = [];
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
+    private VersionClient? _versions;
     private string? _leftOut;
 
     public FileGroup(IFaultTarget target, NemesisOptions options, NemesisClock clock)
@@ -55,7 +56,8 @@ internal sealed class FileGroup : IAsyncDisposable
             try
             {
                 await PrepareAsync().ConfigureAwait(false);
-                _running = Task.WhenAll(_clients.Select(client => client.RunAsync(_stop.Token)));
+                await PrepareVersionsAsync().ConfigureAwait(false);
+                _running = Task.WhenAll(_clients.Select(client => client.RunAsync(_stop.Token)).Append(_versions?.RunAsync(_stop.Token) ?? Task.CompletedTask));
                 return;
             }
             catch (StoreException refusal) when (!refusal.IsTransient || refusal.Code == ErrorCode.NotUpgraded || _target.KeepsItsData)
@@ -92,6 +94,12 @@ internal sealed class FileGroup : IAsyncDisposable
         }
 
         await ReadBackAsync().ConfigureAwait(false);
+        if (_versions is not null)
+        {
+            await _versions.EndAsync(_options.RecoveryBound).ConfigureAwait(false);
+            _findings.Add($"{_versions.Written:N0} versions were written and checked under object lock");
+        }
+
         if (checksDisks && _target is OwnCluster cluster)
         {
             await CheckDisksAsync(cluster, cancellationToken).ConfigureAwait(false);
@@ -123,6 +131,26 @@ internal sealed class FileGroup : IAsyncDisposable
             // The request goes to every datacenter, so that each knows the keyspace before its clients begin.
             await store.CreateKeyspaceAsync(OwnKeyspace, new() { Buckets = OwnBuckets, Policy = new() { History = KeyspacePolicy.MinHistory } })
                 .ConfigureAwait(false);
+        }
+    }
+
+    // Versioning cannot be turned off again, so a store that keeps its data is spared.
+    private async Task PrepareVersionsAsync()
+    {
+        if (_target.KeepsItsData)
+        {
+            return;
+        }
+
+        try
+        {
+            var versions = new VersionClient(_files, new SplitMix64(_options.Seed), _clock, _workload.Report);
+            await versions.PrepareAsync().ConfigureAwait(false);
+            _versions = versions;
+        }
+        catch (StoreException refusal) when (!refusal.IsTransient || refusal.Code == ErrorCode.NotUpgraded)
+        {
+            _findings.Add($"Versions were not checked: {refusal.Message}");
         }
     }
 
