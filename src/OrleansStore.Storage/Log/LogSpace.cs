@@ -9,10 +9,11 @@ internal sealed class LogSpace(LogEnvironment environment, AsyncSignal loopSigna
     // Also check free space after this many bytes, because a fast disk could fill the whole reserve within one check interval.
     private const long CheckAfterBytes = 16L << 20;
 
-    // Guards the monitor and the two fields after it.
+    // Guards the monitor and the three fields after it.
     private readonly Lock _gate = new();
     private readonly DiskSpaceMonitor _monitor = new(environment.Options);
     private long _checkedAt;
+    private long _measuredBytes;
     private long _bytesSinceCheck;
 
     private volatile DiskSpaceState _state = DiskSpaceState.Ample;
@@ -126,7 +127,9 @@ internal sealed class LogSpace(LogEnvironment environment, AsyncSignal loopSigna
         var space = await environment.Files.GetSpaceAsync(environment.Directory);
         lock (_gate)
         {
-            markUnusable?.Invoke(space);
+            // Space that was freed since the refusal is usable. Hiding it would keep the disk full until a restart.
+            markUnusable?.Invoke(space with { AvailableBytes = Math.Min(space.AvailableBytes, _measuredBytes) });
+            _measuredBytes = space.AvailableBytes;
             _checkedAt = environment.Time.GetTimestamp();
             _bytesSinceCheck = 0;
             _state = _monitor.Update(space, LargestSnapshotBytes);

@@ -100,6 +100,34 @@ public sealed class DiskSpaceTests
         }
     }
 
+    // A full volume often reports some free bytes that no write can use.
+    [Fact, Trait("Category", "Durability")]
+    public void Space_ThatIsFreedBetweenTwoRetries_IsUsed()
+    {
+        var disk = new MemoryDisk(seed: 1) { CapacityBytes = 16 * MiB };
+        var host = StorageHost.Open(disk, StorageHost.SmallOptions);
+        var log = host.OpenReplica(new BucketId(1)).Log;
+        (disk.ForeignBytes, disk.LacksRoom) = (15 * MiB, static operation => operation.Kind == DiskOperationKind.Write);
+        host.Append(log, Entry(1));
+        Advance();
+        Assert.NotNull(host.Storage.Impediment);
+
+        (disk.ForeignBytes, disk.LacksRoom) = (0, null);
+        Advance();
+
+        Assert.Equal(DiskSpaceState.Ample, host.Storage.Space);
+
+        void Advance()
+        {
+            // The third failure makes the log distrust its measurement.
+            for (var i = 0; i < 2; i++)
+            {
+                host.Time.Advance(TimeSpan.FromMilliseconds(200));
+                host.Pump.RunAll();
+            }
+        }
+    }
+
     // File systems that copy on write may need room to forget a name.
     [Fact, Trait("Category", "Durability")]
     public void Segment_IsDeletedLater_WhenItsFileCouldNotBe()
