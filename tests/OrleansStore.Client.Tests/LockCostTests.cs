@@ -33,7 +33,9 @@ public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper
     {
         using var store = real.Connect();
         var id = TestKeys.Unique();
-        var times = await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => MeasureAsync(store, $"{id}{caller}", rounds)));
+
+        // The partition key gives the record and the lock the same leader.
+        var times = await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => MeasureAsync(store, $"{{{id}{caller}}}", rounds)));
         var put = MedianOf(times.SelectMany(static each => each.Puts));
         var locked = MedianOf(times.SelectMany(static each => each.Locks));
         output.WriteLine($"{callers} callers: a put takes {put:F2} ms, a lock that is taken and released {locked:F2} ms: {locked / put:F2} puts");

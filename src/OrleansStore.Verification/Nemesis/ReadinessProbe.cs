@@ -18,6 +18,9 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
+    // That check collects fresh positions from all datacenters, and waits up to a second for replicas that are behind.
+    private static readonly TimeSpan MaxStopCheckWait = TimeSpan.FromSeconds(10);
+
     private readonly HttpMessageInvoker _http = new(security.CreateHandler(clock.Provider, MaxWait));
 
     /// <summary>Waits until every datacenter is ready.</summary>
@@ -73,10 +76,11 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
     // Returns null if the datacenter is ready and none of its replicas has failed.
     private async Task<string?> FindReasonAsync(Uri endpoint, CancellationToken cancellationToken) =>
         await ProbeAsync(endpoint, "/health/ready", cancellationToken).ConfigureAwait(false)
-            ?? await TryAsync(token => FindStoppedAsync(endpoint, token), cancellationToken).ConfigureAwait(false);
+            ?? await TryAsync(MaxWait, token => FindStoppedAsync(endpoint, token), cancellationToken).ConfigureAwait(false);
 
     // Returns null if the health check passes.
     private Task<string?> ProbeAsync(Uri endpoint, string path, CancellationToken cancellationToken) => TryAsync(
+        path == OkToStop ? MaxStopCheckWait : MaxWait,
         async token =>
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, path));
@@ -89,9 +93,9 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         },
         cancellationToken);
 
-    private async Task<string?> TryAsync(Func<CancellationToken, Task<string?>> ask, CancellationToken cancellationToken)
+    private async Task<string?> TryAsync(TimeSpan wait, Func<CancellationToken, Task<string?>> ask, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(MaxWait, clock.Provider);
+        using var timeout = new CancellationTokenSource(wait, clock.Provider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -107,7 +111,7 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {MaxWait.TotalSeconds:0} s";
+            return $"no answer within {wait.TotalSeconds:0} s";
         }
     }
 

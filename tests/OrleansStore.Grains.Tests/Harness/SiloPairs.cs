@@ -85,10 +85,11 @@ public sealed class SiloPairs : IAsyncDisposable
     public ValueTask AbortSiloAsync(int datacenter, int silo) => Take(datacenter, silo).DisposeAsync();
 
     /// <summary>Ends both silos of a datacenter and starts them on an empty database.</summary>
-    public async Task WipeAsync(int datacenter)
+    public async Task WipeAsync(int datacenter, bool refusesEntries = false)
     {
         await Task.WhenAll(Enumerable.Range(0, Silos).Select(silo => AbortSiloAsync(datacenter, silo).AsTask()));
         _databases[datacenter] = await _servers[datacenter].CreateStoreAsync();
+        await (refusesEntries ? RefuseRecordsAsync(datacenter, "disk_full", "log_entry") : Task.CompletedTask);
         await Task.WhenAll(Enumerable.Range(0, Silos).Select(silo => StartSiloAsync(datacenter, silo)));
     }
 
@@ -117,16 +118,17 @@ public sealed class SiloPairs : IAsyncDisposable
     /// <summary>From now on no formation record can be written; everything else can.</summary>
     /// <param name="datacenter">Whose database refuses them.</param>
     /// <param name="error">The condition that the server names, such as <c>disk_full</c>.</param>
-    public async Task RefuseRecordsAsync(int datacenter, string error)
+    /// <param name="table">Another table than that of the formation records.</param>
+    public async Task RefuseRecordsAsync(int datacenter, string error, string table = "home")
     {
         await ExecuteAsync(
             datacenter,
             $"CREATE FUNCTION public.refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE EXCEPTION 'refused' USING ERRCODE = '{error}'; END $$");
-        await ExecuteAsync(datacenter, "CREATE TRIGGER refuse BEFORE INSERT OR UPDATE ON orleansstore.home FOR EACH ROW EXECUTE FUNCTION public.refuse()");
+        await ExecuteAsync(datacenter, $"CREATE TRIGGER refuse BEFORE INSERT OR UPDATE ON orleansstore.{table} FOR EACH ROW EXECUTE FUNCTION public.refuse()");
     }
 
-    /// <summary>Formation records can be written again.</summary>
-    public Task TakeRecordsAsync(int datacenter) => ExecuteAsync(datacenter, "DROP TRIGGER refuse ON orleansstore.home");
+    /// <summary>The refused rows can be written again.</summary>
+    public Task TakeRecordsAsync(int datacenter) => ExecuteAsync(datacenter, "DROP FUNCTION public.refuse CASCADE");
 
     /// <summary>Acts as a standby that lagged and takes over: it lacks the flushes of the silo without the links, and all connections end.</summary>
     /// <remarks>

@@ -80,10 +80,9 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         var victim = -1;
         foreach (var isHolder in (bool[])[true, false])
         {
-            // With one of the two others away no bucket can take a replica in: the joining cannot end before the silo does.
-            await pairs.Server(2).StopAsync();
+            // No replica can catch up while the database refuses log entries, so the joining cannot end before the silo does.
             var serving = pairs.Log.Count("dc1 serves store");
-            await pairs.WipeAsync(0);
+            await pairs.WipeAsync(0, refusesEntries: true);
             await Until.TrueAsync(
                 "both silos of dc1 serve the store that it joins", () => pairs.Log.Count("dc1 serves store") == serving + SiloPairs.Silos, seconds: 60);
             await Until.TrueAsync("a silo of dc1 holds the links", () => pairs.HolderOf(0) >= 0, seconds: 60);
@@ -91,7 +90,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
             victim = isHolder ? pairs.HolderOf(0) : 1 - pairs.HolderOf(0);
             await pairs.AbortSiloAsync(0, victim);
 
-            await pairs.Server(2).StartAgainAsync();
+            await pairs.TakeRecordsAsync(0);
             await Until.TrueAsync(
                 $"dc1 has joined without the silo {(isHolder ? "with" : "beside")} the links", () => pairs.Log.Count("dc1 has joined") > joined, seconds: 90);
             Assert.Equal(++joined, pairs.Log.Count("dc1 has joined"));
