@@ -15,7 +15,7 @@ public sealed class SimulationTests
     [Fact, Trait("Category", "Simulation")]
     public void Group_KeepsItsPromises_WhenNetworkDiskAndProcessesFail() => RunSeeds(First(1), 200);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Group_KeepsItsPromises_WhenManySeedsAreTried() => RunSeeds(First(100_000), Count(1_500));
 
     [Fact, Trait("Category", "Simulation")]

@@ -18,7 +18,7 @@ public sealed class ScanPropertyTests
     [Fact, Trait("Category", "Property")]
     public void KeyThatIsThereThroughout_AppearsExactlyOnce_WhileOthersComeAndGoAndAllChangeSize() => ForEachSeed(1, 40, CheckKeysThatStay);
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void KeyThatIsThereThroughout_AppearsExactlyOnce_WhileOthersComeAndGoAndAllChangeSize_ManySeeds() => ForEachSeed(1000, 500, CheckKeysThatStay);
 
     private static void CheckPages(ulong seed)

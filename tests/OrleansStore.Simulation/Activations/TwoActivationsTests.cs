@@ -10,18 +10,23 @@ namespace OrleansStore.Simulation.Activations;
 /// </summary>
 public sealed class TwoActivationsTests
 {
-    // With SIM_SEED, SIM_SEEDS and SIM_STOP as for the whole store.
     [Fact, Trait("Category", "Slow")]
-    public async Task Store_StaysLinearizable_WhenManySeedsOfTwoActivationsAreTried()
-    {
-        var (_, failures) = await SeedRange.Read(1, 30).RunAsync(RunChecked);
+    public Task Store_StaysLinearizable_WithTwoActivations() => CheckAsync(SeedRange.Read(31, 6));
 
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
-    }
+    // With SIM_SEED, SIM_SEEDS and SIM_STOP as for the whole store.
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public Task Store_StaysLinearizable_WhenManySeedsOfTwoActivationsAreTried() => CheckAsync(SeedRange.Read(1, 30));
 
     // The same runs without the claim: if they were right, too, the test above would show nothing.
     [Fact, Trait("Category", "Slow")]
     public void Store_BreaksItsPromises_WhenActivationsSpeakWithoutAClaim() => Assert.Contains(Enumerable.Range(1, 20), seed => IsBroken((ulong)seed));
+
+    private static async Task CheckAsync(SeedRange seeds)
+    {
+        var (_, failures) = await seeds.RunAsync(RunChecked);
+
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
+    }
 
     private static void RunChecked(ulong seed)
     {
