@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Consensus;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Placement;
 using OrleansStore.Service.Memory;
@@ -334,7 +335,10 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
             _logEnds[bucket] = last = (end, cluster.World.Time);
         }
 
-        return cluster.World.Time - last.Since >= Quiet + TimeSpan.FromMilliseconds(cluster.Faults.HibernateAfterMs)
+        // A voter that was loaded beside a sleeping leader is about to campaign.
+        var awaitsElection = !replicas.Exists(static status => status?.Role == RaftRole.Leader) && cluster.Datacenters.Any(
+            each => each.Silo!.IsAwake(bucket) && each.Silo.StatusOf(bucket) is { IsHollow: false } status && status.Config.IsVoter(each.Replica));
+        return !awaitsElection && cluster.World.Time - last.Since >= Quiet + TimeSpan.FromMilliseconds(cluster.Faults.HibernateAfterMs)
             && replicas.TrueForAll(status => status?.Applied == end);
     }
 
