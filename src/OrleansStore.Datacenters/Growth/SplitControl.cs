@@ -12,7 +12,7 @@ namespace OrleansStore.Datacenters.Growth;
 internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement, IStoreStatusSource status) : ISplitControl
 {
     /// <summary>The reasons that the leaders have last given for the doublings that do not advance.</summary>
-    public ImmutableDictionary<KeyspaceId, string> Obstacles { get; set; } = [];
+    public ImmutableDictionary<KeyspaceId, SplitObstacle> Obstacles { get; set; } = [];
 
     public SplitStatus Describe(string keyspace) => Describe(local.Placement, keyspace);
 
@@ -99,11 +99,11 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var obstacle = voters.Find(silo => !local.IsReachable(silo) || !local.HasRoom(silo));
 
         // A silo that is short of space may have reported how much it needs.
-        var reason = obstacle != SiloId.None && !(local.IsReachable(obstacle)
-            && Obstacles.GetValueOrDefault(map.Keyspace)?.StartsWith($"{map.Topology.NameOf(obstacle)} cannot finish", StringComparison.Ordinal) == true)
+        var reported = Obstacles.GetValueOrDefault(map.Keyspace);
+        var reason = obstacle != SiloId.None && !(local.IsReachable(obstacle) && reported.FullSilo == obstacle)
                 ? $"{map.Topology.NameOf(obstacle)} {(local.IsReachable(obstacle) ? "is short of disk space or memory" : "cannot be reached")}."
             : voters.Count > 0 && local.Contents.BackupTime is not null ? "A backup is running."
-            : voters.Count > 0 ? Obstacles.GetValueOrDefault(map.Keyspace)
+            : voters.Count > 0 ? reported.Text
             : null;
         var plan = map.Topology.SplitPlanOf(map.Keyspace);
         return new SplitStatus(map.BucketCount.Value, WantedCountOf(map.Topology, map.Keyspace), local.Topology.Children.CountIn(map), reason)

@@ -49,12 +49,15 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         else if (local.Now - _surveyedAt >= SizeInterval)
         {
             _surveyedAt = local.Now;
-            var replicas = (await LoadSurvey.AskAsync(local, whole.Topology.Silos)).Values.SelectMany(static load => load.Replicas)
-                .ToLookup(static replica => replica.Bucket);
+            var replicas = (await LoadSurvey.AskAsync(local, whole.Topology.Silos))
+                .SelectMany(static load => load.Value.Replicas, static (load, replica) => (Silo: load.Key, Load: replica))
+                .Where(static each => each.Load.SplitWaitsFor is not null)
+                .ToLookup(
+                    static each => each.Load.Bucket, static each => new SplitObstacle(each.Load.SplitWaitsFor!, each.Load.SplitLacksSpace ? each.Silo : null));
             control.Obstacles = maps.ToImmutableDictionary(
                 static map => map.Keyspace,
-                map => map.Buckets.SelectMany(bucket => replicas[bucket.Packed]).Min(static replica => replica.SplitWaitsFor)
-                    ?? "The replicas are being divided or copied.");
+                map => map.Buckets.SelectMany(bucket => replicas[bucket.Packed]).OrderBy(static each => each.FullSilo is null)
+                    .FirstOrDefault(new SplitObstacle("The replicas are being divided or copied.")));
         }
     }
 

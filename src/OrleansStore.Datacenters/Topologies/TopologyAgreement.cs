@@ -18,8 +18,7 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
     private static readonly TimeSpan ForeignChangeTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Whether a majority of the silos that vote on topologies can be reached.</summary>
-    public bool ReachesAcceptors => uplink.Acceptors is var acceptors
-        && uplink.Members.Count(each => silo.IsReachable(each.Datacenter) && acceptors.Contains(each.Replica)) > acceptors.Length / 2;
+    public bool ReachesAcceptors => uplink.Acceptors is var acceptors && AcceptorCheck.CountReachable(silo, acceptors) > acceptors.Length / 2;
 
     /// <summary>Whether a silo is one of so few acceptors that every change needs it.</summary>
     public bool DependsOn(SiloId subject) => uplink.Acceptors is { Length: <= 2 } acceptors && acceptors.Contains(silo.Topology.Members.Current(subject));

@@ -29,7 +29,7 @@ internal sealed class AcceptorCheck(BucketSilo local, ImmutableArray<ReplicaId> 
     public StopAdvice AddTo(StopAdvice advice, SiloId subject)
     {
         var silos = local.Placement.Topology.LivingSilos().Where(each => each.Id != subject).ToList();
-        var others = silos.Count(each => local.IsReachable(each.Id) && IsAcceptor(each.Id));
+        var others = CountReachable(local, acceptors, without: subject);
         if (!advice.IsSafe || silos.Find(each => !isRunning(each.Id)) is not { } silent || !IsAcceptor(subject) || others > acceptors.Length / 2)
         {
             return advice;
@@ -38,6 +38,10 @@ internal sealed class AcceptorCheck(BucketSilo local, ImmutableArray<ReplicaId> 
         var text = $"{silent.Name} cannot be reached, and only {others} of the {acceptors.Length} silos that vote on topology changes would be left.";
         return advice with { Obstacles = [new StopObstacle(StopObstacle.Down, silent.Name, 0, text)] };
     }
+
+    /// <summary>Counts the acceptors that can be reached and still have the folder with which they became one.</summary>
+    public static int CountReachable(BucketSilo local, ImmutableArray<ReplicaId> acceptors, SiloId? without = null) => local.Placement.Topology.LivingSilos()
+        .Count(each => each.Id != without && local.IsReachable(each.Id) && acceptors.Contains(local.Topology.Members.Current(each.Id)));
 
     private bool IsAcceptor(SiloId silo) => acceptors.Contains(local.Topology.Members.Current(silo));
 }

@@ -12,6 +12,9 @@ internal readonly record struct ReplicaLoad(ulong Bucket, long Bytes, float Rate
     /// <summary>The reason why this leader has not split the bucket.</summary>
     public string? SplitWaitsFor { get; init; }
 
+    /// <summary>Whether that reason is that this replica has no space for its halves.</summary>
+    public bool SplitLacksSpace { get; init; }
+
     /// <summary>Whether it needs a snapshot for which the disk has no room.</summary>
     public bool LacksSpace { get; init; }
 

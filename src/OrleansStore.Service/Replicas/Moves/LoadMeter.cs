@@ -93,6 +93,7 @@ internal sealed class LoadMeter(
         {
             StoredBytes = halves.Sum(storage.StoredBytesOf),
             SplitWaitsFor = splits.ObstacleOf(bucket),
+            SplitLacksSpace = status is { SplitLacksSpace: true },
             LacksSpace = Array.Exists(halves, snapshots.LacksSpaceFor),
             Leads = status?.Role == RaftRole.Leader,
             IsRecent = sample == default ? HasArrivedSinceStart(bucket) : clock.Now < sample.RecentUntil,
