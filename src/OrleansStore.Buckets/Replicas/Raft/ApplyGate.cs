@@ -25,7 +25,9 @@ internal sealed class ApplyGate(RaftCore core, AppliedState applied, ReplicaSpli
             split.AllowFlushes();
         }
 
-        core.ApplyLimit = Lower(Lower(prefetcher.ReadAhead(), flushes.Advance()), split.ApplyLimit);
+        // A divided split keeps flushes paused until it is applied, so it must not wait for one. It loads nothing.
+        var (cached, flushed) = (prefetcher.ReadAhead(), flushes.Advance());
+        core.ApplyLimit = Lower(Lower(cached, split.Stage == SplitStage.Divided ? null : flushed), split.ApplyLimit);
         core.ApplyAllowanceBytes = replay.TakeAllowance() ?? core.ApplyAllowanceBytes;
     }
 

@@ -1,3 +1,4 @@
+using System.Numerics;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
@@ -28,14 +29,17 @@ internal sealed class NewChildren
 
     /// <summary>Whether a local replica may give up its records, to a snapshot or after a move.</summary>
     /// <remarks>An asynchronous copy may have missed doublings. It then holds its datacenter's only copy of each descendant that has not arrived.</remarks>
-    public bool AllowsDrop(PlacementMap map, BucketId bucket, SiloId local, ReplicaStatus status)
+    public bool AllowsDrop(PlacementMap map, BucketId bucket, SiloId local, ReplicaStatus? status)
     {
-        if (status.IsHollow || status.Commit == LogIndex.None || !map.Contains(bucket))
+        if (status is { IsHollow: true } || status?.Commit == LogIndex.None || !map.Contains(bucket))
         {
             return true;
         }
 
-        var (home, stride) = (map.Topology.HomeOf(local), 1u << (map.RangeOf(bucket).FoundingBits + status.Splits));
+        // A replica that has not been loaded since the start may have missed every doubling after the one that created its bucket.
+        var home = map.Topology.HomeOf(local);
+        var stride = 1u << (map.RangeOf(bucket).FoundingBits + (status?.Splits ?? 0));
+        stride = status is null ? Math.Max(stride, BitOperations.RoundUpToPowerOf2(bucket.Number + 1)) : stride;
         for (var heir = bucket with { Number = bucket.Number + stride }; map.Contains(heir); heir = heir with { Number = heir.Number + stride })
         {
             var (holders, sibling) = (_holders.GetValueOrDefault(heir, []), map.SiloOf(heir, home));

@@ -101,7 +101,7 @@ internal sealed class Rebalancer(
                 continue;
             }
 
-            if (!placement.IsHeldBy(bucket, topology.Local) && hosts.StatusOf(bucket) is { } left
+            if (!placement.IsHeldBy(bucket, topology.Local) && hosts.StatusOf(bucket) is var left && (left is not null || hasLog)
                 && !topology.Children.AllowsDrop(placement, bucket, topology.Local, left))
             {
                 continue;
