@@ -54,7 +54,7 @@ internal sealed class SiloParts
         // The buckets.
         Loaded = new LoadedHosts(Messenger);
         DueTimes = new DueTimes(Clock);
-        HistoryTimer = new HistoryPollTimer(Clock);
+        HistoryTimer = new HistoryPollTimer(Topology, Clock);
         Outbox = new OutboxCourier(Work);
         Cuts = new CutTable(options.Raft.TickInterval);
         Contents = new ContentFeed(Loaded, Cuts);

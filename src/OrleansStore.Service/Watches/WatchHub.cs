@@ -487,7 +487,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     {
         foreach (var (bucket, running) in _feeds)
         {
-            if (running.Feed.IdleSince is { } since && buckets.Now - since > FeedLinger)
+            if (running.Feed.IdleSince is { } since && (buckets.Now - since > FeedLinger || buckets.IsDeleted(bucket)))
             {
                 running.Stop();
                 _feeds.Remove(bucket);

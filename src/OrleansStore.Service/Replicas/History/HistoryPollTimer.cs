@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Resources;
 
 namespace OrleansStore.Service.Replicas.History;
 
 /// <summary>Checks the deadlines of waiting history requests once a second. Their buckets may be unloaded, and then get no ticks of their own.</summary>
-internal sealed class HistoryPollTimer(SiloClock clock)
+internal sealed class HistoryPollTimer(SiloTopology topology, SiloClock clock)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -22,9 +23,14 @@ internal sealed class HistoryPollTimer(SiloClock clock)
         }
 
         _nextCheck = clock.Now + CheckInterval;
-        foreach (var (_, polls) in _polled)
+        foreach (var (bucket, polls) in _polled)
         {
             polls.CheckDeadline();
+            if (topology.IsDeleted(bucket))
+            {
+                // The polls keep their whole host alive. The watches of a deleted keyspace end without an answer from it.
+                _polled.TryRemove(bucket, out _);
+            }
         }
     }
 }
