@@ -212,7 +212,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     private static WebApplication Build(
         Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, Action<IServiceCollection>? addServices = null)
     {
-        var builder = StoreHttpServer.CreateBuilder(loggers);
+        var builder = StoreHttpServer.CreateBuilder(loggers, callers.Memory);
         addServices?.Invoke(builder.Services);
         builder.WebHost.ConfigureKestrel(server =>
         {

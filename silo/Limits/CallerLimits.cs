@@ -24,14 +24,14 @@ internal sealed class CallerLimits : IDisposable
 
     private CallerLimits(int descriptors, SiloSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
+        Memory = MemoryPlan.OfProcess(settings.MemoryLimitBytes);
         var (http, gateways, highest) = Share(descriptors);
-        Http = new ConnectionLimit("http", http, time, loggers) { HighestDescriptor = highest };
+        Http = new ConnectionLimit("http", (int)Math.Min(http, Memory.Connections), time, loggers) { HighestDescriptor = highest };
         Gateways = new ConnectionLimit("gateway", gateways, time, loggers);
         Accepted = new AcceptBound(highest + ((descriptors - highest) / 4));
-        var memory = Math.Min(settings.MemoryLimitBytes ?? long.MaxValue, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        Facade = HttpFacadeOptions.ForMemory(memory, settings.Datacenters.Count) with
+        Facade = HttpFacadeOptions.ForMemory(Memory.LimitBytes, settings.Datacenters.Count) with
         {
-            LargestAnswerBytes = Math.Min(memory / 6 / settings.Datacenters.Count, MaxAnswerBytes),
+            LargestAnswerBytes = Math.Min(Memory.SharedBy(settings.Datacenters.Count).ResponseBytes, MaxAnswerBytes),
             CorsOrigins = settings.CorsOrigins,
             OpenId = settings.OpenId.Default,
             OpenIdIssuers = settings.OpenId.Others,
@@ -39,6 +39,8 @@ internal sealed class CallerLimits : IDisposable
         };
         Descriptors = new DescriptorWatch(descriptors, highest, DescriptorLimit.FindFree, Http.MakeRoom, time);
     }
+
+    public MemoryPlan Memory { get; }
 
     /// <summary>The bound on HTTP connections.</summary>
     public ConnectionLimit Http { get; }

@@ -12,4 +12,10 @@ public readonly record struct KeyspaceUsage(long Bytes, long Records)
 
     /// <summary>The total size of these files before compression. <see cref="KeyspacePolicy.QuotaFileBytes"/> applies to it.</summary>
     public long FileBytes { get; init; }
+
+    /// <summary>The number of holders and waiters of locks.</summary>
+    public long Locks { get; init; }
+
+    /// <summary>The number of leases, including those of etcd and the sessions of Consul.</summary>
+    public long Leases { get; init; }
 }

@@ -12,9 +12,11 @@ namespace OrleansStore.Contract;
 /// <param name="Records">A member of the response, which is ignored.</param>
 /// <param name="Files">A member of the response, which is ignored.</param>
 /// <param name="FileBytes">A member of the response, which is ignored.</param>
+/// <param name="Locks">A member of the response, which is ignored.</param>
+/// <param name="Leases">A member of the response, which is ignored.</param>
 internal sealed record KeyspaceBody(
     int? Buckets = null, string? Primary = null, string? Name = null, long? Id = null, bool? FollowsCallers = null, string? State = null,
-    int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null)
+    int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null, long? Locks = null, long? Leases = null)
 {
     private const int MaxNames = 64;
 
@@ -138,12 +140,14 @@ internal sealed record KeyspaceBody(
 /// <param name="MaxBuckets">The number of buckets up to which it does so.</param>
 /// <param name="SplittingTo">During a split: how many buckets it will have.</param>
 /// <param name="Reads"><c>local</c> if every full replica serves linearizable reads.</param>
+/// <param name="Locks">With <c>usage=true</c>: how many holders and waiters its locks have, if any.</param>
+/// <param name="Leases">With <c>usage=true</c>: how many leases it has, if any.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
     int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null,
-    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null)
+    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null, long? Locks = null, long? Leases = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";

@@ -32,7 +32,10 @@ internal sealed class DatacenterBackups : IAsyncDisposable
         };
         var runner = new BackupRunner(router, silo, environment.Random, datacenter.Backup.FixedHold);
         router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
-            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects));
+            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects))
+        {
+            Memory = environment.PlanMemory(datacenter.Buckets.MemoryLimitBytes),
+        };
     }
 
     public BackupService Service { get; }

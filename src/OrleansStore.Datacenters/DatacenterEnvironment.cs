@@ -61,6 +61,9 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     public Func<MemoryReading> CreateMemoryReader(long? limitBytes) =>
         ReadMemory ?? (Scheduler is null ? new HeapWatch(Time, limitBytes).Read : static () => MemoryReading.Unlimited);
 
+    /// <summary>Returns the plan of the process. A simulated one does not depend on the memory of the machine.</summary>
+    internal MemoryPlan PlanMemory(long? limitBytes) => Scheduler is null ? MemoryPlan.OfProcess(limitBytes) : new(limitBytes ?? long.MaxValue);
+
     /// <summary>Creates the environment for the links and cluster bootstrap (formation), which runs one task at a time.</summary>
     public LinkEnvironment CreateLinkEnvironment() => Scheduler is null
         ? new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, Time, Random, Logger) { Wakeups = PoolWakeups }

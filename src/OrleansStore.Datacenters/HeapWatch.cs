@@ -15,7 +15,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
     private readonly Lock _gate = new();
     private readonly MemoryGauge _gauge = new();
     private readonly HeapCompaction _compaction = new();
-    private long _available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    private MemoryPlan _plan = MemoryPlan.OfProcess(limitBytes);
 
     // The number of full collections started, whether the last one is still running, and the GC index of the last one that finished.
     private int _begun;
@@ -30,7 +30,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
             var now = new MonotonicTime(time.GetElapsedTime(0).Ticks);
             var collection = TakeEndedCollection();
             var isCollected = collection is not null;
-            var reading = _gauge.Look(now, GC.GetTotalMemory(forceFullCollection: false), Math.Min(limitBytes ?? _available, _available), isCollected);
+            var reading = _gauge.Look(now, GC.GetTotalMemory(forceFullCollection: false), _plan.LimitBytes, isCollected);
             if (collection is { } ended
                 && _compaction.TryStart(now, reading.Usage, ended.HeapSizeBytes, ended.GenerationInfo[GC.MaxGeneration].FragmentationAfterBytes))
             {
@@ -67,7 +67,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
         }
 
         (_isUnderWay, _ended) = (false, ended.Index);
-        _available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        _plan = MemoryPlan.OfProcess(limitBytes);
         return ended;
     }
 }

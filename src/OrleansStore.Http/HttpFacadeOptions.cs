@@ -126,11 +126,11 @@ public sealed record HttpFacadeOptions
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(memoryBytes, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(facades, 1);
-        var defaults = new HttpFacadeOptions();
+        var (defaults, memory) = (new HttpFacadeOptions(), new MemoryPlan(memoryBytes).SharedBy(facades));
         return defaults with
         {
-            MaxBufferedBodyBytes = Math.Clamp(memoryBytes / 8 / facades, 20 * Mebibyte, defaults.MaxBufferedBodyBytes),
-            MaxBufferedAnswerBytes = Math.Clamp(memoryBytes / 6 / facades, 20 * Mebibyte, defaults.MaxBufferedAnswerBytes),
+            MaxBufferedBodyBytes = Math.Clamp(memory.BodyBytes, 20 * Mebibyte, defaults.MaxBufferedBodyBytes),
+            MaxBufferedAnswerBytes = Math.Clamp(memory.ResponseBytes, 20 * Mebibyte, defaults.MaxBufferedAnswerBytes),
         };
     }
 

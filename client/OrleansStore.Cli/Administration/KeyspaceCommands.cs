@@ -186,6 +186,12 @@ internal sealed class KeyspaceCommands : CommandGroup
             json.WriteNumber("files"u8, usage.Files);
             json.WriteNumber("fileBytes"u8, usage.FileBytes);
         }
+
+        if (keyspace.Usage is { } held && held.Locks + held.Leases > 0)
+        {
+            json.WriteNumber("locks"u8, held.Locks);
+            json.WriteNumber("leases"u8, held.Leases);
+        }
     }
 
     private static string StateOf(StoreKeyspace keyspace) => keyspace.IsDeleting ? "deleting" : keyspace.IsRestoring ? "restoring" : "active";

@@ -26,7 +26,7 @@ internal sealed class StoreFolder(IBackupTarget target, StoreId store, MasterKey
     public string Location => target.Location;
 
     /// <summary>The memory of this process, which limits the manifests that it reads and writes.</summary>
-    public long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public long MemoryBytes { get; init; } = MemoryPlan.OfProcess(configuredBytes: null).LimitBytes;
 
     /// <summary>Returns the folders of all stores in a target.</summary>
     public static async Task<IReadOnlyList<StoreFolder>> ListAllAsync(IBackupTarget target, MasterKeys? keys, CancellationToken cancellationToken)

@@ -24,6 +24,9 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public BackupEnvironment Environment => environment;
 
+    /// <summary>Limits the manifests that this process reads and writes.</summary>
+    public MemoryPlan Memory { get; init; } = MemoryPlan.OfProcess(configuredBytes: null);
+
     public IStoreService Store => environment.Store;
 
     public TimeProvider Time => environment.Time;
@@ -70,7 +73,7 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     public IBackupTarget Target(string? name) => options.Targets[NameOf(name)];
 
     /// <summary>Returns the folder of this store in a target.</summary>
-    public StoreFolder Folder(string? target) => new(Target(target), StoreId, Keys);
+    public StoreFolder Folder(string? target) => Folder(target, StoreId);
 
     /// <summary>Finds a backup of any store, in one target or else in all.</summary>
     public async Task<(string Target, StoreFolder Folder)> FindAsync(BackupId id, string? target, CancellationToken cancellationToken)
@@ -92,7 +95,7 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
                 {
                     if (search.IsCompletedSuccessfully && await search is { } folder)
                     {
-                        return (name, folder);
+                        return (name, Folder(name, folder.Store));
                     }
                 }
             }
@@ -146,4 +149,6 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     }
 
     public ValueTask DisposeAsync() => Operations.DisposeAsync();
+
+    private StoreFolder Folder(string? target, StoreId store) => new(Target(target), store, Keys) { MemoryBytes = Memory.LimitBytes };
 }

@@ -21,6 +21,7 @@ namespace OrleansStore.Buckets.Commands;
 /// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8 | versioned directories, to the end
 /// SetStateless       witness 8 | held index 8 | count of unfilled replicas 2 | each 8
 /// TrimHistory        nothing
+/// DropHistory        nothing
 /// Split              bucket number 4 | founding bits 1 | splits so far 1
 /// </code>
 /// Empty data is not a command. It is the entry with which a leader starts its term.
@@ -105,7 +106,7 @@ public static class CommandCodec
 
         var kind = (CommandKind)reader.ReadByte("kind");
         reader.Require(kind != default, "kind", 0);
-        if (kind > CommandKind.Split)
+        if (kind > CommandKind.DropHistory)
         {
             throw new UnknownCommandException($"This release does not support commands of kind {(byte)kind}.");
         }
@@ -119,6 +120,7 @@ public static class CommandCodec
                 CommandKind.SettleOutcome => ReadSettle(ref reader, stamp),
                 CommandKind.AdvanceTime => new AdvanceTimeCommand(stamp),
                 CommandKind.TrimHistory => new TrimHistoryCommand(stamp),
+                CommandKind.DropHistory => new DropHistoryCommand(stamp),
                 CommandKind.Prepare => new PrepareCommand(stamp, PartCodec.Read(ref reader, bytes)),
                 CommandKind.Resolve => ReadResolve(ref reader, stamp),
                 CommandKind.Split => SplitCommand.Read(ref reader, stamp),

@@ -41,4 +41,7 @@ public enum CommandKind : byte
 
     /// <summary>Gives half of the keys to a new bucket. From feature level 4 on.</summary>
     Split = 12,
+
+    /// <summary>Drops all but the last 256 KiB of the history, even recent changes. From feature level 6 on.</summary>
+    DropHistory = 13,
 }

@@ -5,6 +5,9 @@ namespace OrleansStore.Buckets.Records;
 /// <summary>Counts of a bucket's system records, in total and by kind.</summary>
 internal struct SystemRecordCounts
 {
+    // The memory of a lock entry or a lease in the indexes and in the timers of the leader.
+    private const int LockOverheadBytes = 256;
+
     /// <summary>All records of the system namespace.</summary>
     public int Records { get; private set; }
 
@@ -19,6 +22,9 @@ internal struct SystemRecordCounts
 
     /// <summary>Entries in the wait queues of locks.</summary>
     public int Locks { get; private set; }
+
+    /// <summary>An estimate of the memory of all lock entries and owned leases.</summary>
+    public long LockBytes { get; private set; }
 
     /// <summary>Outbox messages for other buckets.</summary>
     public int OutboxMessages { get; private set; }
@@ -61,6 +67,7 @@ internal struct SystemRecordCounts
         if (record.IsLockEntry)
         {
             Locks += change;
+            LockBytes += change * (record.Item.Length + LockOverheadBytes);
         }
         else if (OutboxKeys.IsMessage(record.Key.Span))
         {
@@ -69,6 +76,7 @@ internal struct SystemRecordCounts
         else if (LeaseId.IsLease(new StoreKey(record.Namespace, record.Key)))
         {
             Leases += change;
+            LockBytes += change * (record.Item.Length + LockOverheadBytes);
             OpenLeases += record.ExpiresAt is null ? change : 0;
         }
         else if (LockDelay.IsKey(new StoreKey(record.Namespace, record.Key)))

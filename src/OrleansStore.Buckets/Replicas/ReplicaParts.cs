@@ -65,7 +65,7 @@ internal sealed class ReplicaParts
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
-        var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
+        var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(
             core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, Responder);

@@ -126,6 +126,9 @@ public sealed class BucketState
     /// <summary>The size of the records that stay in memory, and that every snapshot writes again.</summary>
     internal long ResidentRecordBytes => HasTables ? _state.Records.Own.Bytes : RecordBytes;
 
+    /// <inheritdoc cref="SystemRecordCounts.LockBytes"/>
+    internal long LockBytes => _state.Records.Own.LockBytes;
+
     internal long CopiedNodes => _state.Records.CopiedNodes;
 
     /// <summary>The revision below which reads of the past fail even if the history has it. <see cref="Revision.None"/> if there is none.</summary>
@@ -327,6 +330,8 @@ public sealed class BucketState
         Files = _state.Records.Files.Names,
         FileBytes = _state.Records.Files.FileBytes,
         Time = AppliedTime,
+        Locks = LockCount,
+        Leases = LeaseCount,
         Policy = FeatureLevel >= FeatureLevels.Hardening ? Policy.Epoch : Epoch.None,
     };
 
@@ -336,6 +341,9 @@ public sealed class BucketState
 
     /// <inheritdoc cref="QueryRunner.HasTooLargeRange"/>
     internal bool HasTooLargeRange(Transaction transaction) => _state.Queries.HasTooLargeRange(transaction);
+
+    /// <inheritdoc cref="SessionTable.LacksRoomFor"/>
+    internal bool LacksSessionFor(RequestId id) => _state.Sessions.LacksRoomFor(id);
 
     /// <inheritdoc cref="Deduplicator.IsTooOld"/>
     internal bool IsTooOld(WallTime made, WallTime now) => _state.Deduplicator.IsTooOld(made, now);
@@ -416,6 +424,9 @@ public sealed class BucketState
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Prepare(prepare.Part) };
             case ResolveCommand resolve:
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Resolve(resolve) };
+            case DropHistoryCommand:
+                _state.Journal.History.Trim(int.MaxValue, DropHistoryCommand.KeptBytes);
+                return default;
             case TrimHistoryCommand:
                 HistoryRetention.Halve(_state.Journal.History, AppliedTime);
                 return default;

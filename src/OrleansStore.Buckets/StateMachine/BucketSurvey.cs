@@ -10,7 +10,7 @@ namespace OrleansStore.Buckets.StateMachine;
 public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDetached)
 {
     private const int PolicyOffset = 41;
-    private const int ValueBytes = PolicyOffset + sizeof(ulong);
+    private const int ValueBytes = 57;
 
     /// <summary>The key to read, in every bucket.</summary>
     public static readonly StoreKey Key = new(NamespaceId.System, "survey"u8.ToArray());
@@ -31,17 +31,26 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
     /// <summary>The epoch of the applied policy; none below feature level 6.</summary>
     internal Epoch Policy { get; init; }
 
-    /// <summary>Reads the value of the record: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8 | policy 8, little-endian.</summary>
-    /// <remarks>Release 0.2 writes and reads only the first three fields.</remarks>
+    internal int Locks { get; init; }
+
+    internal int Leases { get; init; }
+
+    /// <summary>Reads the value: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8 | policy 8 | locks 4 | leases 4, little-endian.</summary>
+    /// <remarks>Release 0.2 writes and reads only the first three fields, and releases up to 0.5 the first six.</remarks>
     public static BucketSurvey Read(ReadOnlySpan<byte> value)
     {
         var survey = new BucketSurvey(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]), value[16] != 0);
-        return value.Length < PolicyOffset ? survey : survey with
+        survey = value.Length < PolicyOffset ? survey : survey with
         {
             Files = BinaryPrimitives.ReadInt64LittleEndian(value[17..]),
             FileBytes = BinaryPrimitives.ReadInt64LittleEndian(value[25..]),
             Time = new WallTime(BinaryPrimitives.ReadInt64LittleEndian(value[33..])),
-            Policy = value.Length < ValueBytes ? Epoch.None : new(BinaryPrimitives.ReadUInt64LittleEndian(value[PolicyOffset..])),
+        };
+        return value.Length < ValueBytes ? survey : survey with
+        {
+            Policy = new(BinaryPrimitives.ReadUInt64LittleEndian(value[PolicyOffset..])),
+            Locks = BinaryPrimitives.ReadInt32LittleEndian(value[49..]),
+            Leases = BinaryPrimitives.ReadInt32LittleEndian(value[53..]),
         };
     }
 
@@ -64,6 +73,8 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(25), FileBytes);
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(33), Time.UnixMilliseconds);
         BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(PolicyOffset), Policy.Value);
+        BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(49), Locks);
+        BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(53), Leases);
         return new StoreRecord
         {
             Key = Key,

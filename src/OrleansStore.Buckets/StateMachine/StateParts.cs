@@ -32,7 +32,8 @@ internal sealed class StateParts
         Locks = new PreparedLocks(records, parts);
         Seal = new KeyspaceSeal(records, parts);
         Preconditions = new Preconditions(settings, journal, records, Leases);
-        var transactions = new TransactionRunner(settings, journal, records, Leases, Preconditions, Effects, new PlanApplier(settings, journal, records, Writer));
+        var transactions = new TransactionRunner(
+            settings, journal, records, Leases, Preconditions, Effects, new PlanApplier(settings, journal, records, Writer));
         Queries = new QueryRunner(journal, records, transactions);
         Loader = new BackupLoader(settings, journal, records, Writer, keys, parts);
         Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader, Effects);

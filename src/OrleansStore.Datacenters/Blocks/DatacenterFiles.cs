@@ -30,8 +30,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, KeyspaceRouter router,
         BucketSilo silo, bool isEncrypted)
     {
-        var available = environment.Scheduler is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
-        var memoryBytes = Math.Min(options.Buckets.MemoryLimitBytes ?? available, available);
+        var memoryBytes = environment.PlanMemory(options.Buckets.MemoryLimitBytes).LimitBytes;
         var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(memoryBytes);
         Network = new BlockNetwork(uplink);
         Node = new TransferNode(new TransferEnvironment

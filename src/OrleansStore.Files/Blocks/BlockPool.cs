@@ -58,7 +58,7 @@ internal sealed class BlockPool : IDisposable
     public int UnclaimedUploadFrames => _shares[(int)PoolShare.Upload].Capacity - Volatile.Read(ref _fillingFrames);
 
     /// <summary>Returns the capacity for a process: 256 MiB, or an eighth of its memory limit if that is less.</summary>
-    public static long CapacityFor(long memoryLimitBytes) => Math.Clamp(memoryLimitBytes / 8, MinCapacityBytes, DefaultCapacityBytes);
+    public static long CapacityFor(long memoryLimitBytes) => Math.Clamp(new MemoryPlan(memoryLimitBytes).BlockBytes, MinCapacityBytes, DefaultCapacityBytes);
 
     public long CapacityBytesOf(PoolShare share) => (long)_shares[(int)share].Capacity * FrameFormat.PlainBytes;
 

@@ -22,7 +22,9 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
 
     /// <summary>Returns a builder that no configuration file, environment variable or signal can reach.</summary>
     /// <param name="loggers">Where the server logs. The application does not dispose of it.</param>
-    public static WebApplicationBuilder CreateBuilder(ILoggerFactory loggers)
+    public static WebApplicationBuilder CreateBuilder(ILoggerFactory loggers) => CreateBuilder(loggers, MemoryPlan.OfProcess(configuredBytes: null));
+
+    public static WebApplicationBuilder CreateBuilder(ILoggerFactory loggers, MemoryPlan memory)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions
         {
@@ -32,7 +34,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         });
 
         // No budget covers what the server reads ahead of a waiting request. By default that is a megabyte for each connection.
-        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = 128 << 10);
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (128 << 10, memory.OutputBufferBytes));
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         return builder;

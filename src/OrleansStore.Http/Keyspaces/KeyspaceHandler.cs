@@ -93,7 +93,8 @@ internal static class KeyspaceHandler
             keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
-            policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null);
+            policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null,
+            usage is { Locks: > 0 and var locks } ? locks : null, usage is { Leases: > 0 and var leases } ? leases : null);
     }
 
     // A response shows where the leaders are, not how they are chosen. Sending it back must not pin them.

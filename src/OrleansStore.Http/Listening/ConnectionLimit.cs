@@ -270,7 +270,7 @@ public sealed partial class ConnectionLimit : IDisposable
     [LoggerMessage(
         EventId = 5002,
         Level = LogLevel.Warning,
-        Message = "Refused {Count} new connections ({Listener}): {Open} are open, and more would leave no file descriptors for the store. "
-            + "Look for clients that leak connections, or raise the limit of open files (ulimit -n).")]
+        Message = "Refused {Count} new connections ({Listener}): {Open} are open, and more would leave too few file descriptors or too little memory. "
+            + "Look for clients that leak connections, or raise the limit of open files (ulimit -n) or the memory limit.")]
     private static partial void LogRefused(ILogger logger, long count, string listener, int open);
 }

@@ -99,12 +99,14 @@ internal static class ProblemDetails
         WriteStatus.LeaseEnded => "The lease for this record has ended, or was never granted. Grant a new lease.",
         WriteStatus.LeaseLimit =>
             $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket, and a bucket at most {StoreLimits.MaxLeases} leases.",
-        WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota.",
+        WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota. "
+            + "If this was a lock or a lease, release others: they may take as much again, and at most an eighth of the memory of a silo.",
         WriteStatus.KeyspaceDeleting => "A keyspace of this transaction is being deleted, so it accepts no transactions that span keyspaces.",
         WriteStatus.NotLeader or WriteStatus.Unavailable => "No leader with a quorum could be reached. The write was not proposed.",
         WriteStatus.NotFound => "The key has no record; there was nothing to delete.",
         WriteStatus.RequestExpired =>
-            "The store no longer remembers this request id. This attempt changed nothing, but the outcome of an earlier attempt is unknown.",
+            "The store no longer remembers this request id, or has no room for its session. "
+            + "This attempt changed nothing, but the outcome of an earlier attempt is unknown.",
         WriteStatus.NeverApplied => "An outcome query has cancelled this request id. Nothing changed. Use a new id.",
         WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a different request. Use a new key.",
         WriteStatus.Throttled => "A limit was reached, or a transaction has locked a key. The write was not proposed. Retry with the same id after a delay.",

@@ -14,6 +14,9 @@ namespace OrleansStore.Http.Watches;
 /// <param name="isLines">Whether each event is a line of JSON, and not a server-sent event.</param>
 internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLines)
 {
+    // An event that takes no more memory than this is not counted, so that stalled watches never delay small changes.
+    private const int FreeBytes = 12 * 1024;
+
     private static readonly TimeSpan WaitingKeepAliveInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly PacedOutput _output = new(exchange.Http, exchange.Facade.Answers);
@@ -28,7 +31,10 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
     {
         _isQuiet = false;
         var bytes = WatchJson.MemoryOf(item);
-        await (bytes <= 3 * AnswerLease.FreeBytes ? WriteAsync(item) : SendLargeAsync(item, bytes, cancellationToken));
+        await (bytes <= FreeBytes || (bytes <= 3 * AnswerLease.FreeBytes && exchange.Answer.TryReserveSpare(bytes))
+            ? WriteAsync(item)
+            : SendLargeAsync(item, Math.Max(bytes, AnswerLease.FreeBytes + 1), cancellationToken));
+        exchange.Answer.Release();
     }
 
     /// <summary>Sends the last event of a watch that no datacenter can resume.</summary>
@@ -66,7 +72,6 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         await stream.CompleteAsync();
         _output.Writer.Write(isLines ? [] : "\n"u8);
         await _output.FlushAsync();
-        exchange.Answer.Release();
     }
 
     private async ValueTask ReserveAsync(long bytes, CancellationToken cancellationToken)

@@ -28,7 +28,7 @@ internal sealed class WatchedBuckets(
 
     public TimeProvider Time => clock.Time;
 
-    public int MaxWatches => maxWatches;
+    public int MaxWatches => (int)Math.Min(maxWatches, budget.Plan.Watches);
 
     public long MaxEventBytes => budget.MaxRevisionBytes;
 

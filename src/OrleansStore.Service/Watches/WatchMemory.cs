@@ -8,21 +8,30 @@ namespace OrleansStore.Service.Watches;
 internal sealed class WatchMemory(Func<long> maxBytes)
 {
     /// <summary>Each watch may hold this much without being counted, so that slow watches never end those with small changes.</summary>
-    private const int FreeBytes = 4096;
+    public const int FreeBytes = 4096;
 
     // The memory of a change or of one of its records, without keys and values.
     private const int ObjectBytes = 192;
 
+    // What one read may bring into memory before its size is known.
+    private const int ReadBytes = 2 * StoreLimits.MaxValueBytes;
+    private const int MinReads = 8;
+
     private readonly Lock _gate = new();
+    private readonly Queue<TaskCompletionSource> _readers = new();
     private readonly Dictionary<RevisionChanges, int> _holders = new(ReferenceEqualityComparer.Instance);
     private long _heldBytes;
     private long _aheadBytes;
+    private int _reads;
+    private int _lists;
 
     /// <summary>The end of a watch that was refused. It has no token, so the caller resumes before the refused changes.</summary>
     public static WatchEvent Refusal { get; } = new(WatchEventKind.Unavailable)
     {
         Detail = "The memory for watches is full of changes that their callers have not read yet. Resume the watch from its last token.",
     };
+
+    private long MaxReads => Math.Max(MinReads, maxBytes() / ReadBytes);
 
     public static long SizeOf(RevisionChanges revision)
     {
@@ -33,6 +42,54 @@ internal sealed class WatchMemory(Func<long> maxBytes)
         }
 
         return revision.CountBytes() + (ObjectBytes * objects);
+    }
+
+    /// <summary>Reserves the memory for the pages of one list, until <see cref="EndList"/>. Lists leave at least half of the memory to changes.</summary>
+    public bool TryBeginList()
+    {
+        var limit = MaxReads;
+        lock (_gate)
+        {
+            var fits = _lists < limit;
+            _lists += fits ? 1 : 0;
+            return fits;
+        }
+    }
+
+    public void EndList()
+    {
+        lock (_gate)
+        {
+            _lists--;
+        }
+    }
+
+    /// <summary>Waits for a turn to read from a bucket, in the order of arrival. Call <see cref="EndRead"/> afterwards.</summary>
+    /// <remarks>Thousands of watches return at once after a restart. A turn does not wait for a consumer, so the queue always moves.</remarks>
+    public Task BeginReadAsync()
+    {
+        var limit = MaxReads;
+        lock (_gate)
+        {
+            if (_reads < limit)
+            {
+                _reads++;
+                return Task.CompletedTask;
+            }
+
+            var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _readers.Enqueue(turn);
+            return turn.Task;
+        }
+    }
+
+    public void EndRead()
+    {
+        lock (_gate)
+        {
+            _reads -= _readers.TryDequeue(out var next) ? 0 : 1;
+            next?.SetResult();
+        }
     }
 
     /// <summary>Counts the changes of an event, once for all watches that share them. Any event fits if no other is held.</summary>

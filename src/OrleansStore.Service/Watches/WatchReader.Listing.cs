@@ -18,21 +18,38 @@ internal sealed partial class WatchReader
     private const int PageRecords = 256;
     private const int PageBytes = 256 * 1024;
 
+    // A list without a reservation takes one small page a second from a bucket. So short lists never wait for stalled ones, and long ones end in turn.
+    private const int SmallPageRecords = 4;
+    private const int SmallPageBytes = WatchMemory.FreeBytes / 2;
+    private static readonly TimeSpan SmallPageInterval = TimeSpan.FromSeconds(1);
+
+    private bool _hasReservation;
+
     private async IAsyncEnumerable<WatchEvent> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var cursor in watch.Cursors)
+        try
         {
-            for (var open = new Queue<Listing>([new Listing(cursor, Revision.None, Start: null)]); open.TryDequeue(out var listing);)
+            foreach (var cursor in watch.Cursors)
             {
-                await foreach (var reported in ContinueAsync(listing, open, cancellationToken))
+                for (var open = new Queue<Listing>([new Listing(cursor, Revision.None, Start: null)]); open.TryDequeue(out var listing);)
+                {
+                    await foreach (var reported in ContinueAsync(listing, open, cancellationToken))
+                    {
+                        yield return reported;
+                    }
+                }
+
+                await foreach (var reported in ReadCalledAsync(cancellationToken))
                 {
                     yield return reported;
                 }
             }
-
-            await foreach (var reported in ReadCalledAsync(cancellationToken))
+        }
+        finally
+        {
+            if (_hasReservation)
             {
-                yield return reported;
+                memory.EndList();
             }
         }
     }
@@ -105,11 +122,10 @@ internal sealed partial class WatchReader
         while (listing.Start is { } start && seen < through)
         {
             var listed = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
-            var request = new HistoryRequest(listed, seen.Next, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious };
-            var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
-            if (answer.Status == HistoryAnswerStatus.Compacted || watch.End is not null)
+            var answer = await ReadChangesAsync(feed, listed, seen.Next, cancellationToken);
+            if (answer is null or { Status: HistoryAnswerStatus.Compacted } || watch.End is not null)
             {
-                yield return watch.End ?? Compacted(feed, answer);
+                yield return watch.End ?? Compacted(feed, answer!);
                 yield break;
             }
 
@@ -134,11 +150,10 @@ internal sealed partial class WatchReader
     private async ValueTask<ScanPage?> ReadPageAsync(Listing listing, CancellationToken cancellationToken)
     {
         var (cursor, start) = (listing.Cursor, listing.Start ?? watch.Range.Start);
-        var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, PageRecords, PageBytes, includeValues, ReadConsistency.Eventual);
+        await Task.Delay(_hasReservation || listing.Start is null ? TimeSpan.Zero : SmallPageInterval, buckets.Time, cancellationToken);
         while (watch.End is null && cursor.Feed.FindSplit(cursor.Splits) is null)
         {
-            var request = new PageRequest(scan, buckets.Now + ReadTimeout) { Splits = (byte)cursor.Splits };
-            var page = await buckets.ReadPageAsync(cursor.Feed.Bucket, request, cancellationToken);
+            var page = await ReadInTurnAsync(ReadAsync, cancellationToken);
 
             // Another silo may have taken over the bucket and still be behind.
             if (page is not null && page.Revision >= listing.Seen)
@@ -150,6 +165,14 @@ internal sealed partial class WatchReader
         }
 
         return null;
+
+        ValueTask<ScanPage?> ReadAsync()
+        {
+            _hasReservation = _hasReservation || memory.TryBeginList();
+            var (records, bytes) = _hasReservation ? (PageRecords, PageBytes) : (SmallPageRecords, SmallPageBytes);
+            var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, records, bytes, includeValues, ReadConsistency.Eventual);
+            return buckets.ReadPageAsync(cursor.Feed.Bucket, new(scan, buckets.Now + ReadTimeout) { Splits = (byte)cursor.Splits }, cancellationToken);
+        }
     }
 
     /// <summary>The progress in one bucket: the keys before <paramref name="Start"/> were delivered as of the revision <paramref name="Seen"/>.</summary>

@@ -146,8 +146,11 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
     private async IAsyncEnumerable<WatchEvent> ReadHistoryAsync(
         BucketFeed feed, WatchCursor cursor, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var request = new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious };
-        var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
+        if (await ReadChangesAsync(feed, watch.Range, cursor.Next, cancellationToken) is not { } answer)
+        {
+            yield break;
+        }
+
         feed.Learn(answer.Lineage);
         if (HasPassedOnHistory(feed, cursor))
         {
@@ -174,6 +177,28 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             var known = feed.Through;
             known = !answer.Changes.IsEmpty && answer.Changes[^1].Revision > known ? answer.Changes[^1].Revision : known;
             feed.Advance(cursor, answer.Through < known ? answer.Through : known);
+        }
+    }
+
+    private ValueTask<HistoryAnswer?> ReadChangesAsync(BucketFeed feed, KeyRange range, Revision from, CancellationToken cancellationToken) =>
+        ReadInTurnAsync<HistoryAnswer>(
+            async () => await buckets.ReadAsync(
+                feed.Bucket, new HistoryRequest(range, from, Waits: false, buckets.Now + ReadTimeout) { OmitsPrevious = !NeedsPrevious }, cancellationToken),
+            cancellationToken);
+
+    /// <summary>Performs a read once there is memory for its result. Returns null if the watch has ended by then.</summary>
+    private async ValueTask<T?> ReadInTurnAsync<T>(Func<ValueTask<T?>> read, CancellationToken cancellationToken)
+        where T : class
+    {
+        await memory.BeginReadAsync();
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return watch.End is null ? await read() : null;
+        }
+        finally
+        {
+            memory.EndRead();
         }
     }
 

@@ -44,6 +44,21 @@ public sealed class HistoryTrimTests
         Assert.InRange(group[2].Replica.State.HistoryBytes, 3 << 20, 4 << 20);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Growth, false), InlineData(FeatureLevels.Hardening, true)]
+    public void DeletionOnAFullDisk_DropsTheHistoryThatKeepsItsValue(ushort level, bool isDropped)
+    {
+        var group = Overwrite(level, valueBytes: 300_000);
+        group[1].Replica.RefusesWritesWith = WriteStatus.DiskFull;
+        group.Tick(5);
+        Assert.Equal(20, group[1].Replica.State.HistoryCount);
+
+        group.Write(1, Transaction.Of(Operation.Delete(StoreKey.FromText("status"))));
+        group.Tick(5);
+
+        Assert.All([1, 2, 3], id => Assert.Equal(isDropped, group[id].Replica.State.HistoryBytes == 0));
+    }
+
     private static ReplicaGroup Overwrite(ushort level, int valueBytes = 10_000)
     {
         var group = new ReplicaGroup(featureLevel: level);

@@ -90,7 +90,7 @@ public sealed class RestoreTests
         state.Write(2, RevisionAdvance.Write);
         state.Write(3, Transaction.Of(Operation.Grant(new LeaseId(7), TimeSpan.FromMinutes(1))));
 
-        expected = expected with { Time = state.AppliedTime };
+        expected = expected with { Time = state.AppliedTime, Leases = 1 };
         Assert.Equal(1, expected.Records);
         Assert.Equal(expected, state.GetStatistics());
         Assert.Equal(expected, Make.Decode(Make.Encode(state.TakeView())).GetStatistics());

@@ -39,6 +39,7 @@ public sealed class BoundedMemoryTests
         new("settings", [CommandKind.RaiseFeatureLevel, CommandKind.SetPolicy, CommandKind.SetStateless], state => Apply(
             state, new RaiseFeatureLevelCommand(Late, FeatureLevels.Growth), Policy(64 << 10), StatelessMembers.None.ToCommand(Late))),
         new("trim", [CommandKind.TrimHistory], state => Apply(state, new TrimHistoryCommand(Late))),
+        new("history dropped", [CommandKind.DropHistory], state => Apply(state, new DropHistoryCommand(Late))),
         new("outcome", [CommandKind.SettleOutcome, typeof(OutcomeRequest)], state => Apply(state, new SettleOutcomeCommand(Late, RequestId.ForKey("a"), null))),
         new("overwrites", [CommandKind.Transaction, OperationKind.Put, typeof(WriteRequest)], state => ForKeys(state, key => Operation.Put(key, default))),
         new("deletes", [OperationKind.Delete], state => ForKeys(state, Operation.Delete)),

@@ -42,6 +42,8 @@ public sealed class FlushBarrierTests
         replica.Flush();
         Assert.InRange(replica.Tables.FlushableBytes, 120 * ValueBytes, 140 * ValueBytes);
         Assert.Equal("disk-space", replica.Status.ApplyWaitsFor);
+        replica.Conditions.HadSaveError = true;
+        Assert.Equal("flush", replica.Status.ApplyWaitsFor);
 
         replica.Tick(Later);
         Assert.True(replica.HasWork);

@@ -14,12 +14,8 @@ public sealed class ListingTests
     public async Task Changes_AreToldOnce_WhenTheNextReplicaIsBehind()
     {
         var buckets = new LaggingBuckets();
-        var watch = new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new(new BucketFeed(new BucketId(0)))], static child => new(child))
-        {
-            UsesTimedTokens = static () => true,
-        };
         var told = new List<Revision>();
-        var reader = new WatchReader(watch, buckets, new WatchMemory(() => buckets.MaxEventBytes), includeValues: true);
+        var reader = new WatchReader(CreateWatch(), buckets, new WatchMemory(() => buckets.MaxEventBytes), includeValues: true);
         await foreach (var each in reader.ReadAsync(positions: null, isInitial: true, CancellationToken.None))
         {
             if (each.Kind == WatchEventKind.Listed)
@@ -36,9 +32,30 @@ public sealed class ListingTests
         Assert.Equal([6UL, 6UL, 6UL, 7UL], buckets.Asked.Select(from => from.Value));
     }
 
+    [Fact]
+    public async Task ManyLists_ReadOnlyAsManyPagesAtOnceAsTheirMemoryAllows()
+    {
+        var (disk, memory) = (new TaskCompletionSource(), new WatchMemory(static () => 20 << 20));
+        var sources = Enumerable.Range(0, 100).Select(_ => new LaggingBuckets { Disk = disk.Task }).ToList();
+        var lists = sources.ConvertAll(buckets => new WatchReader(CreateWatch(), buckets, memory, includeValues: true)
+            .ReadAsync(positions: null, isInitial: true, CancellationToken.None).FirstAsync(static each => each.Kind == WatchEventKind.Listed).AsTask());
+
+        Assert.Equal(10, sources.Sum(static each => each.Pages));
+        disk.SetResult();
+        await Task.WhenAll(lists);
+    }
+
+    private static Watch CreateWatch() =>
+        new(new KeyRange(NamespaceId.Default), new StoreId(1), [new(new BucketFeed(new BucketId(0)))], static child => new(child))
+        {
+            UsesTimedTokens = static () => true,
+        };
+
     private sealed class LaggingBuckets : IWatchedBuckets
     {
-        private int _pages;
+        public int Pages { get; private set; }
+
+        public Task Disk { get; init; } = Task.CompletedTask;
 
         public List<Revision> Asked { get; } = [];
 
@@ -67,9 +84,14 @@ public sealed class ListingTests
         public ValueTask<LogEnds> FindEndsAsync() => throw new NotSupportedException();
 
         // Two pages: the bucket is at revision 5 when the first is read, and at 7 when the second is.
-        public ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken) => new(_pages++ == 0
-            ? new ScanPage(ReadStatus.Found, [], "m"u8.ToArray(), new Revision(5), LogIndex.None)
-            : new ScanPage(ReadStatus.Found, [], null, new Revision(7), LogIndex.None));
+        public async ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken)
+        {
+            Pages++;
+            await Disk;
+            return Pages == 1
+                ? new ScanPage(ReadStatus.Found, [], "m"u8.ToArray(), new Revision(5), LogIndex.None)
+                : new ScanPage(ReadStatus.Found, [], null, new Revision(7), LogIndex.None);
+        }
 
         public ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken)
         {

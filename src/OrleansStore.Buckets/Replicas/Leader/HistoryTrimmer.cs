@@ -7,7 +7,7 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Leader;
 
-/// <summary>Has the leader halve the history, again and again, while a replica is short of memory.</summary>
+/// <summary>Has the leader halve the history, again and again, while a replica is short of memory, and drop it for deletions on a full disk.</summary>
 internal sealed class HistoryTrimmer(RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals)
 {
     // It gives the collector time to report the effect, and still outruns the fastest writer.
@@ -28,6 +28,15 @@ internal sealed class HistoryTrimmer(RaftCore core, AppliedState applied, Replic
         {
             _last = (clock.Now, core.LastEntry.Index);
             proposals.AddOwn(new TrimHistoryCommand(clock.ReadBucketTime()));
+        }
+    }
+
+    /// <summary>Call this after proposing a deletion while puts are refused for lack of space. Its events would keep the values that it is to free.</summary>
+    public void FollowDeletion()
+    {
+        if (applied.State.FeatureLevel >= FeatureLevels.Hardening && proposals.UnproposedCount > 0)
+        {
+            proposals.AddOwn(new DropHistoryCommand(clock.ReadBucketTime()));
         }
     }
 }

@@ -17,6 +17,9 @@ internal sealed class ReplicaConditions
 
     public bool IsSpaceShort { get; set; }
 
+    /// <summary>Whether the last snapshot that failed had another cause than a full disk.</summary>
+    public bool HadSaveError { get; set; }
+
     public bool IsMemoryShort { get; set; }
 
     public long MaxRangeBytes { get; set; } = long.MaxValue;
@@ -26,6 +29,9 @@ internal sealed class ReplicaConditions
 
     /// <summary>Takes a write from the small allowance that its keyspace has while the silo throttles writes.</summary>
     public Func<Transaction, bool> TryTakeAllowance { get; set; } = static _ => false;
+
+    /// <summary>Returns whether the locks and leases of the keyspace have used up their share of the silo.</summary>
+    public Func<bool> HasTooManyLocks { get; set; } = static () => false;
 
     /// <summary>Returns the memory that the changes of all buckets take.</summary>
     public Func<long> ReadSiloChangeBytes { get; set; } = static () => 0;

@@ -35,6 +35,9 @@ internal sealed class SnapshotKeeper(
     private (long RecordBytes, long LogBytes) _ordered;
     private MonotonicTime _retryAt;
 
+    // The history that the last ordered or loaded snapshot holds.
+    private long _savedHistoryBytes = loaded is null ? 0 : applied.State.HistoryBytes;
+
     // Set if a snapshot is needed however short the log is, for example by a member that lacks entries. Cleared when a snapshot completes or fails.
     private bool _isWanted;
 
@@ -218,7 +221,8 @@ internal sealed class SnapshotKeeper(
         // A snapshot frees the log since the last snapshot, and the records deleted since. Without counting the latter, an emptied bucket would keep its old
         // snapshot.
         var state = applied.State;
-        var gain = _logBytesSinceSnapshot + Math.Max(0, _latestRecordBytes - state.RecordBytes);
+        var gain = _logBytesSinceSnapshot + Math.Max(0, _latestRecordBytes - state.RecordBytes)
+            + (conditions.IsSpaceShort ? Math.Max(0, _savedHistoryBytes - state.HistoryBytes) : 0);
         var minGain = conditions.IsSpaceShort ? minLogBytes / ShortIntervalDivisor : minLogBytes;
 
         // Snapshot early if memory is short, because the log uses memory. Also do so if a member is short of resources: it accepts no entries, so the leader
@@ -232,7 +236,7 @@ internal sealed class SnapshotKeeper(
         }
 
         IsTaking = true;
-        _ordered = (state.RecordBytes, _logBytesSinceSnapshot);
+        (_ordered, _savedHistoryBytes) = ((state.RecordBytes, _logBytesSinceSnapshot), state.HistoryBytes);
         _logBytesSinceSnapshot = 0;
         var flush = state.HasTables || _wantsTables ? state.BeginFlush() : null;
         _wantsTables = false;

@@ -22,10 +22,15 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
             ? ThrottleIfHandingOver(status)
             : FindFlushShortage(transaction);
 
-    /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
+    /// <summary>Whether a quota refuses a request. Locks and leases have their own limit, so that their holders can clean up.</summary>
     public bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
         (request.IsOverQuota && transaction.AllOperations.Any(each => CountsForQuota(each) && StateGrowth.Grows(State, each)))
-        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => State.Effects.GrowthOf(each).FileBytes > 0));
+        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => State.Effects.GrowthOf(each).FileBytes > 0))
+        || ((transaction.UsesLocks || transaction.UsesLeases) && transaction.AllOperations.Any(AddsLockOrLease) && conditions.HasTooManyLocks());
+
+    /// <summary>Whether a transaction deletes the user's records or files while the disk is too full for puts.</summary>
+    public bool MustFreeSpace(Transaction transaction) => conditions.RefusesWritesWith == WriteStatus.DiskFull
+        && transaction.AllOperations.Any(static step => step.IsDeletion && (step.Key.Namespace == NamespaceId.Default || step.Key.Namespace.HoldsFiles));
 
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>
@@ -57,6 +62,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
     private static ushort LevelOf(Transaction transaction) =>
         transaction.UsesRanges ? FeatureLevels.Trimming : TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
+
+    private bool AddsLockOrLease(Operation step) => step.Kind == OperationKind.Lock || (LeaseId.IsLease(step.Key) && State.Effects.GrowthOf(step).Records > 0);
 
     private bool IsAllowed(Transaction transaction, WriteStatus shortage) => shortage == WriteStatus.Throttled && conditions.TryTakeAllowance(transaction);
 

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Identity;
+using OrleansStore.Buckets.Replicas.Leader;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.StateMachine;
@@ -9,7 +10,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles writes and outcome queries on the leader: it answers, blocks or proposes each, and answers a proposed one when it is applied.</summary>
 internal sealed class WriteHandler(
     AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, ReadHandler reads,
-    AcknowledgementQueue acknowledgements, Responder responder)
+    AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history)
 {
     private BucketState State => applied.State;
 
@@ -52,6 +53,10 @@ internal sealed class WriteHandler(
         else
         {
             proposals.Add(token, request, command);
+            if (admission.MustFreeSpace(request.Transaction))
+            {
+                history.FollowDeletion();
+            }
         }
     }
 
@@ -70,7 +75,12 @@ internal sealed class WriteHandler(
     /// <summary>Answers a request whose command is the last one applied.</summary>
     public void OnApplied(ulong token, BucketRequest request, in ApplyResult result)
     {
-        if (result.Write is { } write)
+        if (result.Write is { Status: WriteStatus.Throttled } && request is WriteRequest { Identity.Id: var id } && State.LacksSessionFor(id))
+        {
+            // The table can stay full for minutes. After this answer, the routers and clients of every release use idempotency keys instead.
+            responder.Reply(new BucketReply(token, Write: new WriteResult(WriteStatus.RequestExpired, State.Revision)));
+        }
+        else if (result.Write is { } write)
         {
             acknowledgements.Acknowledge(request, new BucketReply(token, Write: Describe(write, request)));
         }

@@ -29,8 +29,8 @@ internal sealed class FlushBarrier(RaftCore core, AppliedState applied, ReplicaC
     /// <summary>Whether the changes have reached the ceiling, so that a leader must propose no more.</summary>
     public bool IsFull => Exceeds(CeilingFactor);
 
-    /// <summary>Whether the last flush has failed, which in practice means that the disk is full.</summary>
-    public bool LacksSpace => snapshots.AwaitsRetry;
+    /// <summary>Whether the last flush has failed because the disk is full.</summary>
+    public bool LacksSpace => snapshots.AwaitsRetry && !conditions.HadSaveError;
 
     /// <summary>Requests a flush if one is needed, and returns the last entry that may be applied now; null for no limit.</summary>
     public LogIndex? Advance()
@@ -46,7 +46,7 @@ internal sealed class FlushBarrier(RaftCore core, AppliedState applied, ReplicaC
             && snapshots is { IsPaused: false, AwaitsRetry: false });
         if (isDue && applied.Index >= _recovered)
         {
-            IsWaiting = !LacksSpace || (core.Role != RaftRole.Leader && Exceeds(conditions.IsMoving ? MovingCeilingFactor : CeilingFactor));
+            IsWaiting = !snapshots.AwaitsRetry || (core.Role != RaftRole.Leader && Exceeds(conditions.IsMoving ? MovingCeilingFactor : CeilingFactor));
             if (!snapshots.IsTaking)
             {
                 snapshots.RequestTables();

@@ -121,6 +121,9 @@ internal sealed class SessionTable(BucketLimits limits)
     public Session Open(RequestIdentity identity, WallTime now) =>
         _sessions.TryGetValue(identity.Id.Session, out var session) ? session : Add(new Session(identity.Id.Session, now, identity.AnsweredUpTo));
 
+    /// <summary>Whether a request needs a new session, and the table is full.</summary>
+    public bool LacksRoomFor(RequestId id) => id.Form == RequestIdForm.Session && Count >= limits.MaxSessions && !_sessions.ContainsKey(id.Session);
+
     /// <summary>Whether the client may still ask for the result of a request.</summary>
     public bool Awaits(RequestId id) => _sessions.TryGetValue(id.Session, out var session) && id.Sequence > session.AnsweredUpTo;
 

@@ -6,9 +6,6 @@ namespace OrleansStore.Service.Replicas.Activation;
 /// <summary>Loads replicas in arrival order, a limited number at a time (invariant "everything is bounded"). Safe for concurrent use.</summary>
 internal sealed class ActivationQueue(SiloStorage storage, MemoryMonitor memory, WorkGroup work, int maxConcurrent)
 {
-    // Concurrent loads may read snapshots up to this fraction of the memory limit. Each can read as much log again.
-    private const int MemoryShareDivisor = 16;
-
     private readonly Lock _gate = new();
     private readonly Queue<ReplicaLoader> _waiting = new();
 
@@ -61,7 +58,7 @@ internal sealed class ActivationQueue(SiloStorage storage, MemoryMonitor memory,
 
             // One load may always run, however large its snapshot is.
             var bytes = storage.SnapshotBytesOf(next.Bucket);
-            if (_loading > 0 && (_loading >= maxConcurrent || _loadingBytes + bytes > memory.Reading.Usage.LimitBytes / MemoryShareDivisor))
+            if (_loading > 0 && (_loading >= maxConcurrent || _loadingBytes + bytes > new MemoryPlan(memory.Reading.Usage.LimitBytes).LoadBytes))
             {
                 return null;
             }

@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Consensus;
+using OrleansStore.Placement;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cuts;
 using OrleansStore.Service.Replicas.Effects;
@@ -39,7 +40,7 @@ internal sealed class ReplicaLifecycle(
     /// <summary>The replica; null unless the bucket is active.</summary>
     public BucketReplica? Replica { get; private set; }
 
-    public BudgetShare Share { get; } = new(services.TableBudget);
+    public BudgetShare Share { get; } = new(services.TableBudget, bucket.Keyspace);
 
     public TableRepair Repair { get; } = new(bucket, services.Topology, services.Failures, services.Logger);
 
@@ -70,6 +71,7 @@ internal sealed class ReplicaLifecycle(
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
                 Replica.Conditions.TryTakeAllowance = write => services.TableBudget.Allowance.TryTake(bucket.Keyspace, write, services.Clock.Now);
+                Replica.Conditions.HasTooManyLocks = HasTooManyLocks;
                 Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
                 State = HostState.Active;
@@ -304,4 +306,7 @@ internal sealed class ReplicaLifecycle(
     // A single-process datacenter cannot lose a bucket legitimately. Fencing then means an operational error, and reopening would make two processes fence each
     // other forever.
     private bool IsTakenOver(StoreException reason) => reason.Code == ErrorCode.WriterFenced && services.Gate.IsShared;
+
+    private bool HasTooManyLocks() => services.Topology.Placement is var map
+        && services.TableBudget.Locks.IsFull(bucket.Keyspace, map.Topology.RulesOf(map.KeyspaceOf(bucket)), services.TableBudget.Plan);
 }

@@ -56,6 +56,7 @@ internal sealed class BucketSnapshots(BucketId bucket, Mailbox mailbox)
 
         if (saved is null)
         {
+            replica.Conditions.HadSaveError = !result.LacksSpace;
             replica.AbandonSnapshot(time);
         }
         else

@@ -41,10 +41,16 @@ internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, 
     private void Start(Job job) => work.RunBlocking("snapshot-save", async () =>
     {
         (SnapshotDescriptor? Snapshot, TablePin? Tables) saved = default;
+        var lacksSpace = false;
         try
         {
             // A bucket can order a snapshot after the shutdown has waited for all work. The storage is being closed by then.
             saved = work.IsStopping ? default : await SaveAsync(job.Source.Bucket, job.Order);
+        }
+        catch (StoreException failure) when (failure.Code == ErrorCode.DiskFull)
+        {
+            lacksSpace = true;
+            throw;
         }
         finally
         {
@@ -52,6 +58,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, 
             job.Source.Mailbox.Post(new HostInput.Snapshotted(job.Writer, job.Order.Metadata, saved.Snapshot, job.Order.View.IsHollow)
             {
                 Flushed = saved.Tables is { } tables ? (job.Order.Flush!, tables) : null,
+                LacksSpace = lacksSpace,
             });
             if (TakeNextOrRetire() is { } next)
             {

@@ -3,9 +3,10 @@ using OrleansStore.Buckets.Replicas;
 namespace OrleansStore.Service.Replicas.Tables;
 
 /// <summary>The part of the <see cref="TableBudget"/> that one bucket uses. Its turns publish it, and any thread may read it.</summary>
-internal sealed class BudgetShare(TableBudget budget)
+internal sealed class BudgetShare(TableBudget budget, KeyspaceId keyspace)
 {
     private long _bytes;
+    private long _lockBytes;
     private volatile bool _isSaving;
 
     public long Bytes => Volatile.Read(ref _bytes);
@@ -20,6 +21,11 @@ internal sealed class BudgetShare(TableBudget budget)
         if ((replica?.Tables.FlushableBytes ?? 0) is var bytes && bytes != _bytes)
         {
             budget.Add(bytes - Interlocked.Exchange(ref _bytes, bytes));
+        }
+
+        if ((replica?.State.LockBytes ?? 0) is var lockBytes && lockBytes != _lockBytes)
+        {
+            budget.Locks.Add(keyspace, lockBytes - Interlocked.Exchange(ref _lockBytes, lockBytes));
         }
     }
 }

@@ -20,9 +20,9 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
     /// <summary>The largest buckets are flushed while <see cref="UsedBytes"/> exceeds this.</summary>
-    public long ChangeBytes => options.ChangeBytes ?? Math.Min(Share / 8, options.WriteBufferBytes ?? MaxChangeBytes) / Scarcity;
+    public long ChangeBytes => options.ChangeBytes ?? Math.Min(Plan.ChangeBytes, options.WriteBufferBytes ?? MaxChangeBytes) / Scarcity;
 
-    public long CacheBytes => options.CacheBytes ?? Math.Min(Share / 5, MaxCacheBytes) / Scarcity;
+    public long CacheBytes => options.CacheBytes ?? Math.Min(Plan.CacheBytes, MaxCacheBytes) / Scarcity;
 
     /// <summary>A snapshot that is larger than this is converted to tables as it is read, in pieces of this size.</summary>
     public long ConversionBytes => ChangeBytes / 8;
@@ -31,23 +31,26 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     public long LoadedLogBytes => ChangeBytes / 32;
 
     /// <summary>The largest snapshot that is loaded into memory if the disk has no room to convert it.</summary>
-    public long MaxLoadedBytes => Share / 2;
+    public long MaxLoadedBytes => Plan.LimitBytes / 2;
 
     /// <summary>The most bytes of records that one transaction may delete or sort.</summary>
-    public long MaxRangeBytes => Share / 4;
+    public long MaxRangeBytes => Plan.RangeBytes;
 
     /// <summary>The most memory for the large revisions that are being read for watches.</summary>
-    public long MaxRevisionBytes => options.RevisionBytes ?? MaxRangeBytes / Scarcity;
+    public long MaxRevisionBytes => options.RevisionBytes ?? Plan.EventBytes / Scarcity;
 
     /// <summary>Whether the changes in memory have grown faster than flushes free them.</summary>
-    public bool IsExceeded => UsedBytes > Math.Max(Share / 4, MinThrottleBytes);
+    public bool IsExceeded => UsedBytes > Math.Max(Plan.RangeBytes, MinThrottleBytes);
 
     /// <summary>Whether writes must wait, because they are faster than flushes or merges.</summary>
     public bool IsOverrun => storage.Current?.Tables is { } tables && (tables.IsBehind || IsExceeded);
 
     public WriteAllowance Allowance { get; } = new();
 
-    private long Share => Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes) / options.SilosInProcess;
+    public LockLedger Locks { get; } = new();
+
+    /// <summary>The plan of this silo.</summary>
+    public MemoryPlan Plan => new MemoryPlan(Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes)).SharedBy(options.SilosInProcess);
 
     private int Scarcity => memory.State >= MemoryState.Full ? 8 : memory.State == MemoryState.Scarce ? 2 : 1;
 

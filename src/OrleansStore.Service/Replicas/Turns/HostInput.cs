@@ -128,6 +128,9 @@ internal abstract record HostInput
         /// <summary>The flush of a snapshot with tables, and the pinned tables that it has led to.</summary>
         public (StateFlush Flush, TablePin Tables)? Flushed { get; init; }
 
+        /// <summary>Whether it failed because the disk is full.</summary>
+        public bool LacksSpace { get; init; }
+
         public override void Discard() => Flushed?.Tables.Dispose();
     }
 

@@ -76,7 +76,8 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
         ? Unknown
         : new WriteResult(wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, Revision.None) { RetryAfter = retryAfter };
 
-    private bool OnlyDeletes => _transaction.AllOperations.All(static operation => operation.Kind == OperationKind.Delete || operation.IsRead);
+    // A deletion that always adds a marker is refused like a put if there is no file, and waiting would not help.
+    private bool OnlyDeletes => _transaction.AllOperations.All(static step => step is { Kind: OperationKind.Delete, AlwaysMarks: false } or { IsRead: true });
 
     private static WriteResult Unknown => new(WriteStatus.OutcomeUnknown, Revision.None);
 }

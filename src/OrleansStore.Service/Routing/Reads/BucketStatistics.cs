@@ -25,6 +25,8 @@ internal sealed class BucketStatistics(RouterEnvironment environment, KeyspaceRo
             {
                 Files = surveys.Sum(static survey => survey!.Value.Files),
                 FileBytes = surveys.Sum(static survey => survey!.Value.FileBytes),
+                Locks = surveys.Sum(static survey => (long)survey!.Value.Locks),
+                Leases = surveys.Sum(static survey => (long)survey!.Value.Leases),
             };
     }
 

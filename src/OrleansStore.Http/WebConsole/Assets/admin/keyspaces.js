@@ -29,8 +29,11 @@ async function edit(name) {
 }
 
 async function showUsage(name) {
-  const { records, bytes: size, files = 0, fileBytes = 0 } = await get(pathOf(name), { usage: true });
-  await inform(`Usage of ${name}`, facts([['Records', number(records)], ['Size', bytes(size)], ['Files', number(files)], ['Size of files', bytes(fileBytes)]]));
+  const { records, bytes: size, files = 0, fileBytes = 0, locks = 0, leases = 0 } = await get(pathOf(name), { usage: true });
+  await inform(`Usage of ${name}`, facts([
+    ['Records', number(records)], ['Size', bytes(size)], ['Files', number(files)], ['Size of files', bytes(fileBytes)],
+    ['Locks', number(locks)], ['Leases', number(leases)],
+  ]));
 }
 
 const remove = name => confirm({

@@ -1,0 +1,68 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Status;
+
+namespace OrleansStore.Embedded.Tests.Datacenters;
+
+/// <summary>Callers that use up sessions or locks must not stop the others.</summary>
+[Trait("Category", "Integration")]
+public sealed class HeldResourceTests
+{
+    private static readonly Transaction Put = Transaction.Of(Operation.Put(StoreKey.FromText("visits"), "1"u8.ToArray()));
+
+    [Fact]
+    public void FullTableOfSessions_DoesNotStopPlainWrites()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });
+        var now = new WallTime(store.ProcessOf(1).Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var statuses = Enumerable.Range(0, BucketLimits.Default.MaxSessions + 1)
+            .Select(client => Write(new RequestIdentity(RequestId.ForSession(SessionId.Create(now, 0, (ulong)client), 1))));
+
+        Assert.Equal([WriteStatus.Applied, WriteStatus.RequestExpired], statuses.Distinct().ToList());
+        Assert.Equal(WriteStatus.Applied, Write(identity: default));
+
+        WriteStatus Write(RequestIdentity identity) => store.Execute(1, new CommitRequest(Put, identity)).Result.Status;
+    }
+
+    [Fact]
+    public void LocksAndLeases_EndAtTheLimitOfTheirKeyspace_UntilOthersEnd()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });
+        store.PutKeyspace(new KeyspaceWish("jobs") { Buckets = 2, Policy = new() { QuotaBytes = 1 << 20 } });
+        var timeToLive = TimeSpan.FromMinutes(1);
+
+        var taken = Enumerable.Range(0, 1000).TakeWhile(number => Lock(number, "jobs") == CoordinationStatus.Ok).Count();
+
+        Assert.InRange(taken, 200, 260);
+        Assert.Equal(taken, store.Execute(1, new KeyspaceUsageRequest(), "jobs").Locks);
+        Assert.Equal(WriteStatus.QuotaExceeded, store.Execute(1, new GrantLeaseRequest(timeToLive, default), "jobs").Write?.Status);
+        Assert.Equal(WriteStatus.Applied, store.Execute(1, new CommitRequest(Put, default), "jobs").Result.Status);
+        Assert.Equal(CoordinationStatus.Ok, Lock(0, "default"));
+        store.World.RunFor(2 * timeToLive);
+        Assert.Equal(CoordinationStatus.Ok, Lock(taken, "jobs"));
+
+        CoordinationStatus Lock(int number, string keyspace) => store.Execute(
+            1, new AcquireLockRequest(keyspace, StoreKey.FromText($"job-{number}"), timeToLive, default, store.ProcessOf(1).Time) { Value = new byte[4000] },
+            keyspace).Status;
+    }
+
+    [Fact]
+    public void DeletedKeyspace_ReleasesTheHostsThatWereWatched()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });
+        store.PutKeyspace(new KeyspaceWish("jobs") { Buckets = 1 });
+        var host = store.Run(1, async () =>
+        {
+            var jobs = await store[1].Store.OpenKeyspaceAsync("jobs", default);
+            await jobs.WatchAsync(WatchRequest.ForPrefix("k"), new(), default).FirstAsync();
+            return new WeakReference(store[1].Buckets.HostOf((await store.ExecuteAsync(1, new CommitRequest(Put, default), "jobs")).Bucket));
+        });
+
+        store.Execute(1, new DeleteKeyspaceRequest("jobs", abandons: false));
+        store.World.RunFor(TimeSpan.FromMinutes(2));
+        GC.Collect();
+
+        Assert.False(host.IsAlive);
+    }
+}
