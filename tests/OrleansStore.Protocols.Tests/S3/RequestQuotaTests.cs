@@ -29,22 +29,30 @@ public sealed class RequestQuotaTests(S3Fixture store) : IClassFixture<S3Fixture
     [Fact]
     public async Task DeleteBucket_ReportsARefusal_OnlyIfItHasChangedNothing()
     {
-        var bucket = await store.CreateBucketAsync();
-        await Task.WhenAll(Enumerable.Range(0, Items).Select(_ => S3.InitiateMultipartUploadAsync(bucket, "k")));
         using var withoutRetries = store.Connect(S3Fixture.KeyId, S3Fixture.Secret);
 
-        var failure = await RunUnderQuotaAsync(() => withoutRetries.DeleteBucketAsync(bucket));
+        // Each quota lets one more step pass.
+        for (var quota = 1; ; quota++)
+        {
+            var bucket = $"vault-{quota}";
+            await S3.PutBucketAsync(new PutBucketRequest { BucketName = bucket, ObjectLockEnabledForBucket = true });
+            await S3.PutBucketTaggingAsync(bucket, [new() { Key = "team", Value = "audit" }]);
+            if (await RunUnderQuotaAsync(() => withoutRetries.DeleteBucketAsync(bucket), quota) is not { } failure)
+            {
+                return;
+            }
 
-        // A slow machine may stay within the quota.
-        var left = await store.Administrator.Files.ListUploadsAsync($"{bucket}/").CountAsync();
-        Assert.Equal(
-            left == Items ? HttpStatusCode.ServiceUnavailable : left == 0 && failure is null ? null : HttpStatusCode.InternalServerError,
-            (failure as AmazonS3Exception)?.StatusCode);
+            if (Assert.IsType<AmazonS3Exception>(failure).StatusCode != HttpStatusCode.InternalServerError)
+            {
+                Assert.Equal("Enabled", (await S3.GetBucketVersioningAsync(bucket)).VersioningConfig.Status.Value);
+                Assert.Single((await S3.GetBucketTaggingAsync(new() { BucketName = bucket })).TagSet);
+            }
+        }
     }
 
-    private async Task<Exception?> RunUnderQuotaAsync(Func<Task> work)
+    private async Task<Exception?> RunUnderQuotaAsync(Func<Task> work, int quota = Items / 3)
     {
-        await SetQuotaAsync(Items / 3);
+        await SetQuotaAsync(quota);
         var failure = await Record.ExceptionAsync(work);
         await SetQuotaAsync(1_000_000);
         return failure;
