@@ -69,7 +69,7 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         cluster.Start(2);
         Assert.NotEqual(0, await cluster[2].ExitAsync());
         output.WriteLine(cluster[2].Errors);
-        Assert.Matches("formation.bin( has format version| says that these data need feature level|, the data needs feature level)", cluster[2].Errors);
+        Assert.Matches("formation.bin( has format version 2| says that these data need feature level|, the data needs feature level)", cluster[2].Errors);
         cluster.Program = SiloBinary.Path;
         cluster.Start(2);
         await Until.TrueAsync("dc3 is ready", cluster.Clients[2].IsReadyAsync, seconds: 120);

@@ -163,9 +163,9 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         {
             await EndAsync(ending, timeout, logger);
         }
-        catch (InvalidOperationException reason)
+        catch (Exception reason) when (reason is InvalidOperationException or ArgumentNullException)
         {
-            // Orleans refuses to stop a silo that has not finished starting.
+            // Orleans refuses to stop a silo that has not finished starting, and the host cannot stop services that it has failed to create.
             LogNotStopped(logger, reason);
         }
     }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Xml.Linq;
-using OrleansStore.Files.Names;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Tags;
 using OrleansStore.S3.Xml;

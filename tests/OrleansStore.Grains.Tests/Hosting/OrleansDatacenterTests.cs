@@ -49,6 +49,23 @@ public sealed class OrleansDatacenterTests
         await Assert.ThrowsAsync<TimeoutException>(() => OrleansDatacenter.StartAsync(options, NullLoggerFactory.Instance));
     }
 
+    [Fact]
+    public async Task Start_NamesAFormationRecord_ThatItCannotRead()
+    {
+        using var folder = new TestFolder();
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(folder.Child("dc1")).FullName, "formation.bin"), "damaged");
+        var options = new OrleansDatacenterOptions
+        {
+            SiloPort = FreePorts.Take(),
+            GatewayPort = FreePorts.Take(),
+            Store = new OrleansStoreOptions { Datacenter = "dc1", DataDirectory = folder.Path },
+        };
+
+        var refused = await Assert.ThrowsAsync<CorruptionException>(() => OrleansDatacenter.StartAsync(options, NullLoggerFactory.Instance));
+
+        Assert.Contains("formation.bin", refused.Message, StringComparison.Ordinal);
+    }
+
     // Without clustering each would be a cluster of its own, and take the buckets from the other with every request.
     [PostgresFact]
     public async Task SecondSilo_IsRefused_WhereNobodyToldItOfTheFirst()
