@@ -14,7 +14,7 @@ internal sealed class WatchMemory(Func<long> maxBytes)
     private const int ObjectBytes = 192;
 
     // What one read may bring into memory before its size is known.
-    private const int ReadBytes = 2 * StoreLimits.MaxValueBytes;
+    private const int ReadBytes = 2 << 20;
     private const int MinReads = 8;
 
     private readonly Lock _gate = new();
