@@ -67,6 +67,7 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
         new(version.Path, static file => FileDescription.Of(file) with { Protection = file.Version with { HasLegalHold = false } }, FileTerms.None)
         {
             Kept = version.Version.Number,
+            KeepsTime = true,
             Overrides = true,
         };
 
@@ -109,9 +110,12 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
         }
     }
 
-    // No one keeps the lease alive.
-    private async Task ReplaceLeaseAsync() =>
-        _lease = await SendAsync(new GrantLeaseRequest(TimeSpan.FromSeconds(5), default)) is { Status: CoordinationStatus.Ok } granted ? granted.Value : null;
+    // No one keeps the lease alive. Its id comes from the seed, because the store would choose a random one.
+    private async Task ReplaceLeaseAsync()
+    {
+        var request = new GrantLeaseRequest(TimeSpan.FromSeconds(5), default) { Lease = new LeaseId(new UInt128(0, World.Random.NextUInt64() | 1)) };
+        _lease = await SendAsync(request) is { Status: CoordinationStatus.Ok } granted ? granted.Value : null;
+    }
 
     private async Task PutBesideDeletionAsync()
     {
