@@ -13,7 +13,7 @@ internal sealed class WatchMemory(Func<long> maxBytes)
     // The memory of a change or of one of its records, without keys and values.
     private const int ObjectBytes = 192;
 
-    // What one read may bring into memory before its size is known.
+    // The number of bytes reserved for one read, whose size is not known in advance.
     private const int ReadBytes = 2 << 20;
     private const int MinReads = 8;
 

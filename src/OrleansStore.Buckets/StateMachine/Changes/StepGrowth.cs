@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.StateMachine.Changes;
 
-/// <summary>What a step adds to the records of a bucket, less what it replaces.</summary>
+/// <summary>The net growth of a bucket that one step causes, in records and bytes.</summary>
 /// <param name="Records">The number of new records.</param>
 /// <param name="Bytes">The bytes of keys and values.</param>
 /// <param name="FileBytes">The sizes of files and their old versions.</param>

@@ -13,7 +13,7 @@ internal sealed class FencedDeletion(
 {
     private const int BatchSize = StoreLimits.MaxOperations;
 
-    /// <summary>Selects the records that a deletion would only put back; null if there can be none.</summary>
+    /// <summary>Selects the records to skip, because deleting them would write them again. If it is null, no record is skipped.</summary>
     public Predicate<StoreRecord>? Stays { get; init; }
 
     /// <summary>Returns the id of a command in one bucket. The lock's bucket takes part in the commands of all buckets, so their ids must differ.</summary>
