@@ -10,7 +10,7 @@ namespace OrleansStore.Embedded.Tests.Datacenters;
 [Trait("Category", "Slow")]
 public sealed class ManyChangesTests
 {
-    [Fact, Trait("Category", "Long")]
+    [Fact]
     public void Keyspaces_KeepTheirRecords_WhenGoalsAreForgottenWhileADatacenterIsDown()
     {
         using var store = new VirtualCluster(new() { Datacenters = 5, BucketCount = 8 });
