@@ -44,7 +44,7 @@ internal sealed class WatchMemory(Func<long> maxBytes)
         return revision.CountBytes() + (ObjectBytes * objects);
     }
 
-    /// <summary>Reserves the memory for the pages of one list, until <see cref="EndList"/>. Lists leave at least half of the memory to changes.</summary>
+    /// <summary>Lets one list read full pages until <see cref="EndList"/>. Returns false if too many lists already do.</summary>
     public bool TryBeginList()
     {
         var limit = MaxReads;
