@@ -11,6 +11,8 @@ internal static class ProcessMetrics
         writer.Write("dotnet_gc_allocated_bytes_total", MetricKind.Counter, "Bytes allocated on the managed heap.", GC.GetTotalAllocatedBytes());
         writer.Write("dotnet_gc_collections_total", MetricKind.Counter, "Collections, of whatever generation.", GC.CollectionCount(0));
         writer.Write("dotnet_gc_heap_bytes", MetricKind.Gauge, "Bytes of the managed heap at the last collection.", GC.GetGCMemoryInfo().HeapSizeBytes);
+        var full = GC.GetGCMemoryInfo(GCKind.FullBlocking);
+        writer.Write("dotnet_gc_live_bytes", MetricKind.Gauge, "Bytes that survived the last blocking full collection.", full.PromotedBytes);
         writer.Write(
             "dotnet_gc_pause_seconds_total", MetricKind.Counter, "Time for which collections stopped the process.", GC.GetTotalPauseDuration().TotalSeconds);
         writer.Write("dotnet_threadpool_queue_length", MetricKind.Gauge, "Work items that wait for a thread.", ThreadPool.PendingWorkItemCount);

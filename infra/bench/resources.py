@@ -1,0 +1,257 @@
+"""The table of everything that a caller can create or hold. The scenario `heap` exhausts each row, and `soak` churns all of them."""
+import asyncio, base64, contextlib, dataclasses, itertools, os, pathlib, re, time
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from callers import S3_KEY, S3_SECRET, Caller, Connection, Refused, S3Caller, Step
+from servers import run
+
+TENANT = "/v1/keyspaces/tenant"
+SMALL, LARGE = os.urandom(2_000), os.urandom(100_000)
+MIB = 1 << 20
+numbers = itertools.count(1)
+
+
+class Fronts:
+    """The four APIs of one datacenter. The first port of its store is a multiple of 10."""
+
+    def __init__(self, port: int, datacenter: int = 1) -> None:
+        port += datacenter
+        self.http, self.s3, self.etcd, self.consul = Caller(port), S3Caller(port + 30), Caller(port + 40), Caller(port + 50)
+        self.root = Caller(port, {"Authorization": f"Bearer {pathlib.Path('token').read_text()}"})
+
+    @staticmethod
+    def flags(programs: pathlib.Path, port: int) -> list[str]:
+        """Creates a root token in the current folder, and returns the flags of the servers."""
+        pathlib.Path("token").write_text(run(programs / "cli/ostore", "access", "root-token", "root-token"))
+        s3, etcd, consul = (f"127.0.0.1:{(port + offset) // 10}{{}}" for offset in (30, 40, 50))
+        return ["--s3", s3, "--s3-key", f"{S3_KEY}:{S3_SECRET}:tenant", "--etcd", etcd, "--consul", consul, "--root-token-file", "root-token"]
+
+    def close(self) -> None:
+        for caller in (self.http, self.root, self.s3, self.etcd, self.consul):
+            caller.close()
+
+
+async def nothing(*_: object) -> None:
+    """Stands for a step that a row does not need."""
+
+
+@dataclasses.dataclass
+class Held:
+    """One thing that a caller holds. If it is a waiting request, its refusal arrives later, as the failure of `response`."""
+    use: Step = nothing
+    release: Step = nothing
+    response: asyncio.Task[Any] | None = None
+
+
+@dataclasses.dataclass
+class Row:
+    create: Callable[[Fronts, int], Awaitable[Held]]
+    refusal: str  # A pattern that the message at the limit must contain.
+    keyspace: str | None = "tenant"  # None if the resource belongs to the store, so that no quota protects other callers.
+    buckets: int = 1
+    quota: int = 64 * MIB
+    prepare: Callable[[Fronts], Awaitable[object]] = nothing
+    wake: Callable[[Fronts, int], Awaitable[object]] = nothing  # Makes a change that concerns all held things.
+
+
+def text(data: bytes | str) -> str:
+    return base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
+
+
+def held_open(connection: Connection, use: Step = nothing) -> Held:
+    async def close() -> None:
+        connection.close()
+
+    return Held(use, close)
+
+
+async def stored(caller: Caller, path: str, body: object) -> Held:
+    await caller("PUT", path, body)
+    return Held(lambda: caller("GET", path), lambda: caller("DELETE", path))
+
+
+async def streaming(caller: Caller, verb: str, path: str, body: object = b"", use: Step = nothing) -> Held:
+    """Opens a stream, and stops reading after its first event."""
+    connection = await caller.open(caller.encode(verb, path, body), small_window=True)
+    with contextlib.ExitStack() as on_failure:
+        on_failure.callback(connection.close)
+        first = (await connection.receive(first_chunk_only=True)).body.decode()
+        if re.search('"error"|"canceled"', first):
+            raise Refused(200, first)
+        on_failure.pop_all()
+    return held_open(connection, use)
+
+
+async def waiting(caller: Caller, verb: str, path: str, body: object = b"") -> Held:
+    connection = await caller.open(caller.encode(verb, path, body))
+    response = asyncio.create_task(connection.receive())
+    response.add_done_callback(lambda task: task.cancelled() or task.exception())  # Closing the connection makes it fail.
+    await asyncio.wait([response], timeout=0.05)
+    return dataclasses.replace(held_open(connection), response=response)
+
+
+async def keyspace(fronts: Fronts, number: int) -> Held:
+    path = f"/v1/keyspaces/k{number}"
+    held = await stored(fronts.http, path, {"buckets": 64})
+    return Held(lambda: fronts.http("POST", f"{path}/batch/put", {"puts": [{"key": f"{key}", "text": "x"} for key in range(200)]}), held.release)
+
+
+async def user_with_tokens(fronts: Fronts, number: int) -> Held:
+    user = await stored(fronts.root, f"/v1/access/users/t{number}", {})
+    async with contextlib.AsyncExitStack() as on_failure:
+        on_failure.push_async_callback(user.release)
+        tokens = [(await fronts.root("POST", "/v1/access/credentials", {"user": f"t{number}"}))["token"] for _ in range(10)]
+        on_failure.pop_all()
+    return Held(lambda: fronts.http("GET", "/v1/access/whoami", headers={"Authorization": f"Bearer {tokens[0]}"}), user.release)
+
+
+async def session(fronts: Fronts, number: int) -> Held:
+    name, path = f"{int(time.time() * 1000):012x}{os.urandom(10).hex()}", f"{TENANT}/kv/session/{number % 1000}"
+    await fronts.http("PUT", path, b"x", {"OrleansStore-Session": f"{name}:1:0"})
+    return Held(lambda: fronts.http("PUT", path, b"x", {"OrleansStore-Session": f"{name}:2:0"}))
+
+
+async def idempotency_key(fronts: Fronts, number: int) -> Held:
+    held = Held(lambda: fronts.http("PUT", f"{TENANT}/kv/once", b"x", {"Idempotency-Key": f"{number:064}"}))
+    await held.use()
+    return held
+
+
+async def lock(fronts: Fronts, number: int) -> Held:
+    path = f"{TENANT}/locks/l{number}"
+    token = (await fronts.http("POST", path, {"ttl": "10m", "value": text(SMALL)}))["lock"]
+    return Held(lambda: fronts.http("POST", f"{path}/keep-alive?lock={token}"), lambda: fronts.http("DELETE", f"{path}?lock={token}"))
+
+
+async def lease(fronts: Fronts, _: int) -> Held:
+    path = f"{TENANT}/leases/" + (await fronts.http("POST", f"{TENANT}/leases", {"ttl": "10m"}))["lease"]
+    return Held(lambda: fronts.http("POST", f"{path}/keep-alive"), lambda: fronts.http("DELETE", path))
+
+
+async def upload(fronts: Fronts, number: int) -> Held:
+    path = f"{TENANT}/uploads/" + (await fronts.http("POST", f"{TENANT}/uploads", {"path": f"u{number}"}))["upload"]
+    return Held(lambda: fronts.http("PUT", f"{path}/parts/1", LARGE), lambda: fronts.http("DELETE", path))
+
+
+async def version(fronts: Fronts, number: int) -> Held:
+    path = f"versioned/f{number % 100}"
+    path += f"?version={(await fronts.http('PUT', f'{TENANT}/files/{path}', SMALL))['version']}"
+    return Held(lambda: fronts.http("GET", f"{TENANT}/files/{path}"), lambda: fronts.http("DELETE", f"{TENANT}/file-versions/{path}"))
+
+
+async def service(fronts: Fronts, number: int) -> Held:
+    path = f"/v1/services/s{number % 100}/i{number}"
+    held = await stored(fronts.http, path, {"port": 80, "ttl": "10m", "metadata": {f"m{key}": "v" * 500 for key in range(8)}})
+    return Held(lambda: fronts.http("POST", f"{path}/heartbeat"), held.release)
+
+
+async def connection(fronts: Fronts, _: int) -> Held:
+    """Holds a connection by withholding the body of a put. In use, it sends many large requests, and reads no response."""
+    request = fronts.http.encode("PUT", "/v1/kv/connection", LARGE, {"OrleansStore-Timeout": "60000"})
+    opened = await fronts.http.open(fronts.http.encode("GET", "/health/live") + request[:-len(LARGE)], small_window=True)
+    with contextlib.ExitStack() as on_failure:
+        on_failure.callback(opened.close)
+        await opened.receive()
+        on_failure.pop_all()
+
+    async def send() -> None:
+        opened.writer.write(LARGE + 3 * fronts.http.encode("GET", "/v1/kv/connection") + request)
+
+    return held_open(opened, send)
+
+
+async def s3_upload(fronts: Fronts, number: int) -> Held:
+    path = f"/objects/u{number}"
+    query = "uploadId=" + re.findall("<UploadId>(.*?)<", (await fronts.s3("POST", f"{path}?uploads=")).body.decode())[0]
+    return Held(lambda: fronts.s3("PUT", f"{path}?partNumber=1&{query}", LARGE), lambda: fronts.s3("DELETE", f"{path}?{query}"))
+
+
+async def s3_version(fronts: Fronts, number: int) -> Held:
+    path = f"/versions/f{number % 100}"
+    path += "?versionId=" + (await fronts.s3("PUT", path, SMALL)).headers["x-amz-version-id"]
+    return Held(lambda: fronts.s3("GET", path), lambda: fronts.s3("DELETE", path))
+
+
+async def s3_buckets(fronts: Fronts) -> None:
+    await fronts.s3("PUT", "/objects")
+    await fronts.s3("PUT", "/versions")
+    await fronts.s3("PUT", "/versions?versioning=", b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
+
+
+async def etcd_key(fronts: Fronts, number: int) -> Held:
+    key = {"key": text(f"k{number}")}
+    await fronts.etcd("POST", "/v3/kv/put", {**key, "value": text(LARGE)})
+    return Held(lambda: fronts.etcd("POST", "/v3/kv/range", key), lambda: fronts.etcd("POST", "/v3/kv/deleterange", key))
+
+
+async def etcd_lease(fronts: Fronts, number: int) -> Held:
+    await fronts.etcd("POST", "/v3/lease/grant", {"ID": number, "TTL": 600})
+    return Held(lambda: fronts.etcd("POST", "/v3/lease/keepalive", {"ID": number}), lambda: fronts.etcd("POST", "/v3/lease/revoke", {"ID": number}))
+
+
+async def etcd_waiter(fronts: Fronts, number: int) -> Held:
+    granted = await etcd_lease(fronts, number)
+    waiter = await waiting(fronts.etcd, "POST", "/v3/lock/lock", {"name": text(f"queue{number % 8}"), "lease": number})
+    return Held(granted.use, lambda: asyncio.gather(waiter.release(), granted.release()), waiter.response)
+
+
+async def consul_session(fronts: Fronts, _: int) -> Held:
+    name = (await fronts.consul("PUT", "/v1/session/create", {"TTL": "600s"}))["ID"]
+    return Held(lambda: fronts.consul("PUT", f"/v1/session/renew/{name}"), lambda: fronts.consul("PUT", f"/v1/session/destroy/{name}"))
+
+
+async def consul_service(fronts: Fronts, number: int) -> Held:
+    body = {"ID": f"c{number}", "Name": f"c{number % 100}", "Check": {"TTL": "10m"}, "Meta": {f"m{key}": "v" * 500 for key in range(8)}}
+    await fronts.consul("PUT", "/v1/agent/service/register", body)
+    return Held(lambda: fronts.consul("GET", f"/v1/health/service/c{number % 100}"), lambda: fronts.consul("PUT", f"/v1/agent/service/deregister/c{number}"))
+
+
+async def consul_query(fronts: Fronts, path: str) -> Held:
+    return await waiting(fronts.consul, "GET", f"{path}?wait=5m&index=" + (await fronts.consul("GET", path)).headers["x-consul-index"])
+
+
+def watch(fronts: Fronts, _: int) -> Awaitable[Held]:
+    return streaming(fronts.http, "GET", f"{TENANT}/watch?prefix=watched/")
+
+
+def change_watched(fronts: Fronts, number: int) -> Awaitable[object]:
+    return fronts.http("PUT", f"{TENANT}/kv/watched/{number}", LARGE if number % 8 == 7 else SMALL)
+
+
+ROWS = {
+    "records": Row(lambda f, n: stored(f.http, f"{TENANT}/kv/r{n}", LARGE), "quota", buckets=64, quota=300 * MIB),
+    "keyspaces": Row(keyspace, "keyspaces|buckets", None),
+    "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "users", None),
+    "tokens": Row(user_with_tokens, "credentials", None),
+    "sessions": Row(session, "session", buckets=256),
+    "idempotency-keys": Row(idempotency_key, "idempotency keys"),
+    "locks": Row(lock, "locks", buckets=64),
+    "waiters": Row(lambda f, n: waiting(f.http, "POST", f"{TENANT}/locks/queue{n % 8}", {"ttl": "60s", "wait": "60s"}), "wait", buckets=64),
+    "leases": Row(lease, "leases", buckets=64),
+    "watches": Row(watch, "watches", buckets=64, wake=change_watched),
+    "wide-watches": Row(watch, "watches", buckets=1024, wake=change_watched),
+    "uploads": Row(upload, "quota", buckets=64, quota=MIB),
+    "versions": Row(version, "quota", buckets=64, quota=16 * MIB, prepare=lambda f: f.http("PUT", f"{TENANT}/file-versioning/versioned", {"state": "enabled"})),
+    "services": Row(service, "registry", "consul"),
+    "connections": Row(connection, "connection", None),
+    "s3-buckets": Row(lambda f, n: stored(f.s3, f"/bucket{n}", b""), "quota", buckets=64, quota=MIB // 4),
+    "s3-objects": Row(lambda f, n: stored(f.s3, f"/objects/o{n}", LARGE), "quota", buckets=64, prepare=s3_buckets),
+    "s3-uploads": Row(s3_upload, "quota", buckets=64, quota=MIB, prepare=s3_buckets),
+    "s3-versions": Row(s3_version, "quota", buckets=64, quota=16 * MIB, prepare=s3_buckets),
+    "etcd-keys": Row(etcd_key, "database space", "etcd"),
+    "etcd-leases": Row(etcd_lease, "leases", "etcd"),
+    "etcd-waiters": Row(etcd_waiter, "watches", "etcd"),
+    "etcd-watches": Row(
+        lambda f, _: streaming(f.etcd, "POST", "/v3/watch", {"create_request": {"key": text("watched")}}), "watches", "etcd",
+        wake=lambda f, n: f.etcd("POST", "/v3/kv/put", {"key": text("watched"), "value": text(LARGE if n % 8 == 7 else SMALL)})),
+    "consul-keys": Row(lambda f, n: stored(f.consul, f"/v1/kv/k{n}", LARGE), "quota", "consul"),
+    "consul-sessions": Row(consul_session, "sessions|leases", "consul"),
+    "consul-services": Row(consul_service, "registry", "consul"),
+    "consul-key-queries": Row(
+        lambda f, _: consul_query(f, "/v1/kv/watched"), "watches|wait", "consul",
+        prepare=lambda f: f.consul("PUT", "/v1/kv/watched", b"x"), wake=lambda f, _: f.consul("PUT", "/v1/kv/watched", LARGE)),
+    "consul-service-queries": Row(
+        lambda f, _: consul_query(f, "/v1/health/service/watched"), "wait", "consul",
+        wake=lambda f, n: f.consul("PUT", "/v1/agent/service/register", {"Name": "watched", "Port": n + 1})),
+}

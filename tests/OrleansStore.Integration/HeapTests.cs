@@ -1,0 +1,22 @@
+namespace OrleansStore.Integration;
+
+/// <summary>Exhausts what a caller can hold, on a real heap of 256 MiB. The table is <c>infra/bench/resources.py</c>.</summary>
+[Trait("Category", "Slow")]
+public sealed class HeapTests
+{
+    [ProgramFact("python3")]
+    public Task LocksAndWatches_AreLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(10), "locks", "watches");
+
+    [ProgramFact("python3"), Trait("Category", "Long")]
+    public Task EveryResource_IsLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(90));
+
+    [ProgramFact("python3"), Trait("Category", "Long")]
+    public Task Resources_AreLimitedAndReleased_OnTheEmbeddedEngine() => CheckAsync(TimeSpan.FromMinutes(20), "--embedded", "keyspaces", "waiters", "watches");
+
+    private static Task CheckAsync(TimeSpan timeout, params string[] arguments)
+    {
+        var port = (FreePorts.Take(70) + 9) / 10 * 10;
+        return ProgramRun.SucceedAsync(
+            timeout, Repository.Root, "python3", ["-B", "infra/bench/run.py", "--built", ".", "heap", "--first-port", $"{port}", .. arguments]);
+    }
+}
