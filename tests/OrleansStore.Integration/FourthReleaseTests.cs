@@ -42,7 +42,7 @@ public sealed class FourthReleaseTests : IDisposable
         return _store.ServeAsync($"{Orleans} --silos 2", client => AssertWholeAsync(client, "--silos"));
     }
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
     public async Task EncryptedStore_IsOpenedByBothEngines()
     {
         _store.UnpackData("encrypted");
@@ -56,7 +56,7 @@ public sealed class FourthReleaseTests : IDisposable
         }
     }
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task PlainBackup_IsRestored_OnOrleans() => RestorePlainAsync(Orleans);
 
     [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]

@@ -69,7 +69,7 @@ public sealed class ThirdReleaseTests : IDisposable
     [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task EncryptedBackup_IsRestored_OnOrleans() => RestoreEncryptedAsync(_store.Orleans);
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task EncryptedBackup_IsRestored_OnTheEmbeddedEngine() => RestoreEncryptedAsync(_store.Embedded);
 
     // This backup is incremental, so it also needs the objects of the full one.

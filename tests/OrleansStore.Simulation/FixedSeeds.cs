@@ -15,7 +15,7 @@ internal static class FixedSeeds
         ("backup", SimFeatures.Backup),
         ("restore", SimFeatures.Backup),
         ("with a witness", SimFeatures.Policies | SimFeatures.LocalReads),
-        ("datacenter ", SimFeatures.Datacenters),
+        ("datacenter ", SimFeatures.Datacenters | SimFeatures.FourDatacenters),
         ("silo ", SimFeatures.Silos),
         ("command ", SimFeatures.Access | SimFeatures.Maintenance),
     ];

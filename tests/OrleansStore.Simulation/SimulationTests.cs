@@ -37,14 +37,14 @@ public sealed class SimulationTests(ITestOutputHelper output)
             .Except(FixedSeeds.WithAllPairs.SelectMany(static seed => FeatureDraw.PairsOf(SimFaults.Draw(seed).Features))));
 
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
-    public void Run_GivesTheSameEvents_WhenRepeatedWithAllFeatures()
+    public void Run_GivesTheSameEvents_WhenRepeated()
     {
-        var seed = (ulong)Enumerable.Range(1, 100_000).First(static each => SimFaults.Draw((ulong)each).Features.HasFlag(AllFeatures));
-        var first = SimRun.Check(seed).EventHash;
-
-        Assert.Equal(first, SimRun.Check(seed).EventHash);
-        Assert.NotEqual(first, SimRun.Check(seed + 1).EventHash);
+        Repeat(SimFeatures.Files | SimFeatures.Backup | SimFeatures.Encryption, isLong: false);
+        Repeat(SimFeatures.Access | SimFeatures.Http, isLong: false);
     }
+
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public void Run_GivesTheSameEvents_WhenRepeatedWithAllFeatures() => Repeat(AllFeatures, isLong: true);
 
     [Fact, Trait("Category", "Simulation")]
     public void Keys_AreInEveryBucket()
@@ -52,6 +52,16 @@ public sealed class SimulationTests(ITestOutputHelper output)
         using var cluster = new VirtualCluster(new() { Datacenters = 1, BucketCount = SimCluster.BucketCount });
 
         Assert.Equal(SimCluster.BucketCount, SimClient.Keys.DistinctBy(key => cluster[1].Buckets.Placement.BucketOf(key.Namespace, key.Bytes.Span)).Count());
+    }
+
+    private static void Repeat(SimFeatures features, bool isLong)
+    {
+        var seed = Enumerable.Range(1, 1_000_000).Select(static each => SimFaults.Draw((ulong)each))
+            .First(each => each.IsLong == isLong && each.Features.HasFlag(features)).Seed;
+        var first = SimRun.Check(seed).EventHash;
+
+        Assert.Equal(first, SimRun.Check(seed).EventHash);
+        Assert.NotEqual(first, SimRun.Check(seed + 1).EventHash);
     }
 
     /// <summary>Runs seeds, prints how many of them reached each state, and returns those states.</summary>

@@ -11,11 +11,11 @@ namespace OrleansStore.Simulation.Activations;
 public sealed class TwoActivationsTests
 {
     [Fact, Trait("Category", "Slow")]
-    public Task Store_StaysLinearizable_WithTwoActivations() => CheckAsync(SeedRange.Read(31, 6));
+    public Task Store_StaysLinearizable_WithTwoActivations() => CheckAsync(SeedRange.Read(31, 2));
 
     // With SIM_SEED, SIM_SEEDS and SIM_STOP as for the whole store.
     [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
-    public Task Store_StaysLinearizable_WhenManySeedsOfTwoActivationsAreTried() => CheckAsync(SeedRange.Read(1, 30));
+    public Task Store_StaysLinearizable_WhenManySeedsOfTwoActivationsAreTried() => CheckAsync(SeedRange.Read(1, 36));
 
     // The same runs without the claim: if they were right, too, the test above would show nothing.
     [Fact, Trait("Category", "Slow")]

@@ -25,7 +25,19 @@ internal sealed class DatacenterCommands(SimCluster cluster)
             _ => new DatacenterChange(DatacenterChangeKind.Set, datacenter.Name) { Weight = 1 + random.Next(4) },
         };
 
-        var machines = cluster.Datacenters.Where(each => each.Home == datacenter.Name).ToList();
+        var isDraining = await ChangeAsync(change, datacenter.Name) && (change.Kind == DatacenterChangeKind.Drain || change.InsteadOf is not null);
+
+        // Like `ostore datacenter remove --wait`, which removes a datacenter at the first moment that the store allows it.
+        var removal = isDraining && random.Next(2) == 0 ? new DatacenterChange(DatacenterChangeKind.Remove, datacenter.Name) : null;
+        while (removal is not null && cluster.IsHostile && !await ChangeAsync(removal, datacenter.Name))
+        {
+            await cluster.World.Delay(TimeSpan.FromMilliseconds(300));
+        }
+    }
+
+    private async Task<bool> ChangeAsync(DatacenterChange change, string subject)
+    {
+        var machines = cluster.Datacenters.Where(each => each.Home == subject).ToList();
         var approvals = machines.ConvertAll(cluster.Checks.Copies.BeginApproval);
         var reply = await cluster.Console.IssueAsync(new ChangeDatacenterRequest(change));
         cluster.Reached($"datacenter {change.Kind}", reply.IsDone);
@@ -34,5 +46,7 @@ internal sealed class DatacenterCommands(SimCluster cluster)
             approvals.ForEach(static approve => approve("the removal"));
             machines.ForEach(static machine => machine.Destroy());
         }
+
+        return reply.IsDone;
     }
 }
