@@ -104,7 +104,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
         tls?.ReportTo(engine.Store);
         var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
         var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
-        var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry, Shared = new(callers.Facade, time) };
+        var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry, Shared = new(callers.Facade, time, engine.Store) };
         List<(Front Front, WebApplication Application)> fronts = [];
         Front? opening = null;
         try

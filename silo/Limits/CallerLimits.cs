@@ -32,6 +32,7 @@ internal sealed class CallerLimits : IDisposable
         Facade = HttpFacadeOptions.ForMemory(Memory.LimitBytes, settings.Datacenters.Count) with
         {
             LargestAnswerBytes = Math.Min(Memory.SharedBy(settings.Datacenters.Count).ResponseBytes, MaxAnswerBytes),
+            MaxOpenRequests = Memory.Connections,
             CorsOrigins = settings.CorsOrigins,
             OpenId = settings.OpenId.Default,
             OpenIdIssuers = settings.OpenId.Others,

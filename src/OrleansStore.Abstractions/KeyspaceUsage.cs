@@ -18,4 +18,10 @@ public readonly record struct KeyspaceUsage(long Bytes, long Records)
 
     /// <summary>The number of leases, including those of etcd and the sessions of Consul.</summary>
     public long Leases { get; init; }
+
+    /// <summary>The number of write sessions. A client or a silo has one in each bucket to which it has written recently.</summary>
+    public long Sessions { get; init; }
+
+    /// <summary>The number of watches at the silo that answered.</summary>
+    public long Watches { get; init; }
 }

@@ -32,12 +32,19 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The locks and leases of one keyspace.</summary>
     public long LockBytes => LimitBytes / 8;
 
+    /// <summary>The sessions of one keyspace, with their unacknowledged results. New sessions open up to half of this.</summary>
+    public long SessionBytes => LimitBytes / 16;
+
+    /// <summary>The nodes, instances and checks of the service registry.</summary>
+    public long RegistryBytes => LimitBytes / 4;
+
     /// <summary>A watch keeps its request, its cursors and a small event, which no other share counts.</summary>
     public long Watches => LimitBytes / (96 << 10);
 
+    /// <summary>Also limits the open requests of a front, because one connection can carry thousands.</summary>
     public long Connections => 2 * Watches;
 
-    /// <summary>The bytes that a connection buffers for a caller who does not read.</summary>
+    /// <summary>The bytes that a connection buffers for a caller who does not read. It reads twice as many ahead of a request.</summary>
     public long OutputBufferBytes => Math.Clamp(LimitBytes >> 16, 4 << 10, 64 << 10);
 
     /// <summary>Returns the plan of this process. Its limit is the configured one, or that of the heap, the container or the machine if that is less.</summary>

@@ -14,9 +14,12 @@ namespace OrleansStore.Contract;
 /// <param name="FileBytes">A member of the response, which is ignored.</param>
 /// <param name="Locks">A member of the response, which is ignored.</param>
 /// <param name="Leases">A member of the response, which is ignored.</param>
+/// <param name="Sessions">A member of the response, which is ignored.</param>
+/// <param name="Watches">A member of the response, which is ignored.</param>
 internal sealed record KeyspaceBody(
     int? Buckets = null, string? Primary = null, string? Name = null, long? Id = null, bool? FollowsCallers = null, string? State = null,
-    int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null, long? Locks = null, long? Leases = null)
+    int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null, long? Locks = null, long? Leases = null,
+    long? Sessions = null, long? Watches = null)
 {
     private const int MaxNames = 64;
 
@@ -142,12 +145,15 @@ internal sealed record KeyspaceBody(
 /// <param name="Reads"><c>local</c> if every full replica serves linearizable reads.</param>
 /// <param name="Locks">With <c>usage=true</c>: how many holders and waiters its locks have, if any.</param>
 /// <param name="Leases">With <c>usage=true</c>: how many leases it has, if any.</param>
+/// <param name="Sessions">With <c>usage=true</c>: how many write sessions its buckets hold, if any.</param>
+/// <param name="Watches">With <c>usage=true</c>: how many watches it has at this silo, if any.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
     int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null,
-    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null, long? Locks = null, long? Leases = null)
+    long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null, long? Locks = null, long? Leases = null,
+    long? Sessions = null, long? Watches = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";

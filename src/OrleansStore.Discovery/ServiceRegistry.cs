@@ -53,7 +53,7 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         _time = time;
         _store = new RegistryStore((StoreRouter)store, time);
         _view = new RegistryView(_store);
-        _reader = new RegistryReader(_view, time);
+        _reader = new RegistryReader(_store, _view, time);
         _writer = new RegistryWriter(_store, _view);
         _networks = new AllowedNetworks(options.CheckNetworks);
         _prober = new Prober(_networks, time);

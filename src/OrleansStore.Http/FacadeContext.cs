@@ -15,7 +15,7 @@ namespace OrleansStore.Http;
 /// <param name="Log">The logger for internal errors.</param>
 internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Options, TimeProvider Time, ILogger Log)
 {
-    private readonly SharedLimits _shared = Options.Shared ?? new(Options, Time);
+    private readonly SharedLimits _shared = Options.Shared ?? new(Options, Time, Store);
 
     /// <summary>The keyspace of a front that serves only one.</summary>
     public string? Keyspace { get; init; }

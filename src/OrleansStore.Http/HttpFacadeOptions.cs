@@ -112,6 +112,9 @@ public sealed record HttpFacadeOptions
     /// <summary>The budgets, if the host shares them between fronts. If it is null, the front has budgets of its own.</summary>
     internal SharedLimits? Shared { get; init; }
 
+    /// <summary>The most requests of one front, including those that wait for their caller or for a change.</summary>
+    internal long MaxOpenRequests { get; init; } = long.MaxValue;
+
     /// <summary>The most memory for one range of etcd or Consul, if that is more than <see cref="MaxBufferedAnswerBytes"/>.</summary>
     internal long LargestAnswerBytes { get; init; }
 

@@ -156,6 +156,36 @@ public sealed class SlowCallerTests
         await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"dc1\"} 0");
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void StalledReader_IsCutOffEarly_OnlyWhenMemoryIsScarce(bool yields, int expected)
+    {
+        var (time, http, isScarce) = (new FakeTimeProvider(), new DefaultHttpContext(), false);
+        var budget = new AnswerBudget(Mebibyte, time) { IsMemoryScarce = () => isScarce };
+        http.Response.Body = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1)).Writer.AsStream();
+        Assert.False(new PacedOutput(http, budget) { YieldsMemory = yields }.WriteAsync(new byte[8]).AsTask().IsCompleted);
+
+        time.Advance(TimeSpan.FromSeconds(10));
+        Assert.Equal(0, budget.Stalled);
+        isScarce = true;
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(expected, budget.Stalled);
+    }
+
+    [Fact]
+    public async Task RequestsThatWaitForTheirCaller_AreLimited()
+    {
+        await using var host = await TestHost.StartAsync(options: new HttpFacadeOptions { MaxOpenRequests = 1 });
+        using var slow = await host.ConnectAsync();
+        await slow.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+        Assert.Equal(100, (await slow.ReadAsync()).Status);
+
+        (await host.GetAsync("/v1/kv/a")).AssertProblem(503, "unavailable");
+        await slow.SendAsync("x");
+        Assert.Equal(201, (await slow.ReadAsync()).Status);
+    }
+
     [Fact]
     public async Task SteadyReader_GetsAllBytes_LongAfterTheStallTimeout()
     {

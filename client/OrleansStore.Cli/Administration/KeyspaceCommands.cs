@@ -187,10 +187,11 @@ internal sealed class KeyspaceCommands : CommandGroup
             json.WriteNumber("fileBytes"u8, usage.FileBytes);
         }
 
-        if (keyspace.Usage is { } held && held.Locks + held.Leases > 0)
+        var held = keyspace.Usage.GetValueOrDefault();
+        (string Name, long Count)[] counts = [("locks", held.Locks), ("leases", held.Leases), ("sessions", held.Sessions), ("watches", held.Watches)];
+        foreach (var (name, count) in counts.Where(static each => each.Count > 0))
         {
-            json.WriteNumber("locks"u8, held.Locks);
-            json.WriteNumber("leases"u8, held.Leases);
+            json.WriteNumber(name, count);
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed class Session(SessionId id, WallTime lastUse, ulong answeredUpTo
     // A list that has grown beyond this capacity shrinks again when most of it is unused.
     private const int KeptCapacity = 32;
 
+    private const int SessionOverheadBytes = 256;
+    private const int ResultOverheadBytes = 48;
+
     // Invariant: in ascending order of their sequence numbers, which are all above AnsweredUpTo.
     private List<SessionResultItem> _results = [];
 
@@ -22,7 +25,10 @@ internal sealed class Session(SessionId id, WallTime lastUse, ulong answeredUpTo
     /// <summary>The results in order of their sequence numbers. Valid until the next change.</summary>
     public ReadOnlySpan<SessionResultItem> Results => CollectionsMarshal.AsSpan(_results);
 
-    public Session Copy() => new(id, LastUse, AnsweredUpTo) { _results = [.. _results] };
+    /// <summary>An estimate of its memory, including its entries in the table.</summary>
+    public long Bytes { get; private set; } = SessionOverheadBytes;
+
+    public Session Copy() => new(id, LastUse, AnsweredUpTo) { _results = [.. _results], Bytes = Bytes };
 
     public SessionResultItem? FindResult(ulong sequence) => Search(sequence) is >= 0 and var index ? _results[index] : null;
 
@@ -31,6 +37,7 @@ internal sealed class Session(SessionId id, WallTime lastUse, ulong answeredUpTo
         var index = Search(result.Sequence);
         Invariant.Check(index < 0, "a request is decided once");
         _results.Insert(~index, result);
+        Bytes += result.Bytes.Length + ResultOverheadBytes;
     }
 
     /// <summary>Raises <see cref="AnsweredUpTo"/>, and discards the results up to it.</summary>
@@ -45,6 +52,11 @@ internal sealed class Session(SessionId id, WallTime lastUse, ulong answeredUpTo
         AnsweredUpTo = sequence;
         var index = Search(sequence);
         var count = index >= 0 ? index + 1 : ~index;
+        foreach (var result in Results[..count])
+        {
+            Bytes -= result.Bytes.Length + ResultOverheadBytes;
+        }
+
         _results.RemoveRange(0, count);
         if (_results.Capacity > Math.Max(KeptCapacity, 4 * _results.Count))
         {

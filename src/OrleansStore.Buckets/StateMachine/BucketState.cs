@@ -129,6 +129,9 @@ public sealed class BucketState
     /// <inheritdoc cref="SystemRecordCounts.LockBytes"/>
     internal long LockBytes => _state.Records.Own.LockBytes;
 
+    /// <inheritdoc cref="SessionTable.Bytes"/>
+    internal long SessionBytes => _state.Sessions.Bytes;
+
     internal long CopiedNodes => _state.Records.CopiedNodes;
 
     /// <summary>The revision below which reads of the past fail even if the history has it. <see cref="Revision.None"/> if there is none.</summary>
@@ -332,6 +335,7 @@ public sealed class BucketState
         Time = AppliedTime,
         Locks = LockCount,
         Leases = LeaseCount,
+        Sessions = _state.Sessions.Count,
         Policy = FeatureLevel >= FeatureLevels.Hardening ? Policy.Epoch : Epoch.None,
     };
 
@@ -342,8 +346,8 @@ public sealed class BucketState
     /// <inheritdoc cref="QueryRunner.HasTooLargeRange"/>
     internal bool HasTooLargeRange(Transaction transaction) => _state.Queries.HasTooLargeRange(transaction);
 
-    /// <inheritdoc cref="SessionTable.LacksRoomFor"/>
-    internal bool LacksSessionFor(RequestId id) => _state.Sessions.LacksRoomFor(id);
+    /// <inheritdoc cref="SessionTable.FindShortage"/>
+    internal WriteStatus? FindSessionShortage(RequestIdentity identity, WallTime now, double use) => _state.Sessions.FindShortage(identity, now, use);
 
     /// <inheritdoc cref="Deduplicator.IsTooOld"/>
     internal bool IsTooOld(WallTime made, WallTime now) => _state.Deduplicator.IsTooOld(made, now);

@@ -10,7 +10,7 @@ namespace OrleansStore.Buckets.StateMachine;
 public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDetached)
 {
     private const int PolicyOffset = 41;
-    private const int ValueBytes = 57;
+    private const int ValueBytes = 61;
 
     /// <summary>The key to read, in every bucket.</summary>
     public static readonly StoreKey Key = new(NamespaceId.System, "survey"u8.ToArray());
@@ -35,7 +35,11 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
 
     internal int Leases { get; init; }
 
-    /// <summary>Reads the value: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8 | policy 8 | locks 4 | leases 4, little-endian.</summary>
+    internal int Sessions { get; init; }
+
+    /// <summary>
+    /// Reads the value: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8 | policy 8 | locks 4 | leases 4 | sessions 4, little-endian.
+    /// </summary>
     /// <remarks>Release 0.2 writes and reads only the first three fields, and releases up to 0.5 the first six.</remarks>
     public static BucketSurvey Read(ReadOnlySpan<byte> value)
     {
@@ -51,6 +55,7 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
             Policy = new(BinaryPrimitives.ReadUInt64LittleEndian(value[PolicyOffset..])),
             Locks = BinaryPrimitives.ReadInt32LittleEndian(value[49..]),
             Leases = BinaryPrimitives.ReadInt32LittleEndian(value[53..]),
+            Sessions = BinaryPrimitives.ReadInt32LittleEndian(value[57..]),
         };
     }
 
@@ -75,6 +80,7 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
         BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(PolicyOffset), Policy.Value);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(49), Locks);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(53), Leases);
+        BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(57), Sessions);
         return new StoreRecord
         {
             Key = Key,

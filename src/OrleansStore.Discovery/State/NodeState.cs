@@ -37,6 +37,15 @@ internal sealed record NodeState
     /// <summary>Returns the datacenter that runs a check.</summary>
     public string DatacenterOf(HealthCheck check) => Instances.GetValueOrDefault(check.InstanceId)?.Datacenter ?? Node!.Datacenter;
 
+    /// <summary>Returns the stored size of the node, an instance or a check; 0 if there is none.</summary>
+    public int SizeOf(RecordKind kind, string id) => kind switch
+    {
+        RecordKind.Node when Node is not null => RegistryJson.Encode(Node).Length,
+        RecordKind.Instance when Instances.TryGetValue(id, out var instance) => RegistryJson.Encode(instance).Length,
+        RecordKind.Check when Checks.TryGetValue(id, out var check) => RegistryJson.Encode(check).Length,
+        _ => 0,
+    };
+
     public NodeState WithCheck(HealthCheck check)
     {
         var rest = WithoutCheck(check.Id);

@@ -13,6 +13,8 @@ internal sealed record RegistryState
     // Indexes of deleted services and nodes are kept, so that a query learns of the deletion. This bounds their number.
     private const int MaxDeletedTopics = 10_000;
 
+    private const int ItemOverheadBytes = 1024;
+
     private static readonly Members NoMembers = Members.Empty.WithComparer(Comparer<(string Node, string Id)>.Create(
         static (left, right) => string.CompareOrdinal(left.Node, right.Node) is not 0 and var order ? order : string.CompareOrdinal(left.Id, right.Id)));
 
@@ -25,8 +27,13 @@ internal sealed record RegistryState
 
     public int ItemCount { get; private init; }
 
+    /// <summary>An estimate of its memory. Text takes twice its stored size.</summary>
+    public long MemoryBytes => (2 * StoredBytes) + ((long)ItemCount * ItemOverheadBytes);
+
     /// <summary>The folded names of the services, in order.</summary>
     public IEnumerable<string> ServiceNames => Services.Keys;
+
+    private long StoredBytes { get; init; }
 
     private ImmutableSortedDictionary<string, Members> Services { get; init; } = ImmutableSortedDictionary.Create<string, Members>(StringComparer.Ordinal);
 
@@ -113,6 +120,7 @@ internal sealed record RegistryState
                 ? MoveMember(Addresses, (name, id), AddressOf(before, id), AddressOf(after, id))
                 : Addresses,
             ItemCount = ItemCount - before.ItemCount + after.ItemCount,
+            StoredBytes = StoredBytes - before.SizeOf(kind, id) + after.SizeOf(kind, id),
         };
     }
 

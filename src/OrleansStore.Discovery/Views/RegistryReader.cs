@@ -4,7 +4,7 @@ using OrleansStore.Discovery.State;
 namespace OrleansStore.Discovery.Views;
 
 /// <summary>Finds the state that answers a query, and waits for a change if the query asks for that. Safe for concurrent use.</summary>
-internal sealed class RegistryReader(RegistryView view, TimeProvider time)
+internal sealed class RegistryReader(RegistryStore store, RegistryView view, TimeProvider time)
 {
     private int _waiting;
 
@@ -46,10 +46,10 @@ internal sealed class RegistryReader(RegistryView view, TimeProvider time)
     {
         try
         {
-            if (Interlocked.Increment(ref _waiting) > RegistryLimits.MaxWaitingQueries)
+            var limit = Math.Min(RegistryLimits.MaxWaitingQueries, store.Memory.Watches / 2);
+            if (Interlocked.Increment(ref _waiting) > limit)
             {
-                throw new StoreException(
-                    ErrorCode.Throttled, $"{RegistryLimits.MaxWaitingQueries} queries are already waiting for changes of the registry.", isTransient: true);
+                throw new StoreException(ErrorCode.Throttled, $"{limit} queries are already waiting for changes of the registry.", isTransient: true);
             }
 
             for (var end = new Deadline(query.Wait, time); ;)

@@ -17,6 +17,8 @@ internal sealed class RegistryStore(StoreRouter root, TimeProvider time)
     /// <summary>The router of the default keyspace.</summary>
     public KeyspaceRouter Router => root.DefaultKeyspace;
 
+    public MemoryPlan Memory => Router.Environment.Client.Memory;
+
     /// <summary>The keyspace, if this process knows it, it can hold a registry, and it is not being restored. No other datacenter is asked.</summary>
     public KeyspaceRouter? Known =>
         Router.Directory.Find(RegistryKeys.Keyspace) is { Map.BucketCount.Value: 1, Routes.Restore: null } router ? router : null;

@@ -37,6 +37,13 @@ internal sealed class RegistryWriter(RegistryStore store, RegistryView view) : I
                 throw new StoreException(ErrorCode.QuotaExceeded, $"The registry is full: it has {RegistryLimits.MaxItems} nodes, instances and checks.");
             }
 
+            if (view.State.MemoryBytes >= store.Memory.RegistryBytes && Grows(before, after))
+            {
+                throw new StoreException(
+                    ErrorCode.QuotaExceeded,
+                    $"The registry is full: it takes {store.Memory.RegistryBytes >> 20} MiB of memory. Deregister instances, or give the silos more memory.");
+            }
+
             var steps = NodeSteps.Between(node, before, after, await RenewAsync(before, after, renewed, deadline, cancellationToken));
             return steps.IsEmpty || await CommitAsync(steps, deadline, cancellationToken) is [] ? true : null;
         }
@@ -70,6 +77,12 @@ internal sealed class RegistryWriter(RegistryStore store, RegistryView view) : I
     }
 
     public void Dispose() => Array.ForEach(_turns, static turn => turn.Dispose());
+
+    // The results of existing checks are always recorded.
+    private static bool Grows(NodeState before, NodeState after) => after.ItemCount > before.ItemCount
+        || after.SizeOf(RecordKind.Node, "") > before.SizeOf(RecordKind.Node, "")
+        || (after.Instances != before.Instances && after.Instances.Any(each => !ReferenceEquals(each.Value, before.Instances.GetValueOrDefault(each.Key))
+            && after.SizeOf(RecordKind.Instance, each.Key) > before.SizeOf(RecordKind.Instance, each.Key)));
 
     /// <summary>Repeats an attempt while it returns null, which means a conflict.</summary>
     private async Task<bool> RetryAsync(string node, Func<Task<bool?>> attempt, Deadline deadline, CancellationToken cancellationToken)

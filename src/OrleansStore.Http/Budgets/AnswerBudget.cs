@@ -40,6 +40,9 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
     /// <summary>How long a client may stop reading a response before it is disconnected.</summary>
     public TimeSpan StallTimeout { get; init; } = Timeout.InfiniteTimeSpan;
 
+    /// <summary>Returns whether the silo will soon refuse writes unless memory is freed.</summary>
+    public Func<bool> IsMemoryScarce { get; init; } = static () => false;
+
     public long Capacity => capacity;
 
     /// <summary>The most memory that the records of one response may have.</summary>

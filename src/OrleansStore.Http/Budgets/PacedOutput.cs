@@ -15,10 +15,15 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
     /// <summary>How much is written at a time.</summary>
     public const int PieceBytes = 32 * 1024;
 
+    private static readonly TimeSpan ScarceStallTimeout = TimeSpan.FromSeconds(2);
+
     public PipeWriter Writer { get; } = http.Response.BodyWriter;
 
     /// <summary>How long one flush may take.</summary>
     public TimeSpan StallTimeout { get; init; } = budget.StallTimeout;
+
+    /// <summary>Whether a stalled client is disconnected early while memory is scarce. Watches and lists are cheap to resume, but downloads are not.</summary>
+    public bool YieldsMemory { get; init; } = true;
 
     /// <summary>Returns a writer for a serializer, whose flushes have the same timeout.</summary>
     public PipeWriter AsPipeWriter() => new TimedWriter(this);
@@ -55,11 +60,20 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
     private async ValueTask AwaitAsync(ValueTask<FlushResult> flush)
     {
         await using (budget.Time.CreateTimer(_ => Disconnect(), null, StallTimeout, Timeout.InfiniteTimeSpan))
+        await using (YieldsMemory ? budget.Time.CreateTimer(_ => DisconnectIfScarce(), null, ScarceStallTimeout, ScarceStallTimeout) : null)
         {
             await flush;
         }
 
         http.RequestAborted.ThrowIfCancellationRequested();
+    }
+
+    private void DisconnectIfScarce()
+    {
+        if (budget.IsMemoryScarce())
+        {
+            Disconnect();
+        }
     }
 
     private void Disconnect()

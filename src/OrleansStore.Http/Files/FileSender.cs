@@ -40,7 +40,11 @@ internal static partial class FileSender
     public static async Task CopyAsync(Exchange exchange, IAsyncEnumerator<ReadOnlyMemory<byte>> pieces, long length)
     {
         // A reader must take a wide window in each timeout. The second timeout covers the buffers between the server and the reader.
-        var output = new PacedOutput(exchange.Http, exchange.Facade.Answers) { StallTimeout = 2 * exchange.Facade.Options.StalledAnswerTimeout };
+        var output = new PacedOutput(exchange.Http, exchange.Facade.Answers)
+        {
+            StallTimeout = 2 * exchange.Facade.Options.StalledAnswerTimeout,
+            YieldsMemory = false,
+        };
         var windowBytes = length > WideWindowBytes && exchange.Answer.TryReserveSpare(WideWindowBytes) ? WideWindowBytes : PacedOutput.PieceBytes;
         var unsent = 0;
         await exchange.Response.StartAsync(exchange.Http.RequestAborted);

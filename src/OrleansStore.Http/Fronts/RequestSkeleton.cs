@@ -17,6 +17,8 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
     /// <summary>The status that is recorded if the client has disconnected. It is never sent.</summary>
     protected const int AbandonedStatus = 499;
 
+    private const string TooManyOpen = "This server has no memory for further connections, requests or streams. Nothing was changed. Use another server.";
+
     private long _inFlight;
 
     public long CountInFlight() => Volatile.Read(ref _inFlight);
@@ -24,7 +26,7 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
     protected async Task ServeAsync(TExchange exchange)
     {
         var connection = exchange.Http.Features.Get<ConnectionEntry>();
-        Interlocked.Increment(ref _inFlight);
+        var open = Interlocked.Increment(ref _inFlight);
         connection?.Begin();
         try
         {
@@ -32,7 +34,13 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
             {
                 FindRoute(exchange);
                 BeginTrace(exchange);
-                if (await EnterAsync(exchange))
+                if (open > exchange.Facade.Options.MaxOpenRequests)
+                {
+                    // The brake would keep this request open too.
+                    exchange.Facade.Requests.CountRefused();
+                    await FailAsync(exchange, new StoreException(ErrorCode.Unavailable, TooManyOpen, isTransient: true));
+                }
+                else if (await EnterAsync(exchange))
                 {
                     await RunAsync(exchange);
                 }

@@ -1,17 +1,20 @@
 using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Metrics;
+using OrleansStore.Service;
+using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Http.Fronts;
 
 /// <summary>The memory budgets, the failure limit and the metrics that all fronts of a datacenter share.</summary>
-internal sealed class SharedLimits(HttpFacadeOptions options, TimeProvider time)
+internal sealed class SharedLimits(HttpFacadeOptions options, TimeProvider time, IStoreService? store = null)
 {
     public BodyBudget Bodies { get; } = new(options.MaxBufferedBodyBytes, time);
 
     public AnswerBudget Answers { get; } = new(options.MaxBufferedAnswerBytes, time)
     {
         StallTimeout = options.StalledAnswerTimeout,
+        IsMemoryScarce = () => store is StoreRouter { DefaultKeyspace.Environment.Client.IsMemoryScarce: true },
         LargestAnswerBytes = Math.Max(options.LargestAnswerBytes, options.MaxBufferedAnswerBytes),
     };
 

@@ -34,7 +34,8 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         });
 
         // No budget covers what the server reads ahead of a waiting request. By default that is a megabyte for each connection.
-        builder.WebHost.UseKestrelCore().UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (128 << 10, memory.OutputBufferBytes));
+        builder.WebHost.UseKestrelCore()
+            .UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (2 * memory.OutputBufferBytes, memory.OutputBufferBytes));
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         return builder;

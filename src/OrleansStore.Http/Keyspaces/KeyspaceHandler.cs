@@ -94,7 +94,9 @@ internal static class KeyspaceHandler
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
             policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null,
-            usage is { Locks: > 0 and var locks } ? locks : null, usage is { Leases: > 0 and var leases } ? leases : null);
+            IfAny(usage?.Locks), IfAny(usage?.Leases), IfAny(usage?.Sessions), IfAny(usage?.Watches));
+
+        static long? IfAny(long? count) => count > 0 ? count : null;
     }
 
     // A response shows where the leaders are, not how they are chosen. Sending it back must not pin them.

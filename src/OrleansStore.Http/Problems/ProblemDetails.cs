@@ -109,7 +109,8 @@ internal static class ProblemDetails
             + "This attempt changed nothing, but the outcome of an earlier attempt is unknown.",
         WriteStatus.NeverApplied => "An outcome query has cancelled this request id. Nothing changed. Use a new id.",
         WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a different request. Use a new key.",
-        WriteStatus.Throttled => "A limit was reached, or a transaction has locked a key. The write was not proposed. Retry with the same id after a delay.",
+        WriteStatus.Throttled => "A limit was reached, such as that of the bucket's idempotency keys, or a transaction has locked a key. "
+            + "The write was not proposed. Retry with the same id after a delay.",
         WriteStatus.DiskFull => $"The disk reserve is used up in a silo that the write needs. The write was not proposed. {DeletesAdvice}",
         WriteStatus.OutOfRange => "An increment would leave its bounds, or overflow 64 bits. Nothing changed.",
         WriteStatus.NotANumber => "An increment found a record whose value is not a whole decimal number. Nothing changed.",

@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Paging;
+using OrleansStore.Service.Watches;
 
 namespace OrleansStore.Service.Engine;
 
@@ -48,6 +49,15 @@ public interface IBucketClient
 
     /// <summary>The source of change events for watches; null if the engine has none.</summary>
     IChangeSource? Changes => null;
+
+    /// <summary>Limits the watches and the waiting lock requests; null if the engine does not.</summary>
+    internal WaitLedger? Waits => null;
+
+    /// <summary>The shares of this silo's memory.</summary>
+    internal MemoryPlan Memory => new(long.MaxValue);
+
+    /// <summary>Whether writes will soon be refused unless memory is freed.</summary>
+    internal bool IsMemoryScarce => false;
 
     /// <summary>Reads pages from whole silos; null if each bucket must be read by itself.</summary>
     internal ISiloScans? Scans => null;

@@ -152,6 +152,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
     private async ValueTask<TResult> SuperviseAsync<TResult>(
         StoreRequest<TResult> request, Ticket ticket, RequestContext context, CancellationToken cancellationToken)
     {
+        using var waiter = request.IsLockWaiter ? router.Environment.Client.Waits?.AdmitWaiter(router.Map.Keyspace) : null;
         using var supervision = new Supervision(Gate, request, context, cancellationToken);
         request.Supervision = supervision;
         try

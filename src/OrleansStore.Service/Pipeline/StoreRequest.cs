@@ -24,6 +24,9 @@ internal abstract class StoreRequest<TResult> : GuardedRequest
     /// <summary>Whether the request may wait beyond its timeout. It is then cancelled if its caller loses the right to it.</summary>
     public virtual bool MayWaitLong => false;
 
+    /// <summary>Whether the request may wait for a lock, and so counts against the limit of watches.</summary>
+    public virtual bool IsLockWaiter => false;
+
     /// <summary>The supervision of a request that may wait long, which tells it why it was cancelled. The pipeline sets it.</summary>
     public Supervision? Supervision { get; set; }
 

@@ -20,6 +20,7 @@ using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
+using OrleansStore.Service.Watches;
 using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
@@ -126,6 +127,12 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     TimeSpan IBucketClient.Distance => _parts.Cluster.Distances.Longest;
 
     IChangeSource IBucketClient.Changes => _parts.Watches;
+
+    WaitLedger IBucketClient.Waits => _parts.Watches.Waits;
+
+    MemoryPlan IBucketClient.Memory => _parts.TableBudget.Plan;
+
+    bool IBucketClient.IsMemoryScarce => _parts.TableBudget.IsScarce;
 
     ISiloScans? IBucketClient.Scans => _parts.Scans;
 

@@ -51,6 +51,8 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
 
     public override bool MayWaitLong => Wait > TimeSpan.Zero && !IsQueued;
 
+    public override bool IsLockWaiter => MayWaitLong;
+
     private TimeSpan Elapsed => time.GetElapsedTime(_started);
 
     // The timeout begins again after a wait.

@@ -40,21 +40,12 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private MonotonicTime _wantedProof;
     private MonotonicTime _hurriesUntil;
 
-    // Includes the watches that are being opened.
-    private int _count;
     private bool _isChecking;
 
-    /// <summary>How many watches there are.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _count;
-            }
-        }
-    }
+    public WaitLedger Waits { get; } = new(() => buckets.MaxWatches);
+
+    /// <summary>How many watches there are, including those that are being opened.</summary>
+    public int Count => Waits.Watches;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<WatchEvent> WatchAsync(
@@ -64,6 +55,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         var point = request.From is { } token ? ReadToken(token) : null;
         var isOfDeletedKeyspace = point is not null && buckets.IsDeleted(point.First);
         point = isOfDeletedKeyspace ? null : point;
+        using var admitted = Waits.AdmitWatch(bucketIds[0].Keyspace, bucketIds.Length);
         var held = Begin(bucketIds);
         Watch? watch = null;
         try
@@ -214,7 +206,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         throw KeyspaceDeleted();
     }
 
-    /// <summary>Admits a watch, and holds the feeds of its first buckets.</summary>
+    /// <summary>Holds the feeds of the first buckets of a watch.</summary>
     private Dictionary<BucketId, BucketFeed> Begin(ImmutableArray<BucketId> bucketIds)
     {
         var held = new Dictionary<BucketId, BucketFeed>(bucketIds.Length);
@@ -225,13 +217,6 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 throw new StoreException(ErrorCode.Unavailable, "This datacenter is stopping.", isTransient: true);
             }
 
-            if (_count >= buckets.MaxWatches)
-            {
-                throw new StoreException(
-                    ErrorCode.Throttled, $"This process already serves {buckets.MaxWatches} watches, which is its limit.", isTransient: true);
-            }
-
-            _count++;
             foreach (var bucket in bucketIds)
             {
                 Hold(held, bucket);
@@ -369,7 +354,6 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
 
         lock (_gate)
         {
-            _count--;
             if (watch is not null)
             {
                 _watches.Remove(watch);

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Memory;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 
@@ -9,6 +10,8 @@ namespace OrleansStore.Embedded.Tests.Datacenters;
 [Trait("Category", "Integration")]
 public sealed class HeldResourceTests
 {
+    private const long LittleMemory = 64 << 20;
+
     private static readonly Transaction Put = Transaction.Of(Operation.Put(StoreKey.FromText("visits"), "1"u8.ToArray()));
 
     [Fact]
@@ -23,6 +26,53 @@ public sealed class HeldResourceTests
         Assert.Equal(WriteStatus.Applied, Write(identity: default));
 
         WriteStatus Write(RequestIdentity identity) => store.Execute(1, new CommitRequest(Put, identity)).Result.Status;
+    }
+
+    [Fact]
+    public void Sessions_EndAtTheShareOfTheirKeyspace_UntilOthersAreIdle()
+    {
+        using var store = StartWithLittleMemory();
+        var puts = Enumerable.Range(0, 16).Select(static key => Operation.Put(StoreKey.FromText($"k{key}"), default)).ToArray();
+        var sessions = Enumerable.Range(0, 8_000).Select(NewSession).ToArray();
+
+        var taken = sessions.TakeWhile((session, i) => Write(session, 1, "jobs", puts[i % 16]) == WriteStatus.Applied).Count();
+
+        Assert.InRange(taken, 4_200, 7_000);
+        Assert.Equal(taken, store.Execute(1, new KeyspaceUsageRequest(), "jobs").Sessions);
+        Assert.Equal(WriteStatus.RequestExpired, Write(sessions[^1], 1, "jobs", puts[0]));
+        Assert.Equal(WriteStatus.RequestExpired, Write(sessions[^2], 1, "jobs", puts));
+        Assert.Equal(WriteStatus.Applied, Write(sessions[0], 2, "jobs", puts[0]));
+        Assert.Equal(WriteStatus.Applied, Write(sessions[^3], 1, "default", puts));
+        Assert.Equal(WriteStatus.Applied, store.Execute(1, new CommitRequest(Put, default), "jobs").Result.Status);
+        store.World.RunFor(BucketLimits.Default.SessionIdleTimeout);
+        Assert.Equal(WriteStatus.Applied, Write(NewSession(0), 1, "jobs", puts));
+
+        SessionId NewSession(int client) => SessionId.Create(store[1].Buckets.Wall, 0, (ulong)client);
+
+        WriteStatus Write(SessionId session, ulong sequence, string keyspace, params Operation[] steps) => store
+            .Execute(1, new CommitRequest(new([], [.. steps], StoreLimits.MaxValueBytes), new(RequestId.ForSession(session, sequence))), keyspace).Result.Status;
+    }
+
+    [Fact]
+    public void Watches_EndAtTheLimitOfTheirKeyspace_AndLeaveRoomForOthers()
+    {
+        using var store = StartWithLittleMemory();
+        var limit = (int)new MemoryPlan(LittleMemory).Watches;
+
+        var watches = Enumerable.Range(0, limit).Select(_ => Open("jobs")).ToList();
+
+        Assert.Equal(limit, store.Execute(1, new KeyspaceUsageRequest(), "jobs").Watches);
+        Assert.Contains("watches", Assert.Throws<StoreException>(() => Open("jobs")).Message, StringComparison.Ordinal);
+        watches.Add(Open("default"));
+        watches.ForEach(watch => store.Run(1, () => watch.DisposeAsync().AsTask()));
+        Assert.Equal(0, store.Execute(1, new KeyspaceUsageRequest(), "jobs").Watches);
+
+        IAsyncEnumerator<WatchEvent> Open(string keyspace) => store.Run(1, async () =>
+        {
+            var watch = (await store[1].Store.OpenKeyspaceAsync(keyspace, default)).WatchAsync(WatchRequest.ForPrefix("k"), new(), default).GetAsyncEnumerator();
+            Assert.True(await watch.MoveNextAsync());
+            return watch;
+        });
     }
 
     [Fact]
@@ -64,5 +114,13 @@ public sealed class HeldResourceTests
         GC.Collect();
 
         Assert.False(host.IsAlive);
+    }
+
+    private static VirtualCluster StartWithLittleMemory()
+    {
+        var memory = new MemoryReading(MemoryState.Ample, IsCollecting: false, new MemoryUsage(0, LittleMemory));
+        var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 4, AdaptEnvironment = own => own with { ReadMemory = () => memory } });
+        store.PutKeyspace(new KeyspaceWish("jobs") { Buckets = 4 });
+        return store;
     }
 }

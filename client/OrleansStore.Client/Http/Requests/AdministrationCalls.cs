@@ -106,7 +106,15 @@ internal static class AdministrationCalls
             SplittingTo = answer.SplittingTo,
             Policy = answer.ToPolicy(),
             Usage = answer is { Bytes: { } bytes, Records: { } records }
-                ? new(bytes, records) { Files = answer.Files ?? 0, FileBytes = answer.FileBytes ?? 0, Locks = answer.Locks ?? 0, Leases = answer.Leases ?? 0 }
+                ? new(bytes, records)
+                {
+                    Files = answer.Files ?? 0,
+                    FileBytes = answer.FileBytes ?? 0,
+                    Locks = answer.Locks ?? 0,
+                    Leases = answer.Leases ?? 0,
+                    Sessions = answer.Sessions ?? 0,
+                    Watches = answer.Watches ?? 0,
+                }
                 : null,
         };
 

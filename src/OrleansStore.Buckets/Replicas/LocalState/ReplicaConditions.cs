@@ -33,6 +33,9 @@ internal sealed class ReplicaConditions
     /// <summary>Returns whether the locks and leases of the keyspace have used up their share of the silo.</summary>
     public Func<bool> HasTooManyLocks { get; set; } = static () => false;
 
+    /// <summary>Returns the used part of the memory that the silo has for the sessions of the keyspace.</summary>
+    public Func<double> ReadSessionUse { get; set; } = static () => 0;
+
     /// <summary>Returns the memory that the changes of all buckets take.</summary>
     public Func<long> ReadSiloChangeBytes { get; set; } = static () => 0;
 

@@ -62,6 +62,12 @@ internal sealed class VoteHandler(
     /// <summary>Answers a request with a vote. A yes to a prepare request is acknowledged like a write.</summary>
     public void Reply(ulong token, BucketRequest request, Vote vote)
     {
+        if (vote is { Status: VoteStatus.No, Result.Status: WriteStatus.Throttled } && request is PartRequest { Command: PrepareCommand { Part: var part } }
+            && LacksSession(part))
+        {
+            vote = new Vote(VoteStatus.No, new WriteResult(WriteStatus.RequestExpired, Revision.None), vote.Time);
+        }
+
         var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
         var reply = new BucketReply(token)
         {
@@ -85,6 +91,8 @@ internal sealed class VoteHandler(
             blocked.RequestRetry();
         }
     }
+
+    private bool LacksSession(TransactionPart part) => admission.FindSessionShortage(part.Identity, applied.State.AppliedTime) == WriteStatus.RequestExpired;
 
     private bool MayPrepareStillArrive() => !tenure.Check() || clock.Now - tenure.Since < PrepareGrace;
 
@@ -116,6 +124,10 @@ internal sealed class VoteHandler(
         else if (admission.FindObstacle(request, part) is { } obstacle)
         {
             Reply(token, request, new Vote(VoteStatus.None, responder.RetryLater(obstacle)));
+        }
+        else if (admission.FindSessionShortage(part.Identity, clock.ReadBucketTime()) is not null && !applied.State.Knows(part))
+        {
+            proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), part.Id, PartVerdict.Settle));
         }
         else if (blocked.AreKeysFreeAfterProposals(part.Transaction))
         {

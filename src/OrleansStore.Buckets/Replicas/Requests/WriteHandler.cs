@@ -29,7 +29,7 @@ internal sealed class WriteHandler(
             // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops attempts that are still in flight.
             proposals.Add(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made));
         }
-        else if (admission.FindShortage(request.Transaction) is { } shortage)
+        else if ((admission.FindShortage(request.Transaction) ?? admission.FindSessionShortage(request.Identity, command.Stamp)) is { } shortage)
         {
             responder.Reply(new BucketReply(token, Write: responder.RetryLater(shortage)));
         }
@@ -75,12 +75,7 @@ internal sealed class WriteHandler(
     /// <summary>Answers a request whose command is the last one applied.</summary>
     public void OnApplied(ulong token, BucketRequest request, in ApplyResult result)
     {
-        if (result.Write is { Status: WriteStatus.Throttled } && request is WriteRequest { Identity.Id: var id } && State.LacksSessionFor(id))
-        {
-            // The table can stay full for minutes. After this answer, the routers and clients of every release use idempotency keys instead.
-            responder.Reply(new BucketReply(token, Write: new WriteResult(WriteStatus.RequestExpired, State.Revision)));
-        }
-        else if (result.Write is { } write)
+        if (result.Write is { } write)
         {
             acknowledgements.Acknowledge(request, new BucketReply(token, Write: Describe(write, request)));
         }

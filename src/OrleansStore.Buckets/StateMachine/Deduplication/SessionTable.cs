@@ -28,6 +28,9 @@ internal sealed class SessionTable(BucketLimits limits)
 
     public int ResultCount { get; private set; }
 
+    /// <summary>An estimate of the memory of all sessions.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>Slots reserved for pending results.</summary>
     public int Reserved { get; set; }
 
@@ -102,7 +105,9 @@ internal sealed class SessionTable(BucketLimits limits)
         if (_sessions.TryGetValue(identity.Id.Session, out var session))
         {
             session.LastUse = now;
+            Bytes -= session.Bytes;
             ResultCount -= session.Acknowledge(identity.AnsweredUpTo);
+            Bytes += session.Bytes;
         }
     }
 
@@ -110,8 +115,7 @@ internal sealed class SessionTable(BucketLimits limits)
     public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer, WallTime now)
     {
         var session = Open(identity, now);
-        session.AddResult(SessionResultItem.Create(session.Id, identity.Id.Sequence, content, answer));
-        ResultCount++;
+        AddResult(session, SessionResultItem.Create(session.Id, identity.Id.Sequence, content, answer));
     }
 
     /// <summary>
@@ -121,8 +125,26 @@ internal sealed class SessionTable(BucketLimits limits)
     public Session Open(RequestIdentity identity, WallTime now) =>
         _sessions.TryGetValue(identity.Id.Session, out var session) ? session : Add(new Session(identity.Id.Session, now, identity.AnsweredUpTo));
 
-    /// <summary>Whether a request needs a new session, and the table is full.</summary>
-    public bool LacksRoomFor(RequestId id) => id.Form == RequestIdForm.Session && Count >= limits.MaxSessions && !_sessions.ContainsKey(id.Session);
+    /// <summary>Returns the refusal of a request for which the table or the memory of the silo has no room; null if it has.</summary>
+    /// <remarks>
+    /// The shortage can last for minutes. After <see cref="WriteStatus.RequestExpired"/>, the routers and clients of every release use idempotency keys,
+    /// which move to disk. Only commands end idle sessions, so a request is admitted whenever its command would end one.
+    /// </remarks>
+    /// <param name="identity">A request in a session.</param>
+    /// <param name="now">The time that its command would have.</param>
+    /// <param name="use">The used part of the keyspace's memory for sessions.</param>
+    public WriteStatus? FindShortage(RequestIdentity identity, WallTime now, double use)
+    {
+        if ((use < 0.5 && Count < limits.MaxSessions) || (_byLastUse.TryPeek(out _, out var oldest) && now - oldest.LastUse >= limits.SessionIdleTimeout))
+        {
+            return null;
+        }
+
+        // The oldest open request of a session is always admitted, so that its client can acknowledge the later ones.
+        return !_sessions.ContainsKey(identity.Id.Session) ? WriteStatus.RequestExpired
+            : use >= 1 && identity.Id.Sequence > identity.AnsweredUpTo + 1 ? WriteStatus.Throttled
+            : null;
+    }
 
     /// <summary>Whether the client may still ask for the result of a request.</summary>
     public bool Awaits(RequestId id) => _sessions.TryGetValue(id.Session, out var session) && id.Sequence > session.AnsweredUpTo;
@@ -143,6 +165,7 @@ internal sealed class SessionTable(BucketLimits limits)
             _byLastUse.Dequeue();
             _sessions.Remove(session.Id);
             ResultCount -= session.Results.Length;
+            Bytes -= session.Bytes;
             ended++;
         }
     }
@@ -161,8 +184,7 @@ internal sealed class SessionTable(BucketLimits limits)
             return false;
         }
 
-        session.AddResult(result);
-        ResultCount++;
+        AddResult(session, result);
         return true;
     }
 
@@ -176,6 +198,15 @@ internal sealed class SessionTable(BucketLimits limits)
     {
         _sessions.Add(session.Id, session);
         _byLastUse.Enqueue(session, (session.LastUse, session.Id));
+        Bytes += session.Bytes;
         return session;
+    }
+
+    private void AddResult(Session session, SessionResultItem result)
+    {
+        Bytes -= session.Bytes;
+        session.AddResult(result);
+        Bytes += session.Bytes;
+        ResultCount++;
     }
 }

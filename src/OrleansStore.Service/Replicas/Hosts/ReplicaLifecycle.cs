@@ -72,6 +72,7 @@ internal sealed class ReplicaLifecycle(
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
                 Replica.Conditions.TryTakeAllowance = write => services.TableBudget.Allowance.TryTake(bucket.Keyspace, write, services.Clock.Now);
                 Replica.Conditions.HasTooManyLocks = HasTooManyLocks;
+                Replica.Conditions.ReadSessionUse = () => services.TableBudget.ReadSessionUse(bucket.Keyspace);
                 Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
                 State = HostState.Active;
@@ -308,5 +309,5 @@ internal sealed class ReplicaLifecycle(
     private bool IsTakenOver(StoreException reason) => reason.Code == ErrorCode.WriterFenced && services.Gate.IsShared;
 
     private bool HasTooManyLocks() => services.Topology.Placement is var map
-        && services.TableBudget.Locks.IsFull(bucket.Keyspace, map.Topology.RulesOf(map.KeyspaceOf(bucket)), services.TableBudget.Plan);
+        && services.TableBudget.HasTooManyLocks(bucket.Keyspace, map.Topology.RulesOf(map.KeyspaceOf(bucket)).QuotaBytes);
 }

@@ -7,6 +7,7 @@ internal sealed class BudgetShare(TableBudget budget, KeyspaceId keyspace)
 {
     private long _bytes;
     private long _lockBytes;
+    private long _sessionBytes;
     private volatile bool _isSaving;
 
     public long Bytes => Volatile.Read(ref _bytes);
@@ -23,9 +24,9 @@ internal sealed class BudgetShare(TableBudget budget, KeyspaceId keyspace)
             budget.Add(bytes - Interlocked.Exchange(ref _bytes, bytes));
         }
 
-        if ((replica?.State.LockBytes ?? 0) is var lockBytes && lockBytes != _lockBytes)
-        {
-            budget.Locks.Add(keyspace, lockBytes - Interlocked.Exchange(ref _lockBytes, lockBytes));
-        }
+        budget.Locks.Update(keyspace, ref _lockBytes, replica?.State.LockBytes ?? 0);
+
+        // Nearly every write changes this figure a little. Rounding saves most updates.
+        budget.Sessions.Update(keyspace, ref _sessionBytes, (replica?.State.SessionBytes ?? 0) & ~1023L);
     }
 }

@@ -14,6 +14,9 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     private const long MaxCacheBytes = 1L << 30;
     private const long MinThrottleBytes = 16L << 20;
 
+    // A keyspace with a tiny quota can still coordinate its clean-up.
+    private const long MinLockQuotaBytes = 1 << 20;
+
     private long _usedBytes;
 
     /// <summary>The memory that flushes of all loaded buckets would free.</summary>
@@ -47,12 +50,23 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
 
     public WriteAllowance Allowance { get; } = new();
 
-    public LockLedger Locks { get; } = new();
+    public KeyspaceLedger Locks { get; } = new();
+
+    public KeyspaceLedger Sessions { get; } = new();
 
     /// <summary>The plan of this silo.</summary>
     public MemoryPlan Plan => new MemoryPlan(Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes)).SharedBy(options.SilosInProcess);
 
+    public bool IsScarce => Scarcity > 1;
+
     private int Scarcity => memory.State >= MemoryState.Full ? 8 : memory.State == MemoryState.Scarce ? 2 : 1;
 
     public void Add(long bytes) => Interlocked.Add(ref _usedBytes, bytes);
+
+    /// <summary>Whether a keyspace must get no further lock or lease.</summary>
+    public bool HasTooManyLocks(KeyspaceId keyspace, long quotaBytes) =>
+        Locks.BytesOf(keyspace) >= Math.Min(quotaBytes > 0 ? Math.Max(quotaBytes, MinLockQuotaBytes) : long.MaxValue, Plan.LockBytes);
+
+    /// <summary>Returns the used part of a keyspace's share for sessions. While memory is full, every share counts as used.</summary>
+    public double ReadSessionUse(KeyspaceId keyspace) => memory.State >= MemoryState.Full ? 1 : (double)Sessions.BytesOf(keyspace) / Plan.SessionBytes;
 }

@@ -27,6 +27,8 @@ internal sealed class BucketStatistics(RouterEnvironment environment, KeyspaceRo
                 FileBytes = surveys.Sum(static survey => survey!.Value.FileBytes),
                 Locks = surveys.Sum(static survey => (long)survey!.Value.Locks),
                 Leases = surveys.Sum(static survey => (long)survey!.Value.Leases),
+                Sessions = surveys.Sum(static survey => (long)survey!.Value.Sessions),
+                Watches = environment.Client.Waits?.WatchesOf(routes.Map.Keyspace) ?? 0,
             };
     }
 

@@ -29,10 +29,10 @@ async function edit(name) {
 }
 
 async function showUsage(name) {
-  const { records, bytes: size, files = 0, fileBytes = 0, locks = 0, leases = 0 } = await get(pathOf(name), { usage: true });
+  const { records, bytes: size, files = 0, fileBytes = 0, locks = 0, leases = 0, sessions = 0, watches = 0 } = await get(pathOf(name), { usage: true });
   await inform(`Usage of ${name}`, facts([
     ['Records', number(records)], ['Size', bytes(size)], ['Files', number(files)], ['Size of files', bytes(fileBytes)],
-    ['Locks', number(locks)], ['Leases', number(leases)],
+    ['Locks', number(locks)], ['Leases', number(leases)], ['Sessions', number(sessions)], ['Watches at this silo', number(watches)],
   ]));
 }
 
