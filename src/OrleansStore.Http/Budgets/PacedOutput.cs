@@ -84,15 +84,32 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
 
     private sealed class TimedWriter(PacedOutput output) : PipeWriter
     {
+        private const int BlockBytes = 4096;
+
+        // A connection keeps a reference to the last buffer that it has lent, which no budget counts. So a large value is copied into small blocks.
+        private byte[]? _large;
+
         public override bool CanGetUnflushedBytes => output.Writer.CanGetUnflushedBytes;
 
         public override long UnflushedBytes => output.Writer.UnflushedBytes;
 
-        public override void Advance(int bytes) => output.Writer.Advance(bytes);
+        public override void Advance(int bytes)
+        {
+            if (_large is not { } large)
+            {
+                output.Writer.Advance(bytes);
+                return;
+            }
 
-        public override Memory<byte> GetMemory(int sizeHint = 0) => output.Writer.GetMemory(sizeHint);
+            _large = null;
+            output.Writer.Write(large.AsSpan(0, bytes));
+            ArrayPool<byte>.Shared.Return(large);
+        }
 
-        public override Span<byte> GetSpan(int sizeHint = 0) => output.Writer.GetSpan(sizeHint);
+        public override Memory<byte> GetMemory(int sizeHint = 0) =>
+            (_large = sizeHint > BlockBytes ? ArrayPool<byte>.Shared.Rent(sizeHint) : null) ?? output.Writer.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
         public override void CancelPendingFlush() => output.Writer.CancelPendingFlush();
 

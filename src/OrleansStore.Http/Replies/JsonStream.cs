@@ -14,7 +14,7 @@ internal sealed class JsonStream(Exchange exchange)
     private readonly PacedOutput _output = new(exchange.Http, exchange.Facade.Answers);
     private long _sent;
 
-    public Utf8JsonWriter Writer { get; } = new(exchange.Response.BodyWriter, JsonReply.WriterOptions);
+    public Utf8JsonWriter Writer => field ??= new(_output.AsPipeWriter(), JsonReply.WriterOptions);
 
     /// <summary>Whether enough was written that it should be sent.</summary>
     public bool IsFull => Writer.BytesCommitted + Writer.BytesPending - _sent >= PacedOutput.PieceBytes;
