@@ -38,6 +38,9 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The nodes, instances and checks of the service registry.</summary>
     public long RegistryBytes => LimitBytes / 4;
 
+    /// <summary>The replicas up to which callers may add buckets. Each takes memory while it is in use, even if it is empty.</summary>
+    public long Replicas => LimitBytes / (56 << 10);
+
     /// <summary>A watch keeps its request, its cursors and a small event, which no other share counts.</summary>
     public long Watches => LimitBytes / (96 << 10);
 

@@ -19,7 +19,7 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
     public async Task<SplitStatus> SplitAsync(string keyspace, int buckets, bool isDryRun, CancellationToken cancellationToken)
     {
         var map = local.Placement;
-        var next = Order(map.Topology, keyspace, buckets);
+        var next = ReplicaMemory.Require(map.Topology, Order(map.Topology, keyspace, buckets), local);
         if (!ReferenceEquals(next, map.Topology))
         {
             await LevelGate.RequireAsync(status, local.Time, FeatureLevels.Trimming, "A split", cancellationToken);

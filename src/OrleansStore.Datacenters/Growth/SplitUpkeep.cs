@@ -100,7 +100,7 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         {
             // The proposal holds only for this epoch, so it cannot cancel a larger split that an operator has just ordered.
             SplitControl.RequireSpace(map.Topology, map.Keyspace, loads);
-            var next = SplitControl.Order(map.Topology, name, count);
+            var next = ReplicaMemory.Require(map.Topology, SplitControl.Order(map.Topology, name, count), local);
             if (next.Equals(await agreement.ProposeAsync(next, stopping)))
             {
                 LogOrdered(logger, name, count);

@@ -37,7 +37,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
                 return topology;
             }
 
-            var granted = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
+            var granted = ReplicaMemory.Require(topology, KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor), silo);
             if (granted.FindKeyspace(spec.Name) is { Rules.HasFileSettings: true } && uplink.FeatureFloor < FeatureLevels.Restore)
             {
                 throw new StoreException(

@@ -107,7 +107,7 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
             case StoreException { Code: ErrorCode.Unauthenticated } when exchange.Caller?.Rejection is { } reason && UsesValidCertificate(exchange):
                 return EtcdErrors.Of(StatusCode.PermissionDenied, $"etcdserver: permission denied: {reason} See `ostore access credential create --help`.");
             case StoreException refusal:
-                return EtcdErrors.Of(refusal, hasCredential: exchange.Caller?.Kind != CallerKind.Anonymous);
+                return EtcdErrors.Of(refusal, hasCredential: exchange.Caller?.Kind != CallerKind.Anonymous, namesLimit: exchange.Kind == CallKind.Long);
             case OperationCanceledException when _front.Stopping.IsCancellationRequested && !http.RequestAborted.IsCancellationRequested:
                 return EtcdErrors.Stopping();
 

@@ -46,7 +46,7 @@ internal sealed class EtcdCall(FrontState front, EtcdRequest exchange, RequestCo
     /// <summary>Returns the reason of a cancelled watch. Go's client recognizes errors by the text that its gRPC library gives them.</summary>
     public string CancelReasonOf(StoreException refusal)
     {
-        var error = EtcdErrors.Of(refusal, context.Principal is not Caller { Kind: CallerKind.Anonymous }).Status;
+        var error = EtcdErrors.Of(refusal, context.Principal is not Caller { Kind: CallerKind.Anonymous }, namesLimit: true).Status;
         return $"rpc error: code = {error.StatusCode} desc = {error.Detail}";
     }
 

@@ -82,11 +82,13 @@ internal static class EtcdErrors
     /// <summary>Returns the error for a refusal of the store.</summary>
     /// <param name="refusal">The refusal.</param>
     /// <param name="hasCredential">Whether the caller presented a token or a certificate.</param>
-    public static RpcException Of(StoreException refusal, bool hasCredential) => refusal.Code switch
+    /// <param name="namesLimit">Whether to add the cause to an overload. Clients recognize that of a write by its exact text.</param>
+    public static RpcException Of(StoreException refusal, bool hasCredential, bool namesLimit = false) => refusal.Code switch
     {
         ErrorCode.Unauthenticated when hasCredential => Of(StatusCode.Unauthenticated, "etcdserver: invalid auth token"),
         ErrorCode.Unauthenticated => Invalid("etcdserver: user name is empty"),
         ErrorCode.Forbidden => Of(StatusCode.PermissionDenied, "etcdserver: permission denied"),
+        ErrorCode.Throttled when namesLimit => Of(StatusCode.ResourceExhausted, $"etcdserver: too many requests: {refusal.Message}"),
         ErrorCode.Throttled => TooManyRequests(),
         ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.QuotaExceeded => NoSpace(),
         ErrorCode.OutcomeUnknown => OutcomeUnknown(),

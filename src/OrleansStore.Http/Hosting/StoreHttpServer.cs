@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -36,6 +37,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         // No budget covers what the server reads ahead of a waiting request. By default that is a megabyte for each connection.
         builder.WebHost.UseKestrelCore()
             .UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (2 * memory.OutputBufferBytes, memory.OutputBufferBytes));
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new ConnectionBuffers(maxFreeBytes: 256 * memory.OutputBufferBytes));
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         return builder;

@@ -76,6 +76,17 @@ public sealed class HeldResourceTests
     }
 
     [Fact]
+    public void Buckets_AreRefused_WhenTheirReplicasWouldNotFitIntoMemory()
+    {
+        using var store = StartWithLittleMemory();
+        store.PutKeyspace(new KeyspaceWish("wide") { Buckets = 1024 });
+
+        Assert.Equal(ErrorCode.QuotaExceeded, Assert.Throws<StoreException>(() => store.PutKeyspace(new KeyspaceWish("wider") { Buckets = 256 })).Code);
+        Assert.Equal(
+            ErrorCode.QuotaExceeded, Assert.Throws<StoreException>(() => store.Run(1, () => store[1].Splits.SplitAsync("jobs", 256, false, default))).Code);
+    }
+
+    [Fact]
     public void LocksAndLeases_EndAtTheLimitOfTheirKeyspace_UntilOthersEnd()
     {
         using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });

@@ -1,0 +1,52 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using Microsoft.AspNetCore.Connections;
+
+namespace OrleansStore.Http.Listening;
+
+/// <summary>The buffers of the connections of one server. It keeps a bounded number of free ones. Safe for concurrent use.</summary>
+/// <remarks>Kestrel's own pools keep their peak for many minutes, and those of four fronts can fill a small heap.</remarks>
+internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, IMemoryPoolFactory<byte>
+{
+    private const int BlockBytes = 4096;
+
+    private readonly ConcurrentQueue<Block> _free = new();
+    private long _freeBytes;
+
+    public override int MaxBufferSize => BlockBytes;
+
+    public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
+
+    public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
+        if (!_free.TryDequeue(out var block))
+        {
+            return new Block(this);
+        }
+
+        Interlocked.Add(ref _freeBytes, -BlockBytes);
+        return block;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        // The listeners share this pool, and it holds only managed memory.
+    }
+
+    private void Return(Block block)
+    {
+        if (Volatile.Read(ref _freeBytes) < maxFreeBytes)
+        {
+            Interlocked.Add(ref _freeBytes, BlockBytes);
+            _free.Enqueue(block);
+        }
+    }
+
+    private sealed class Block(ConnectionBuffers pool) : IMemoryOwner<byte>
+    {
+        public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(BlockBytes);
+
+        public void Dispose() => pool.Return(this);
+    }
+}
