@@ -82,6 +82,6 @@ internal sealed class DatacenterBackups : IAsyncDisposable
             return 0;
         }
 
-        return new DiskSpaceMonitor(datacenter.Storage).ReserveBytes(volumeBytes) / 2 * 3;
+        return SpaceLevels.Spare(new DiskSpaceMonitor(datacenter.Storage).ReserveBytes(volumeBytes));
     }
 }

@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Space;
+
 namespace OrleansStore.Storage;
 
 /// <summary>The durable state of all replicas of one silo.</summary>
@@ -36,10 +38,8 @@ public interface IReplicaStorage : IAsyncDisposable
     /// <summary>Measures the free space again, so that <see cref="Space"/> can recover while nothing is written. The engine calls this periodically.</summary>
     ValueTask<DiskSpaceState> CheckSpaceAsync();
 
-    /// <summary>Keeps other programs from taking this much of the free space, from the next check on. It replaces the earlier amount.</summary>
-    internal void HoldSpaceForSplit(long bytes)
-    {
-    }
+    /// <summary>The account of free space; null if the storage cannot measure it.</summary>
+    internal SpaceAccount? Account => null;
 
     /// <summary>
     /// Lists all known buckets, ordered by id, without waking them. The result is the durable state at the time of the call, except that it omits writes that

@@ -37,8 +37,12 @@ public interface ISnapshotStore
     /// <summary>Returns whether there appears to be enough free space to write or receive a snapshot of this size now.</summary>
     bool HasRoomFor(long bytes) => true;
 
-    /// <summary>Lets the snapshots and tables of a bucket use the space of <see cref="SpaceUse.Relief"/>, until the result is disposed of.</summary>
-    internal IDisposable? MarkUrgent(BucketId bucket) => null;
+    /// <summary>Starts a snapshot with the space of a given use.</summary>
+    internal ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, long expectedBytes, SpaceUse use) =>
+        CreateAsync(bucket, revision, metadata, expectedBytes, CancellationToken.None);
+
+    /// <summary>Starts or resumes receiving a snapshot with the space of a given use.</summary>
+    internal ValueTask<ISnapshotReceiver> ReceiveAsync(SnapshotDescriptor snapshot, SpaceUse use) => ReceiveAsync(snapshot, CancellationToken.None);
 
     /// <summary>Opens a snapshot and verifies all of it before returning a reader. It remains readable even if it is replaced and deleted.</summary>
     /// <exception cref="CorruptionException">The snapshot is damaged.</exception>

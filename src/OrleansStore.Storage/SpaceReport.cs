@@ -1,4 +1,5 @@
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage;
 
@@ -19,17 +20,8 @@ public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBy
     /// <inheritdoc cref="DiskSpace.BallastBytes"/>
     internal long BallastBytes { get; init; }
 
-    /// <summary>Whether half of the reserve is used. The other half must last until the buckets have moved away.</summary>
-    internal bool IsNearlyExhausted => AvailableBytes < MinReserveBytes / 2;
+    /// <inheritdoc cref="SpaceLevels.NearlyExhausted"/>
+    internal bool IsNearlyExhausted => AvailableBytes < SpaceLevels.NearlyExhausted(MinReserveBytes);
 
-    internal long SpaceFor(SpaceUse use) => AvailableBytes + (use >= SpaceUse.Relief ? BallastBytes : 0) - use switch
-    {
-        SpaceUse.Entries => MinReserveBytes / 6,
-        SpaceUse.Snapshot => MinReserveBytes / 8,
-
-        // Buckets must also be able to leave if another program has taken most of the reserve.
-        SpaceUse.Relief => Math.Min(MinReserveBytes / 16, 1 << 20),
-        SpaceUse.Membership => Math.Min(MinReserveBytes / 32, 128 << 10),
-        _ => Math.Min(MinReserveBytes / 128, 32 << 10),
-    };
+    internal long SpaceFor(SpaceUse use) => AvailableBytes + (use >= SpaceUse.Relief ? BallastBytes : 0) - SpaceLevels.Of(use, MinReserveBytes);
 }

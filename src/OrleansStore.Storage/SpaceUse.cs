@@ -3,6 +3,9 @@ namespace OrleansStore.Storage;
 /// <summary>The purpose of a write, which decides how much of the disk reserve it may use. Later ones may use more.</summary>
 internal enum SpaceUse
 {
+    /// <summary>The second copy of a bucket while a split is prepared.</summary>
+    Split,
+
     /// <summary>Ordinary log entries. They are also refused as soon as the space is measured as critical.</summary>
     Entries,
 

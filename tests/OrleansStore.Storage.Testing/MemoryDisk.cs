@@ -34,6 +34,9 @@ public sealed class MemoryDisk : IAllocatingFileSystem
     /// there is room for data.</summary>
     public Func<DiskOperation, bool>? LacksRoom { get; set; }
 
+    /// <summary>Called with each operation that finds the disk full.</summary>
+    public Action<DiskOperation>? FoundFull { get; set; }
+
     /// <summary>Awaited before every operation: virtual latency. Null: operations complete at once, on the calling thread.</summary>
     public Func<DiskOperation, ValueTask>? Latency { get; set; }
 
@@ -330,6 +333,7 @@ public sealed class MemoryDisk : IAllocatingFileSystem
             var room = CapacityBytes - ForeignBytes;
             if (LacksRoom?.Invoke(operation) == true || (bytes > 0 && room < 1L << 40 && UsedBytes + bytes > room))
             {
+                FoundFull?.Invoke(operation);
                 throw new DiskFullException($"There is no room left for {path}.");
             }
 

@@ -213,7 +213,7 @@ internal sealed partial class FolderDisk : IDisk
     {
         await _shards.RequireMountedAsync();
         var space = await Files.GetSpaceAsync(Layout.Root);
-        State.NoteSpace(space.TotalBytes, space.AvailableBytes, 2 * _reserve.ReserveBytes(space.TotalBytes), space.Inodes);
+        State.NoteSpace(space.TotalBytes, space.AvailableBytes, SpaceLevels.Blocks(_reserve.ReserveBytes(space.TotalBytes)), space.Inodes);
         return space;
     }
 

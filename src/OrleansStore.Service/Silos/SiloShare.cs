@@ -1,5 +1,6 @@
 using System.Numerics;
 using OrleansStore.Placement;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Service.Silos;
 
@@ -12,12 +13,6 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     private const int MaxCopies = 4;
     private const double LargeBytes = 16 << 20;
     private const double SmallestCopy = 1.0 / 16;
-
-    // Buckets leave a silo whose free space falls below this multiple of its reserve, so that they move before it refuses writes.
-    private const double ReserveMargin = 1.25;
-
-    // The reserve is at least this multiple of the largest bucket.
-    private const double RewriteFactor = 1.5;
 
     private double _copies;
     private long _incomingStoredBytes;
@@ -46,7 +41,7 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     public string? WaitsFor { get; set; }
 
     /// <summary>The space that it must free to be clear of its reserve, beyond that of the replicas that are leaving already.</summary>
-    public double MissingBytes => load is null ? 0 : (ReserveMargin * load.ReserveBytes) - load.AvailableBytes - LeavingBytes;
+    public double MissingBytes => load is null ? 0 : SpaceLevels.Moves(load.ReserveBytes) - load.AvailableBytes - LeavingBytes;
 
     /// <summary>The size on disk of the replicas that it still has, but that are assigned to a sibling.</summary>
     public long LeavingBytes { get; set; }
@@ -59,7 +54,7 @@ internal sealed class SiloShare(StoreSilo silo, SiloLoad? load)
     /// <summary>Whether it has room for a copy, and would not have to give up buckets afterwards.</summary>
     public bool CanKeep(PlannedReplica replica) => HasRoomFor(replica)
         && load!.FreeBytes + load.ReserveBytes - _incomingStoredBytes - replica.StoredBytes
-            > ReserveMargin * Math.Max(load.ReserveBytes, RewriteFactor * replica.StoredBytes);
+            > SpaceLevels.Moves(Math.Max(load.ReserveBytes, SpaceLevels.ToRewrite(replica.StoredBytes)));
 
     /// <summary>Returns how much its term in the sum of squares grows if it gets this much more.</summary>
     public Vector2 CostOf(Vector2 change) => ((2 * Held) + change) * change / Fair;

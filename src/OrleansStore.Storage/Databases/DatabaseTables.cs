@@ -72,7 +72,7 @@ internal sealed class DatabaseTables : ITableMedium
 
     public IBlockingFile Open(TableName name) => new Input(this, name);
 
-    public async ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes)
+    public async ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes, SpaceUse use)
     {
         var writer = new ReplicaWriter(name.Bucket, new WriterEpoch(name.Number >> EpochShift));
         await ChangeAsync(writer, () => _rows.CreateAsync(writer, name));
@@ -88,7 +88,8 @@ internal sealed class DatabaseTables : ITableMedium
     // A server does not report its free space.
     public ValueTask<TableSpace> ReserveAsync(long largestBucketBytes) => new(TableSpace.Unlimited with { IsShort = _log.Space != DiskSpaceState.Ample });
 
-    public ValueTask<ISnapshotWriter> CreateSnapshotAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong mark, long expectedBytes)
+    public ValueTask<ISnapshotWriter> CreateSnapshotAsync(
+        BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong mark, long expectedBytes, SpaceUse use)
     {
         // Pins do not reach other silos. If one had the bucket since the set was pinned, it may have deleted the tables.
         var writer = WriterOf(bucket);

@@ -56,6 +56,9 @@ internal sealed class EncryptedFile : IFile
     /// <summary>The length of the stored file once it is flushed.</summary>
     public long StoredBytes => HeaderBytes + _length + ((_length + FrameContentBytes - 1) / FrameContentBytes * Envelope.OverheadBytes);
 
+    /// <summary>The most bytes that <see cref="FlushAsync"/> adds to the stored file.</summary>
+    public long TailBytes => HeaderBytes + (_length % FrameContentBytes) + Envelope.OverheadBytes;
+
     public bool IsClosed { get; private set; }
 
     private static ReadOnlySpan<byte> Magic => "OSTOENC1"u8;
@@ -63,6 +66,9 @@ internal sealed class EncryptedFile : IFile
     /// <summary>Returns the key id of a file that starts with these bytes, or null if they are not a header and the start of a frame.</summary>
     public static uint? KeyIdOf(ReadOnlySpan<byte> start) =>
         start.Length >= HeaderBytes + Envelope.KeyIdBytes && start.StartsWith(Magic) ? Envelope.KeyIdOf(start[HeaderBytes..]) : null;
+
+    /// <summary>Returns the size of the frames that appending this much content completes.</summary>
+    public long GrowthBy(int bytes) => ((_length % FrameContentBytes) + bytes) / FrameContentBytes * FrameBytes;
 
     public ValueTask<long> GetLengthAsync() => ValueTask.FromResult(_length);
 

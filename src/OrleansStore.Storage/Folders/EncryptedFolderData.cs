@@ -1,6 +1,7 @@
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Tables;
 
 namespace OrleansStore.Storage.Folders;
@@ -9,7 +10,7 @@ namespace OrleansStore.Storage.Folders;
 /// <remarks>Set-aside data is never read again, so its keys are unknown. It counts as the oldest key, and is deleted when that key is replaced.</remarks>
 internal sealed class EncryptedFolderData(
     DataFolder folder, Keyring keyring, WriteAheadLog log, LogEncryption segments, FileSnapshotStore snapshots, EncryptedFileSystem snapshotFiles,
-    TableStore? tables) : IEncryptedData
+    TableStore? tables, SpaceAccount space) : IEncryptedData
 {
     private readonly SnapshotRewriter _rewriter = new(snapshots, snapshotFiles);
     private bool _isAsideGone;
@@ -36,7 +37,7 @@ internal sealed class EncryptedFolderData(
             return aside;
         }
 
-        await log.CheckSpaceAsync();
+        await space.CheckAsync();
         return await segments.RetireOldestAsync(RequireSpace, log.Wake, cancellationToken) is > 0 and var retired ? retired
             : await _rewriter.RewriteNextAsync(RequireSpace, cancellationToken) is > 0 and var rewritten ? rewritten
             : tables is null ? 0 : await tables.RewriteAsync(cancellationToken);
@@ -67,7 +68,7 @@ internal sealed class EncryptedFolderData(
 
     private void RequireSpace()
     {
-        if (log.Space != DiskSpaceState.Ample)
+        if (space.State != DiskSpaceState.Ample)
         {
             throw new StoreException(
                 ErrorCode.DiskFull, $"The disk of {folder.Path} is too full to rewrite data with the current key. Free some space.", isTransient: true);

@@ -44,14 +44,14 @@ public sealed class FileReplicaStorage : IReplicaStorage
     public string? Impediment => _log.Impediment;
 
     /// <inheritdoc/>
-    public DiskSpaceState Space => _log.Space;
+    public DiskSpaceState Space => Account.State;
 
     /// <inheritdoc/>
     public string? Shortage
     {
         get
         {
-            var space = _log.SpaceReport;
+            var space = Account.Report;
             return space.State == DiskSpaceState.Ample ? null
                 : space.Inodes.Available < space.Inodes.LogReserve
                     ? $"the disk of {_folder} has {space.Inodes.Available} free inodes, but {space.Inodes.LogReserve} must stay free"
@@ -75,7 +75,9 @@ public sealed class FileReplicaStorage : IReplicaStorage
 
     internal FolderScrub Scrub { get; private init; } = null!;
 
-    private Ballast? Ballast { get; init; }
+    SpaceAccount IReplicaStorage.Account => Account;
+
+    internal SpaceAccount Account { get; private init; } = null!;
 
     /// <summary>Recovers the data in a folder. On completion, all recovered data is durable.</summary>
     /// <param name="folder">The folder, which must have an identity and must outlive the storage.</param>
@@ -104,20 +106,21 @@ public sealed class FileReplicaStorage : IReplicaStorage
 
         var keyring = await folder.StartEncryptingAsync(identity);
         var (segments, snapshotFiles) = keyring is null ? default : (new LogEncryption(keyring), new EncryptedFileSystem(folder.Files, keyring));
+        var space = new SpaceAccount(folder.Files, folder.LogDirectory, options, time, folder.Ballast);
         var log = await WriteAheadLog.OpenAsync(
-            new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments) { Ballast = folder.Ballast });
+            new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments), space);
         TableStore? tables = null;
         try
         {
-            var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
-            var tableFiles = folder.Files is IBlockingFileSystem blocking ? new TableFiles(blocking, snapshots, log) : null;
+            var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log, space);
+            var tableFiles = folder.Files is IBlockingFileSystem blocking ? new TableFiles(blocking, snapshots, space) : null;
             var openFiles = folder.IsLocal ? TableOptions.LocalFiles : null;
             tables = tableFiles is null ? null : new TableStore(tableFiles, identity, keyring, options.Tables, time, openFiles);
             var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks))
             {
                 Scrub = new FolderScrub(folder.Files, snapshotFiles ?? folder.Files, identity, log, snapshots, tables),
                 Tables = tables,
-                Ballast = folder.Ballast,
+                Account = space,
             };
             storage.RequireSnapshots();
             await storage.RemoveOrphanedSnapshotsAsync();
@@ -125,7 +128,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
             if (keyring is not null)
             {
                 snapshotFiles!.EndInventory();
-                storage.Encryption = new StorageEncryption(keyring, new EncryptedFolderData(folder, keyring, log, segments!, snapshots, snapshotFiles, tables));
+                storage.Encryption = new StorageEncryption(
+                    keyring, new EncryptedFolderData(folder, keyring, log, segments!, snapshots, snapshotFiles, tables, space));
             }
 
             return storage;
@@ -139,14 +143,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
     }
 
     /// <inheritdoc/>
-    public async ValueTask<DiskSpaceState> CheckSpaceAsync()
-    {
-        var state = await _log.CheckSpaceAsync();
-        Ballast?.Adjust(_log.SpaceReport);
-        return state;
-    }
-
-    void IReplicaStorage.HoldSpaceForSplit(long bytes) => Ballast?.WantSurplus(bytes);
+    public ValueTask<DiskSpaceState> CheckSpaceAsync() => Account.AdjustBallastAsync();
 
     /// <inheritdoc/>
     public IReadOnlyList<BucketSummary> ListBuckets() => _log.ListBuckets();

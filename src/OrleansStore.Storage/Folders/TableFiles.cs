@@ -1,14 +1,14 @@
 using OrleansStore.Consensus;
 using OrleansStore.Storage.Files;
-using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Tables;
 using OrleansStore.Storage.Tables.Format;
 
 namespace OrleansStore.Storage.Folders;
 
 /// <summary>Stores tables beside the snapshot of their bucket. The snapshot store stages them, so both share the free space and a failed sync.</summary>
-internal sealed class TableFiles(IBlockingFileSystem files, FileSnapshotStore snapshots, WriteAheadLog log) : ITableMedium
+internal sealed class TableFiles(IBlockingFileSystem files, FileSnapshotStore snapshots, SpaceAccount space) : ITableMedium
 {
     // A sync of the log may have to wait for the dirty pages of other files. Syncing in steps bounds that wait, and paces a merge to the disk.
     private const long SyncStepBytes = 2 << 20;
@@ -29,19 +29,21 @@ internal sealed class TableFiles(IBlockingFileSystem files, FileSnapshotStore sn
 
     public IBlockingFile Open(TableName name) => files.OpenBlocking(PathOf(name));
 
-    public async ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes) =>
-        new Output(snapshots, await snapshots.CreateStagedAsync(files, name.Bucket, PathOf(name) + SnapshotNames.TemporarySuffix, expectedBytes), PathOf(name));
+    public async ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes, SpaceUse use) => new Output(
+        snapshots, await snapshots.CreateStagedAsync(files, name.Bucket, PathOf(name) + SnapshotNames.TemporarySuffix, expectedBytes, use), PathOf(name));
 
     public ValueTask DeleteAsync(TableName name) => snapshots.DeleteTableAsync(PathOf(name));
 
     public async ValueTask<TableSpace> ReserveAsync(long largestBucketBytes)
     {
-        var room = await snapshots.ReserveForTablesAsync(largestBucketBytes);
-        return new TableSpace(room, IsShort: log.Space != DiskSpaceState.Ample);
+        space.SetLargest(tablesBytes: largestBucketBytes);
+        var state = await FileSnapshotStore.GuardWriteAsync(space.CheckAsync);
+        return new TableSpace(space.SpaceFor(SpaceUse.Snapshot), IsShort: state != DiskSpaceState.Ample);
     }
 
-    public ValueTask<ISnapshotWriter> CreateSnapshotAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong mark, long expectedBytes) =>
-        snapshots.CreateAsync(bucket, revision, metadata, mark, expectedBytes);
+    public ValueTask<ISnapshotWriter> CreateSnapshotAsync(
+        BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong mark, long expectedBytes, SpaceUse use) =>
+        snapshots.CreateAsync(bucket, revision, metadata, mark, expectedBytes, use);
 
     private string PathOf(TableName name) => FilePath.Join(LocationOf(name.Bucket), name.FileName);
 

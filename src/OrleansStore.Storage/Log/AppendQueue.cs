@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Space;
+
 namespace OrleansStore.Storage.Log;
 
 /// <summary>Accepts appends from any thread, hands them to the loop in batches, and reports their completions.</summary>
@@ -5,7 +7,7 @@ namespace OrleansStore.Storage.Log;
 /// Callers fill one buffer while the loop writes the other, so the appends that arrive during a sync form the next batch. The lock covers only the copy into
 /// the buffer; the loop computes the checksums. After a failure, every queued or later append fails with the first error.
 /// </remarks>
-internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
+internal sealed class AppendQueue(LogEnvironment environment, SpaceAccount space)
 {
     // Guards the fields below. The loop owns the contents of _writing, and uses them without the lock.
     private readonly Lock _gate = new();
@@ -14,7 +16,6 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
     private StoreException? _failure;
     private bool _isClosed;
     private bool _isWriting;
-    private int _writingBytes;
     private bool _isThrottled;
     private long _completedAppends;
 
@@ -69,7 +70,6 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
 
     public AppendStatus TryAppend(ILogWriter writer, in LogAppend append, ulong token, long sizeBytes)
     {
-        var free = space.SpaceFor(append.Use);
         lock (_gate)
         {
             if (_failure is not null || _isClosed)
@@ -82,18 +82,19 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
                 return AppendStatus.Fenced;
             }
 
-            // A batch that did not fit would block all buckets, including those that could free the disk by leaving it.
-            if (!append.Entries.IsEmpty && _writingBytes + _filling.PayloadBytes + sizeBytes > free)
-            {
-                return AppendStatus.DiskFull;
-            }
-
             if (_filling.PayloadBytes > 0 && _filling.PayloadBytes + sizeBytes > environment.Options.MaxBatchBytes)
             {
                 _isThrottled = true;
                 return AppendStatus.Throttled;
             }
 
+            // A batch that did not fit would block all buckets, including those that could free the disk by leaving it.
+            if (!append.Entries.IsEmpty && !space.TryAdmit(append.Use, sizeBytes))
+            {
+                return AppendStatus.DiskFull;
+            }
+
+            _filling.AdmittedBytes += append.Entries.IsEmpty ? 0 : sizeBytes;
             Encode(writer.Bucket, append);
             _filling.AddCompletion(new QueuedCompletion(writer.Bucket, writer.Writer, token, Barrier: null));
             return AppendStatus.Queued;
@@ -154,7 +155,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
             }
 
             (_filling, _writing) = (_writing, _filling);
-            (_isWriting, _writingBytes) = (true, _writing.PayloadBytes);
+            _isWriting = true;
             return _writing;
         }
     }
@@ -167,7 +168,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
         lock (_gate)
         {
             _writing.Clear();
-            (_isWriting, _writingBytes) = (false, 0);
+            _isWriting = false;
             (wasThrottled, _isThrottled) = (_isThrottled, false);
             _completedAppends += appends;
         }
@@ -202,6 +203,7 @@ internal sealed class AppendQueue(LogEnvironment environment, LogSpace space)
     /// <returns>The number of appends, without barriers.</returns>
     private int Report(BatchBuffer batch, StoreException? failure)
     {
+        space.Settle(batch.AdmittedBytes);
         var appends = 0;
         foreach (ref readonly var completion in batch.Completions)
         {

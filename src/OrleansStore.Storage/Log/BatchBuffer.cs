@@ -37,6 +37,9 @@ internal sealed class BatchBuffer(bool isEncrypted)
     /// <summary>The time at which the first append was queued, as a timestamp of the log's clock.</summary>
     public long FirstQueuedAt { get; set; }
 
+    /// <summary>The disk space that its appends were admitted with.</summary>
+    public long AdmittedBytes { get; set; }
+
     /// <summary>Whether the buffer holds no records and no completions.</summary>
     public bool IsEmpty => RecordCount == 0 && _completions.Count == 0;
 
@@ -65,7 +68,7 @@ internal sealed class BatchBuffer(bool isEncrypted)
     public void Clear()
     {
         _length = BatchHeader.SizeBytes;
-        (RecordCount, EntryCount, EntryRecordBytes) = (0, 0, 0);
+        (RecordCount, EntryCount, EntryRecordBytes, AdmittedBytes) = (0, 0, 0, 0);
         _completions.Clear();
         if (_bytes.Length > MaxKeptBytes)
         {

@@ -1,4 +1,5 @@
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
@@ -10,7 +11,7 @@ namespace OrleansStore.Storage.Log;
 /// A write that fails for lack of space can be retried, because no part of its batch has been synced or acknowledged. A failed sync is never retried,
 /// regardless of the cause (invariant "a failed fsync is final").
 /// </remarks>
-internal sealed class FullDiskRetry(LogEnvironment environment, LogSpace space, AppendQueue queue)
+internal sealed class FullDiskRetry(LogEnvironment environment, SpaceAccount space, AppendQueue queue)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 

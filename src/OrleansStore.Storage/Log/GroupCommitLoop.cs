@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Space;
+
 namespace OrleansStore.Storage.Log;
 
 /// <summary>The only writer of the log. It runs on the log's scheduler, and has at most one sync in flight. After a failure, it writes nothing more.</summary>
@@ -7,7 +9,7 @@ internal sealed class GroupCommitLoop : IAsyncDisposable
     private readonly AsyncSignal _signal;
     private readonly AppendQueue _queue;
     private readonly SegmentIndex _index;
-    private readonly LogSpace _space;
+    private readonly SpaceAccount _space;
     private readonly SegmentWriter _writer;
     private readonly SegmentCleaner _cleaner;
     private readonly ITimer _idleTimer;
@@ -15,7 +17,8 @@ internal sealed class GroupCommitLoop : IAsyncDisposable
 
     /// <summary>Starts the loop.</summary>
     public GroupCommitLoop(
-        LogEnvironment environment, AsyncSignal signal, AppendQueue queue, SegmentIndex index, LogSpace space, SegmentWriter writer, SegmentCleaner cleaner)
+        LogEnvironment environment, AsyncSignal signal, AppendQueue queue, SegmentIndex index, SpaceAccount space, SegmentWriter writer,
+        SegmentCleaner cleaner)
     {
         (_environment, _signal, _queue, _index, _space, _writer, _cleaner) = (environment, signal, queue, index, space, writer, cleaner);
         _idleTimer = environment.Time.CreateTimer(

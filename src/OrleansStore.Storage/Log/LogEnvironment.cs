@@ -1,5 +1,4 @@
 using OrleansStore.Storage.Files;
-using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
@@ -23,7 +22,4 @@ internal sealed record LogEnvironment(
     LogEncryption? Encryption)
 {
     public bool IsEncrypted => Encryption is not null;
-
-    /// <summary>The ballast that <see cref="Files"/> uses; null if it has none.</summary>
-    public Ballast? Ballast { get; init; }
 }

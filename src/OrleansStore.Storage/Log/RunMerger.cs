@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
@@ -8,7 +9,7 @@ namespace OrleansStore.Storage.Log;
 /// The index takes 40 bytes for each record, and a gigabyte of single writes has millions of them. An entry is merged at most once. The copies are safe for
 /// the same reasons as those of the <see cref="SegmentCleaner"/>. Only the loop uses this class.
 /// </remarks>
-internal sealed class RunMerger(LogEnvironment environment, SegmentIndex index, LogSpace space, SegmentWriter writer, BatchBuffer copies)
+internal sealed class RunMerger(LogEnvironment environment, SegmentIndex index, SpaceAccount space, SegmentWriter writer, BatchBuffer copies)
 {
     // Appends wait while these are read.
     private const int RunsPerStep = 512;

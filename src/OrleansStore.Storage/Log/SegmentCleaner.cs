@@ -3,13 +3,14 @@ using OrleansStore.Consensus;
 using OrleansStore.Diagnostics;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
 /// <summary>Reclaims the space of the oldest segment: copies its live records forward, drops it from the index, and deletes its file.</summary>
 /// <remarks>Only the loop uses this class.</remarks>
 internal sealed class SegmentCleaner(
-    LogEnvironment environment, SegmentFactory factory, SegmentIndex index, LogSpace space, SegmentWriter writer, BatchBuffer copies)
+    LogEnvironment environment, SegmentFactory factory, SegmentIndex index, SpaceAccount space, SegmentWriter writer, BatchBuffer copies)
 {
     private readonly RunMerger _merger = new(environment, index, space, writer, copies);
     private readonly Queue<SegmentFile> _dropped = [];

@@ -1,5 +1,6 @@
 using OrleansStore.Diagnostics;
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
@@ -10,7 +11,7 @@ internal sealed class SegmentWriter(
     SegmentFactory factory,
     RecoveredSegments recovered,
     SegmentIndex index,
-    LogSpace space,
+    SpaceAccount space,
     FullDiskRetry retry,
     BatchBuffer scratch)
 {
@@ -59,7 +60,6 @@ internal sealed class SegmentWriter(
         Invariant.Check(bytes.Length == size, $"a batch has {bytes.Length} bytes instead of {size}");
 
         await WriteWhenSpaceIsFreeAsync(position, bytes);
-        space.CountWritten(size);
         await ZeroAheadAsync(position + size);
         await Active.File.SyncAsync();
 
@@ -100,7 +100,7 @@ internal sealed class SegmentWriter(
         {
             try
             {
-                await Active.File.WriteAsync(position, bytes);
+                await space.WriteAsync(Active.File, position, bytes);
                 retry.Reset();
                 return;
             }
@@ -143,7 +143,7 @@ internal sealed class SegmentWriter(
         {
             if (count > 0)
             {
-                await Active.File.WriteAsync(end, _zeros.AsMemory(0, count));
+                await space.WriteAsync(Active.File, end, _zeros.AsMemory(0, count));
             }
         }
         catch (DiskFullException)

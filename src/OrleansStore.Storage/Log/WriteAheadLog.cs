@@ -1,4 +1,5 @@
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
@@ -7,13 +8,13 @@ namespace OrleansStore.Storage.Log;
 /// <para>Callers encode their records into the <see cref="AppendQueue"/>. The <see cref="GroupCommitLoop"/> takes them as one batch, has the
 /// <see cref="SegmentWriter"/> make them durable and apply them to the <see cref="SegmentIndex"/>, and reports the completions. Between batches, the
 /// <see cref="SegmentCleaner"/> reclaims space.</para>
-/// <para>All members are safe for concurrent use. The queue, the index and <see cref="LogSpace"/> each have a lock, and no code holds two of them.</para>
+/// <para>All members are safe for concurrent use. The queue and the index each have a lock, and no code holds both.</para>
 /// </remarks>
 internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
 {
     private readonly LogEnvironment _environment;
     private readonly AsyncSignal _signal = new();
-    private readonly LogSpace _space;
+    private readonly SpaceAccount _space;
     private readonly AppendQueue _queue;
     private readonly SegmentIndex _index;
     private readonly LogReader _reader;
@@ -21,12 +22,12 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     private readonly GroupCommitLoop _loop;
     private readonly IWakeable _appendWakeup;
 
-    private WriteAheadLog(LogEnvironment environment, SegmentFactory factory, RecoveredSegments recovered)
+    private WriteAheadLog(LogEnvironment environment, SpaceAccount space, SegmentFactory factory, RecoveredSegments recovered)
     {
         _environment = environment;
         _appendWakeup = environment.Scheduler is DedicatedThreadScheduler { Wakeups: { } late } ? late.For(this) : this;
         TornTail = recovered.TornTail;
-        _space = new LogSpace(environment, _signal);
+        _space = space;
         _queue = new AppendQueue(environment, _space);
         _index = new SegmentIndex(recovered.Segments, recovered.Buckets);
         _reader = new LogReader(_index, environment.Encryption);
@@ -37,22 +38,13 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
         var writer = new SegmentWriter(environment, factory, recovered, _index, _space, _retry, scratch);
         var cleaner = new SegmentCleaner(environment, factory, _index, _space, writer, scratch);
         _loop = new GroupCommitLoop(environment, _signal, _queue, _index, _space, writer, cleaner);
+
+        // The loop may be able to reclaim space even if there are no writes.
+        space.FoundShort += Wake;
     }
 
     /// <summary>The tail that recovery truncated; null if there was none.</summary>
     public TornTail? TornTail { get; }
-
-    public DiskSpaceState Space => _space.State;
-
-    /// <inheritdoc cref="LogSpace.Report"/>
-    public SpaceReport SpaceReport => _space.Report;
-
-    /// <inheritdoc cref="LogSpace.LargestSnapshotBytes"/>
-    public long LargestSnapshotBytes
-    {
-        get => _space.LargestSnapshotBytes;
-        set => _space.LargestSnapshotBytes = value;
-    }
 
     /// <inheritdoc cref="FullDiskRetry.Impediment"/>
     public string? Impediment => _retry.Impediment;
@@ -71,12 +63,12 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     }
 
     /// <summary>Recovers the log and starts its loop.</summary>
-    public static async ValueTask<WriteAheadLog> OpenAsync(LogEnvironment environment)
+    public static async ValueTask<WriteAheadLog> OpenAsync(LogEnvironment environment, SpaceAccount space)
     {
         var factory = new SegmentFactory(environment.Files, environment.Directory, environment.Identity);
         var recovered = await new LogRecovery(environment.Files, environment.Directory, factory, environment.Encryption).RunAsync();
-        var log = new WriteAheadLog(environment, factory, recovered);
-        await log.CheckSpaceAsync();
+        var log = new WriteAheadLog(environment, space, factory, recovered);
+        await space.CheckAsync();
         return log;
     }
 
@@ -129,15 +121,6 @@ internal sealed class WriteAheadLog : IAsyncDisposable, IWakeable
     public ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(
         BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken) =>
         _reader.ReadEntriesAsync(bucket, first, end, maxBytes, cancellationToken);
-
-    /// <summary>Measures the free space on the volume.</summary>
-    public ValueTask<DiskSpaceState> CheckSpaceAsync() => _space.CheckAsync();
-
-    /// <inheritdoc cref="LogSpace.SpaceForSnapshot"/>
-    public long SpaceForSnapshot(long promisedBytes) => _space.SpaceForSnapshot(promisedBytes);
-
-    /// <inheritdoc cref="LogSpace.TryTakeAsync"/>
-    public ValueTask<bool> TryTakeSpaceAsync(SpaceUse use, long bytes) => _space.TryTakeAsync(use, bytes);
 
     /// <summary>Waits for the retry interval before another attempt to get a file handle.</summary>
     /// <exception cref="StoreException">The log failed or was closed.</exception>

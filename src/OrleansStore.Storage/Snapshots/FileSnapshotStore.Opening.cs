@@ -1,5 +1,6 @@
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
+using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Tables.Format;
 
 namespace OrleansStore.Storage.Snapshots;
@@ -14,10 +15,9 @@ internal sealed partial class FileSnapshotStore
     /// </remarks>
     /// <exception cref="CorruptionException">A header or footer is damaged.</exception>
     /// <exception cref="StoreException">A snapshot belongs to another store or has a newer format.</exception>
-    public static async ValueTask<FileSnapshotStore> OpenAsync(
-        IFileSystem files, string directory, StoreId storeId, WriteAheadLog log)
+    public static async ValueTask<FileSnapshotStore> OpenAsync(IFileSystem files, string directory, StoreId storeId, WriteAheadLog log, SpaceAccount space)
     {
-        var store = new FileSnapshotStore(files, directory, storeId, log);
+        var store = new FileSnapshotStore(files, directory, storeId, log, space);
         foreach (var name in await files.ListAsync(directory))
         {
             if (SnapshotNames.TryParseBucket(name, out var bucket))
@@ -122,14 +122,14 @@ internal sealed partial class FileSnapshotStore
         }
     }
 
-    private async ValueTask<SnapshotReceiver> StageAsync(SnapshotDescriptor snapshot)
+    private async ValueTask<SnapshotReceiver> StageAsync(SnapshotDescriptor snapshot, SpaceUse use)
     {
         var wanted = SnapshotNames.OfSnapshot(snapshot.Revision) + SnapshotNames.IncomingSuffix;
-        var path = FilePath.Join(DirectoryOf(snapshot.Bucket), wanted);
         var (file, received) = await GuardWriteAsync(() => OpenStagedAsync(snapshot, wanted));
         try
         {
-            await PromiseAsync(path, snapshot.SizeBytes - received);
+            var space = await GuardReadAsync(() => _space.ReserveAsync(use, snapshot.SizeBytes - received));
+            return new SnapshotReceiver(this, new StagedFile(file, space), snapshot, received);
         }
         catch
         {
@@ -137,8 +137,6 @@ internal sealed partial class FileSnapshotStore
             await DiscardAsync(file);
             throw;
         }
-
-        return new SnapshotReceiver(this, file, snapshot, received);
     }
 
     private async ValueTask<(IFile File, long Received)> OpenStagedAsync(SnapshotDescriptor snapshot, string wanted)
@@ -152,7 +150,6 @@ internal sealed partial class FileSnapshotStore
             if (name != wanted && name.EndsWith(SnapshotNames.IncomingSuffix, StringComparison.Ordinal))
             {
                 await _files.DeleteAsync(FilePath.Join(directory, name));
-                Settle(FilePath.Join(directory, name));
             }
         }
 

@@ -1,4 +1,3 @@
-using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Snapshots;
@@ -10,27 +9,16 @@ internal sealed partial class FileSnapshotStore
     public async ValueTask WriteAsync(IFile file, long position, ReadOnlyMemory<byte> bytes)
     {
         ThrowIfFailed();
-
-        // A snapshot without records has a few hundred bytes. It must fit after the move has used up the space for its own entries.
-        var use = (position + bytes.Length) switch
-        {
-            <= 1024 => SpaceUse.Release,
-            <= StorageOptions.SnapshotBlockBytes => SpaceUse.Membership,
-            _ => UseOf(file.Path),
-        };
-        await RequireSpaceAsync(use, bytes.Length);
         await GuardWriteAsync(async () =>
         {
             await file.WriteAsync(position, bytes);
             return true;
         });
-        Keep(file.Path, bytes.Length);
     }
 
     /// <inheritdoc/>
     public async ValueTask DiscardAsync(IFile file)
     {
-        Settle(file.Path);
         await file.DisposeAsync();
         try
         {
@@ -147,7 +135,7 @@ internal sealed partial class FileSnapshotStore
         }
     }
 
-    private static async ValueTask<T> GuardWriteAsync<T>(Func<ValueTask<T>> write)
+    internal static async ValueTask<T> GuardWriteAsync<T>(Func<ValueTask<T>> write)
     {
         try
         {
@@ -169,19 +157,13 @@ internal sealed partial class FileSnapshotStore
     /// <summary>Syncs the file, renames it, and syncs its directory, in that order (invariant "snapshot before truncation").</summary>
     internal async ValueTask MakeDurableAsync(IFile file, string path)
     {
-        if (file is EncryptedFile encrypted)
+        await GuardWriteAsync(async () =>
         {
-            // A full disk must fail only this snapshot, so the last frame is not left to the sync.
-            await GuardWriteAsync(async () =>
-            {
-                await encrypted.FlushAsync();
-                return true;
-            });
-        }
-
+            await ((StagedFile)file).FlushAsync();
+            return true;
+        });
         await SyncAsync(file);
         await file.DisposeAsync();
-        Settle(file.Path);
         await GuardWriteAsync(async () =>
         {
             await _files.RenameAsync(file.Path, path);
@@ -239,16 +221,6 @@ internal sealed partial class FileSnapshotStore
             {
                 throw _failure;
             }
-        }
-    }
-
-    private async ValueTask RequireSpaceAsync(SpaceUse use, int bytes)
-    {
-        if (!await GuardReadAsync(() => _log.TryTakeSpaceAsync(use, bytes)))
-        {
-            // The remaining space is reserved for the log. If the log runs out of space, the whole silo fails, while without this snapshot the log only stays
-            // longer. The next write checks the space again.
-            throw new StoreException(ErrorCode.DiskFull, "The disk is too full for a snapshot.", isTransient: true);
         }
     }
 

@@ -1,6 +1,7 @@
 using OrleansStore.Consensus;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
+using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Tables.Format;
 
 namespace OrleansStore.Storage.Snapshots;
@@ -15,6 +16,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     private readonly string _directory;
     private readonly StoreId _storeId;
     private readonly WriteAheadLog _log;
+    private readonly SpaceAccount _space;
 
     // Allows one switch at a time, because two snapshots of a bucket may have the same revision and so the same file name.
     private readonly SemaphoreSlim _switching = new(1, 1);
@@ -24,23 +26,18 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     private readonly Dictionary<BucketId, List<SnapshotDescriptor>> _snapshots = [];
     private readonly Dictionary<BucketId, SnapshotReceiver> _receivers = [];
     private readonly HashSet<BucketId> _directories = [];
-
-    // The remaining space reserved for each staged file, by path.
-    private readonly Dictionary<string, long> _promised = [];
-    private readonly List<string> _urgentDirectories = [];
     private StoreException? _failure;
     private List<(BucketId Bucket, List<TableName> Names)> _foundTables = [];
-    private long _largestSnapshotBytes;
-    private long _largestTablesBytes;
     private long _lastTemporary;
 
-    /// <summary>Creates the store. <see cref="OpenAsync(IFileSystem, string, StoreId, WriteAheadLog)"/> also loads the existing snapshots.</summary>
-    private FileSnapshotStore(IFileSystem files, string directory, StoreId storeId, WriteAheadLog log)
+    /// <summary>Creates the store. <see cref="OpenAsync(IFileSystem, string, StoreId, WriteAheadLog, SpaceAccount)"/> also loads the snapshots.</summary>
+    private FileSnapshotStore(IFileSystem files, string directory, StoreId storeId, WriteAheadLog log, SpaceAccount space)
     {
         _files = files;
         _directory = directory;
         _storeId = storeId;
         _log = log;
+        _space = space;
     }
 
     /// <summary>Raised with the mark of a bucket's newest snapshot, or 0, once a switch or a removal is durable. Calls do not overlap.</summary>
@@ -64,6 +61,9 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         }
     }
 
+    /// <inheritdoc/>
+    public bool HasRoomFor(long bytes) => bytes <= _space.SpaceFor(SpaceUse.Snapshot);
+
     /// <summary>The buckets that have a durable snapshot, ordered by id.</summary>
     internal List<BucketId> ListBuckets()
     {
@@ -83,38 +83,43 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     {
         ArgumentNullException.ThrowIfNull(metadata);
         cancellationToken.ThrowIfCancellationRequested();
-        return CreateAsync(bucket, revision, metadata, tableMark: 0, expectedBytes);
+        return CreateAsync(bucket, revision, metadata, expectedBytes, SpaceUse.Snapshot);
     }
 
-    internal ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong tableMark, long expectedBytes)
+    /// <inheritdoc/>
+    public ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, long expectedBytes, SpaceUse use) =>
+        CreateAsync(bucket, revision, metadata, tableMark: 0, expectedBytes, use);
+
+    internal async ValueTask<ISnapshotWriter> CreateAsync(
+        BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong tableMark, long expectedBytes, SpaceUse use)
     {
         var header = new SnapshotHeader(_storeId, bucket, revision, metadata, tableMark);
-        return CreateTemporaryAsync<ISnapshotWriter>(bucket, revision, expectedBytes, file => new SnapshotWriter(this, file, header));
+        return new SnapshotWriter(this, await CreateTemporaryAsync(bucket, revision, expectedBytes, use), header);
     }
 
-    /// <summary>Reserves space for a snapshot, creates its staged file, and returns the result of passing that file to a function.</summary>
-    internal async ValueTask<T> CreateTemporaryAsync<T>(BucketId bucket, Revision revision, long expectedBytes, Func<IFile, T> wrap)
+    internal ValueTask<IFile> CreateTemporaryAsync(BucketId bucket, Revision revision, long expectedBytes, SpaceUse use)
     {
         var number = Interlocked.Increment(ref _lastTemporary);
         var path = FilePath.Join(DirectoryOf(bucket), $"{SnapshotNames.OfSnapshot(revision)}.{number}{SnapshotNames.TemporarySuffix}");
-        return wrap(await CreateStagedAsync(_files, bucket, path, expectedBytes));
+        return CreateStagedAsync(_files, bucket, path, expectedBytes, use);
     }
 
     /// <summary>Reserves space for a snapshot or a table, and creates its staged file. Tables encrypt their own blocks, so they pass the raw files.</summary>
-    internal async ValueTask<IFile> CreateStagedAsync(IFileSystem files, BucketId bucket, string path, long expectedBytes)
+    /// <remarks>A file starts only if all of it fits, because a partial one would only take space that the log needs.</remarks>
+    internal async ValueTask<IFile> CreateStagedAsync(IFileSystem files, BucketId bucket, string path, long expectedBytes, SpaceUse use)
     {
-        await PromiseAsync(path, expectedBytes);
+        var space = await GuardReadAsync(() => _space.ReserveAsync(use, expectedBytes));
         try
         {
             return await GuardWriteAsync(async () =>
             {
                 await EnsureDirectoryAsync(bucket);
-                return await files.OpenAsync(path, FileOpenMode.Create);
+                return new StagedFile(await files.OpenAsync(path, FileOpenMode.Create), space);
             });
         }
         catch
         {
-            Settle(path);
+            space.Dispose();
             throw;
         }
     }
@@ -169,10 +174,16 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     }
 
     /// <inheritdoc/>
-    public async ValueTask<ISnapshotReceiver> ReceiveAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
+    public ValueTask<ISnapshotReceiver> ReceiveAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         cancellationToken.ThrowIfCancellationRequested();
+        return ReceiveAsync(snapshot, SpaceUse.Snapshot);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<ISnapshotReceiver> ReceiveAsync(SnapshotDescriptor snapshot, SpaceUse use)
+    {
         SnapshotReceiver? previous;
         lock (_gate)
         {
@@ -184,7 +195,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
             await previous.DisposeAsync();
         }
 
-        var receiver = await StageAsync(snapshot);
+        var receiver = await StageAsync(snapshot, use);
         lock (_gate)
         {
             _receivers[snapshot.Bucket] = receiver;
@@ -218,6 +229,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
 
             await DeleteFilesAsync(bucket);
             MarkCommitted?.Invoke(bucket, 0);
+            PublishLargestSize();
         }
         finally
         {
@@ -226,6 +238,14 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     }
 
     public void Dispose() => _switching.Dispose();
+
+    private void PublishLargestSize()
+    {
+        lock (_gate)
+        {
+            _space.SetLargest(snapshotBytes: _snapshots.Values.Max(static list => (long?)list[^1].SizeBytes) ?? 0);
+        }
+    }
 
     private ValueTask<bool> DeleteFilesAsync(BucketId bucket) =>
         GuardWriteAsync(async () =>

@@ -15,9 +15,6 @@ internal interface ISnapshotStaging
     /// <summary>Closes and deletes a staged file.</summary>
     ValueTask DiscardAsync(IFile file);
 
-    /// <summary>Closes a staged file and keeps it, so that the transfer can resume later.</summary>
-    ValueTask SuspendAsync(IFile file) => file.DisposeAsync();
-
     /// <summary>Verifies every byte of a snapshot, and checks that it is the expected snapshot.</summary>
     /// <exception cref="CorruptionException">The snapshot is damaged or is not the expected one.</exception>
     ValueTask VerifyAsync(IFile file, SnapshotDescriptor expected);

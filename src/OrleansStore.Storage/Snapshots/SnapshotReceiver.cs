@@ -82,7 +82,7 @@ internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, Snaps
         }
 
         _isFinished = true;
-        return store.SuspendAsync(file);
+        return file.DisposeAsync();
     }
 
     private static StoreException Ended(Exception? reason) =>

@@ -64,7 +64,7 @@ internal sealed class SnapshotRewriter(FileSnapshotStore store, EncryptedFileSys
     private async ValueTask CopyAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
     {
         await using var source = await store.OpenAsync(snapshot, cancellationToken);
-        var copy = await store.CreateTemporaryAsync(snapshot.Bucket, snapshot.Revision, snapshot.SizeBytes, static file => file);
+        var copy = await store.CreateTemporaryAsync(snapshot.Bucket, snapshot.Revision, snapshot.SizeBytes, SpaceUse.Snapshot);
         try
         {
             var buffer = new byte[EncryptedFile.FrameContentBytes];

@@ -19,9 +19,6 @@ internal sealed class Ballast(IAllocatingFileSystem files, string path)
     private long _bytes = files.MeasureAllocation(path);
     private long _baseBytes;
 
-    // The free space above the reserve, less the writes since it was measured.
-    private long _spareBytes;
-
     // Null until the silo knows its splits. A surplus from before the start is kept until then.
     private long? _wantedSurplus;
 
@@ -56,30 +53,30 @@ internal sealed class Ballast(IAllocatingFileSystem files, string path)
         }
     }
 
-    /// <summary>Brings the file to its wanted size. It grows only from the space above the reserve.</summary>
-    public void Adjust(SpaceReport space)
+    /// <summary>Brings the file to its wanted size, and returns whether that has changed it. It grows only from the space above the reserve.</summary>
+    public bool Adjust(SpaceReport space)
     {
         lock (_gate)
         {
             var (found, free) = (files.MeasureAllocation(path), space.AvailableBytes - Surplus);
 
             // The base does not count as free, so it keeps its distance from the levels at which buckets move away and puts are refused.
-            var affordableBase = found + Math.Max(0, free - (space.ReserveBytes * 3 / 2));
+            var affordableBase = found + Math.Max(0, free - SpaceLevels.Spare(space.ReserveBytes));
             var wanted = affordableBase < _baseBytes
                 ? affordableBase
                 : Math.Min(_baseBytes + (_wantedSurplus ?? Surplus), found + Math.Max(0, free - space.MinReserveBytes));
             _bytes = wanted == found && _wasAllocated ? found : files.Allocate(path, wanted);
-            (_spareBytes, _wasAllocated) = (free + found - _bytes - space.MinReserveBytes, true);
+            _wasAllocated = true;
+            return _bytes != found;
         }
     }
 
-    /// <summary>Gives up surplus for a write that would otherwise take from the reserve, so that the store itself never fills the volume.</summary>
-    public void CountWrite(long bytes)
+    /// <summary>Gives up surplus for a write, if it exceeds the space that the write leaves above the reserve.</summary>
+    public void MakeWay(long bytes, long spareBytes)
     {
         lock (_gate)
         {
-            _spareBytes -= bytes;
-            if (_spareBytes < 0 && _wasAllocated && Surplus > 0)
+            if (_wasAllocated && Surplus > Math.Max(0, spareBytes))
             {
                 _bytes = files.Allocate(path, _bytes - Math.Min(bytes, Surplus));
             }

@@ -16,7 +16,7 @@ internal sealed class BallastFileSystem(IBlockingFileSystem files, Ballast balla
     {
         IFile? file = null;
         await ChangeAsync(path, async path => file = await files.OpenAsync(path, mode));
-        return mode == FileOpenMode.Read ? file! : new WritableFile(file!, this, ballast);
+        return mode == FileOpenMode.Read ? file! : new WritableFile(file!, this);
     }
 
     public IBlockingFile OpenBlocking(string path) => files.OpenBlocking(path);
@@ -52,7 +52,7 @@ internal sealed class BallastFileSystem(IBlockingFileSystem files, Ballast balla
         }
     }
 
-    private sealed class WritableFile(IFile file, BallastFileSystem owner, Ballast ballast) : IFile
+    private sealed class WritableFile(IFile file, BallastFileSystem owner) : IFile
     {
         public string Path => file.Path;
 
@@ -60,11 +60,8 @@ internal sealed class BallastFileSystem(IBlockingFileSystem files, Ballast balla
 
         public ValueTask<int> ReadAsync(long offset, Memory<byte> buffer) => file.ReadAsync(offset, buffer);
 
-        public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> data)
-        {
-            ballast.CountWrite(data.Length);
-            return owner.ChangeAsync((file, offset, data), static write => write.file.WriteAsync(write.offset, write.data), data.Length);
-        }
+        public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> data) =>
+            owner.ChangeAsync((file, offset, data), static write => write.file.WriteAsync(write.offset, write.data), data.Length);
 
         public ValueTask SetLengthAsync(long length) => owner.ChangeAsync(length, file.SetLengthAsync);
 

@@ -7,18 +7,12 @@ namespace OrleansStore.Storage.Space;
 /// </summary>
 /// <remarks>
 /// <para>A state is entered below its threshold and left only one eighth above it, so that deleting one file does not make the state flap.</para>
-/// <para>The reserve R is divided so that a full store can always be emptied. As free space falls below each level:</para>
-/// <code>
-///  R     puts are refused; deletes, which are also log entries, continue
-///  R/2   leaders in other silos refuse the puts that cannot commit without this one
-///  R/4   entries are refused (critical); see <see cref="SpaceUse"/> for the writes that continue
-/// </code>
+/// <para>Puts are refused below the reserve. Deletes continue down to a quarter of it, so that a full store can be emptied.</para>
 /// <para>A snapshot replaces the previous one only once it is durable, so the threshold for puts is at least 1.5 times the largest snapshot.</para>
 /// <para>Not safe for concurrent use.</para>
 /// </remarks>
 public sealed class DiskSpaceMonitor
 {
-    private const int CriticalDivisor = 4;
     private const int HysteresisDivisor = 8;
 
     private readonly int _reservePercent;
@@ -73,8 +67,8 @@ public sealed class DiskSpaceMonitor
     {
         var available = Math.Max(0, space.AvailableBytes - Math.Max(_hiddenBytes, _hiddenFromFiles));
         var reserve = ReserveBytes(space.TotalBytes);
-        var threshold = Math.Max(reserve, largestSnapshotBytes + (largestSnapshotBytes / 2));
-        var state = IsBelow(reserve / CriticalDivisor, State == DiskSpaceState.Critical) ? DiskSpaceState.Critical
+        var threshold = Math.Max(reserve, SpaceLevels.ToRewrite(largestSnapshotBytes));
+        var state = IsBelow(SpaceLevels.Critical(reserve), State == DiskSpaceState.Critical) ? DiskSpaceState.Critical
             : IsBelow(threshold, State != DiskSpaceState.Ample) || space.Inodes.Available < space.Inodes.LogReserve ? DiskSpaceState.Low
             : DiskSpaceState.Ample;
         Report = new SpaceReport(state, available, threshold, space.TotalBytes)

@@ -13,7 +13,7 @@ internal interface ITableMedium
     IBlockingFile Open(TableName name);
 
     /// <summary>Starts a table, if there is space for it.</summary>
-    ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes);
+    ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes, SpaceUse use);
 
     /// <summary>Deletes a table if it exists. A crash may bring it back.</summary>
     ValueTask DeleteAsync(TableName name);
@@ -22,7 +22,7 @@ internal interface ITableMedium
     ValueTask<TableSpace> ReserveAsync(long largestBucketBytes);
 
     /// <summary>Starts a snapshot with a mark. The medium reports its commit to the <see cref="TableCatalog"/>.</summary>
-    ValueTask<ISnapshotWriter> CreateSnapshotAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong mark, long expectedBytes);
+    ValueTask<ISnapshotWriter> CreateSnapshotAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong mark, long expectedBytes, SpaceUse use);
 }
 
 /// <summary>A table that is being written. Disposing of it before the commit discards it.</summary>

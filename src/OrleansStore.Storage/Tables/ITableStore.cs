@@ -46,14 +46,15 @@ internal interface ITableStore
 
     /// <summary>Writes one durable table, and returns the pinned set that ends with it.</summary>
     /// <exception cref="StoreException">The table was discarded, for example because the disk is full.</exception>
-    ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken);
+    ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken, SpaceUse use = SpaceUse.Snapshot);
 
     /// <summary>Starts a snapshot that refers to a set. The caller keeps the set pinned until the snapshot is committed or discarded.</summary>
     /// <remarks>Unlike other snapshots, it also replaces one with the same index, if that one has no tables.</remarks>
-    ValueTask<ISnapshotWriter> CreateSnapshotAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, ITableSet tables, long expectedBytes);
+    ValueTask<ISnapshotWriter> CreateSnapshotAsync(
+        BucketId bucket, Revision revision, SnapshotMetadata metadata, ITableSet tables, long expectedBytes, SpaceUse use = SpaceUse.Snapshot);
 
     /// <summary>Shortens the chain of a pinned set that no snapshot refers to yet, if it has grown long.</summary>
-    ValueTask MergeAsync(ITableSet tables, CancellationToken cancellationToken);
+    ValueTask MergeAsync(ITableSet tables, CancellationToken cancellationToken, SpaceUse use = SpaceUse.Snapshot);
 
     /// <summary>Deletes the tables that are no longer needed, and performs the most urgent merge. Two calls may run at once.</summary>
     /// <remarks>Also call it every few seconds, because a change of the free space raises no <see cref="WorkDue"/>.</remarks>

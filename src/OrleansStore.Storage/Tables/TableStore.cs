@@ -109,21 +109,21 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    public async ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken)
+    public async ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken, SpaceUse use = SpaceUse.Snapshot)
     {
         var job = Catalog.StartFlush(bucket, flush.Basis is null ? 0 : MarkOf(flush.Basis, bucket), flush.ExpectedBytes);
-        return await RunAsync(job, writer => writer.FlushAsync(flush), cancellationToken) ?? throw Gone(bucket);
+        return await RunAsync(job, use, writer => writer.FlushAsync(flush), cancellationToken) ?? throw Gone(bucket);
     }
 
     public ValueTask<ISnapshotWriter> CreateSnapshotAsync(
-        BucketId bucket, Revision revision, SnapshotMetadata metadata, ITableSet tables, long expectedBytes) =>
-        _medium.CreateSnapshotAsync(bucket, revision, metadata, MarkOf(tables, bucket), expectedBytes);
+        BucketId bucket, Revision revision, SnapshotMetadata metadata, ITableSet tables, long expectedBytes, SpaceUse use = SpaceUse.Snapshot) =>
+        _medium.CreateSnapshotAsync(bucket, revision, metadata, MarkOf(tables, bucket), expectedBytes, use);
 
-    public async ValueTask MergeAsync(ITableSet tables, CancellationToken cancellationToken)
+    public async ValueTask MergeAsync(ITableSet tables, CancellationToken cancellationToken, SpaceUse use = SpaceUse.Snapshot)
     {
         if (Catalog.StartMergeIfLong((TableSet)tables) is { } job)
         {
-            await MergeAsync(job, cancellationToken);
+            await MergeAsync(job, use, cancellationToken);
         }
     }
 
@@ -279,7 +279,7 @@ internal sealed class TableStore : ITableStore
     {
         try
         {
-            await MergeAsync(job, cancellationToken);
+            await MergeAsync(job, SpaceUse.Snapshot, cancellationToken);
         }
         catch (CorruptionException) when (!BucketTables.IsSound(job.Inputs))
         {
@@ -291,19 +291,19 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    private async ValueTask MergeAsync(TableJob job, CancellationToken cancellationToken)
+    private async ValueTask MergeAsync(TableJob job, SpaceUse use, CancellationToken cancellationToken)
     {
-        await RunAsync(job, writer => writer.MergeAsync(job.Inputs), cancellationToken);
+        await RunAsync(job, use, writer => writer.MergeAsync(job.Inputs), cancellationToken);
         Replaced?.Invoke(job.Name.Bucket);
     }
 
-    private async ValueTask<TablePin?> RunAsync(TableJob job, Func<TableWriter, ValueTask<TableRoot>> write, CancellationToken cancellationToken)
+    private async ValueTask<TablePin?> RunAsync(TableJob job, SpaceUse use, Func<TableWriter, ValueTask<TableRoot>> write, CancellationToken cancellationToken)
     {
         var table = CreateTable(job.Name);
         try
         {
             ThrowIfClosed();
-            await using var output = await _medium.CreateAsync(job.Name, job.ExpectedBytes);
+            await using var output = await _medium.CreateAsync(job.Name, job.ExpectedBytes, use);
             var seal = BlockSeal.Create(_context.Owner, job.Name, job.Key);
             using var builder = new TableBuilder(seal, _options.BlockBytes, Compresses(job.Name.Bucket));
             var root = await write(new TableWriter(table, builder, output, cancellationToken));

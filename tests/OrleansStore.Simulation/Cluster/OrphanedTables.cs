@@ -4,7 +4,7 @@ using OrleansStore.Storage.Tables.Reading;
 
 namespace OrleansStore.Simulation.Cluster;
 
-/// <summary>Finds the pins, tables and snapshots that have no owner in a silo at rest.</summary>
+/// <summary>Finds the pins, tables, snapshots and reservations of disk space that have no owner in a silo at rest.</summary>
 internal static class OrphanedTables
 {
     /// <summary>Describes the first one, or returns null. At rest, only loaded replicas have a pin, and no table has been replaced.</summary>
@@ -23,7 +23,8 @@ internal static class OrphanedTables
             .Concat(tables.Select(table => $"nothing needs the table {table.Name.FileName} of bucket {table.Name.Bucket}, whose snapshot has the mark "
                 + $"{catalog.CommittedOf(table.Name.Bucket).Mark} and whose replica has {silo.ViewOf(table.Name.Bucket)?.History.Tables?.Mark}"))
             .Concat(left.Select(static bucket => $"bucket {bucket} has left, but its snapshot still has records"))
-            .FirstOrDefault();
+            .FirstOrDefault()
+            ?? (silo.Storage.Account is { OpenBytes: not 0 and var bytes } ? $"{bytes} bytes of disk space are still reserved" : null);
 
         // A loaded replica can have another mark than the snapshot. For example, it does not install a received snapshot whose entries it has.
         IEnumerable<Table> ListNeeded(BucketId bucket)

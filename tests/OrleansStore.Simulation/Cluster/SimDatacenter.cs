@@ -153,8 +153,12 @@ internal sealed class SimDatacenter
         process.WallSyncInterval = TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30);
         IsBroken = _isDiskFull;
         Disk.Fails ??= FailsTableRead;
+        var space = new SpaceAudit(_cluster, this);
+        Disk.FoundFull = space.ObserveFull;
         Disk.Latency = operation =>
         {
+            space.ObserveBegin(operation);
+
             // Memory peaks during a flush, which may begin and end between two periodic checks.
             if (IsUp && operation.Kind == DiskOperationKind.Sync)
             {

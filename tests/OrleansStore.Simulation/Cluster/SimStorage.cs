@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Consensus;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Space;
 using OrleansStore.Verification.Invariants;
 
 namespace OrleansStore.Simulation.Cluster;
@@ -37,7 +38,7 @@ internal sealed class SimStorage(SimCluster cluster, DatacenterId datacenter, IL
 
     public ValueTask<DiskSpaceState> CheckSpaceAsync() => Inner.CheckSpaceAsync();
 
-    public void HoldSpaceForSplit(long bytes) => Inner.HoldSpaceForSplit(bytes);
+    public SpaceAccount? Account => Inner.Account;
 
     public IReadOnlyList<BucketSummary> ListBuckets() => Inner.ListBuckets();
 

@@ -80,7 +80,9 @@ public sealed class BallastTests
         _ballast.WantSurplus(Volume);
         var space = await AdjustAsync();
 
-        await Files.ReplaceAsync("/", "half", new byte[Base]);
+        var account = new SpaceAccount(Files, "/", new StorageOptions { MinReserveBytes = Reserve }, TimeProvider.System, _ballast);
+        await account.CheckAsync();
+        await account.WriteAsync(await Files.OpenAsync("/half", FileOpenMode.Create), 0, new byte[Base]);
 
         Assert.Equal(Volume - Base, space.AvailableBytes);
         Assert.Equal(Reserve, Volume - _disk.UsedBytes);

@@ -1,4 +1,5 @@
 using OrleansStore.Storage;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Service.Replicas.Effects;
 
@@ -6,9 +7,6 @@ namespace OrleansStore.Service.Replicas.Effects;
 internal sealed class RetentionBudget(Func<SpaceReport> readSpace)
 {
     public const long MaxBytes = 1L << 30;
-
-    // The log's files can be three times as large as its live entries, and retention must not cause a shortage.
-    private const int FreeSpaceDivisor = 4;
 
     private const long TotalWindowBytes = 4 << 20;
 
@@ -24,7 +22,7 @@ internal sealed class RetentionBudget(Func<SpaceReport> readSpace)
         Interlocked.Add(ref _buckets, Math.Sign(now) - Math.Sign(before));
         var total = Interlocked.Add(ref _bytes, now - before);
         var space = readSpace();
-        var limit = space == default ? MaxBytes : Math.Min(MaxBytes, (space.AvailableBytes - space.ReserveBytes + total) / FreeSpaceDivisor);
+        var limit = space == default ? MaxBytes : Math.Min(MaxBytes, SpaceLevels.MaxRetained(space, total));
 
         // A bucket that retains nothing reports no further change, so a low allowance would never be raised.
         return now == 0 ? MaxBytes : limit - (total - now);

@@ -33,6 +33,10 @@ internal sealed class SiloStorage
     /// <summary>Whether an error means that the storage is unreachable, which readiness reports, or is closing.</summary>
     public static bool IsTransient(Exception reason) => reason is StoreException or IOException or OperationCanceledException;
 
+    /// <summary>Returns the disk space that is missing for a write; 0 if it fits.</summary>
+    public long ShortfallOf(SpaceUse use, long bytes) =>
+        Opened.Account is { } account ? Math.Max(0, bytes - account.SpaceFor(use)) : Opened.Snapshots.HasRoomFor(bytes) ? 0 : bytes;
+
     public void Attach(IReplicaStorage storage)
     {
         Invariant.Check(Current is null, "a silo is started once");

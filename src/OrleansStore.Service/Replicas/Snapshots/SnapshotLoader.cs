@@ -20,7 +20,7 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
         storage.Opened.Tables is not null && !FitsInMemory(snapshot) ? 2 * snapshot.SizeBytes : snapshot.SizeBytes;
 
     /// <returns>The state, whose tables the caller must release, and the snapshot as it is stored afterwards.</returns>
-    public async Task<(BucketState State, SnapshotDescriptor Snapshot)> LoadAsync(SnapshotDescriptor snapshot)
+    public async Task<(BucketState State, SnapshotDescriptor Snapshot)> LoadAsync(SnapshotDescriptor snapshot, SpaceUse use = SpaceUse.Snapshot)
     {
         if (snapshot.TableMark != 0 || snapshot.SizeBytes <= budget.ConversionBytes || storage.Opened.Tables is not { } tables)
         {
@@ -29,7 +29,7 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
 
         try
         {
-            return await RunInPiecesAsync(() => ConvertAsync(snapshot, tables));
+            return await RunInPiecesAsync(() => ConvertAsync(snapshot, tables, use));
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull && FitsInMemory(snapshot))
         {
@@ -57,7 +57,7 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
     {
         try
         {
-            await FlushAsync(bucket, state.BeginFlush(), storage.Opened.Tables!);
+            await FlushAsync(bucket, state.BeginFlush(), storage.Opened.Tables!, SpaceUse.Snapshot);
             return true;
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
@@ -68,7 +68,7 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
 
     private bool FitsInMemory(SnapshotDescriptor snapshot) => snapshot.SizeBytes <= budget.MaxLoadedBytes;
 
-    private async Task<(BucketState, SnapshotDescriptor)> ConvertAsync(SnapshotDescriptor snapshot, ITableStore tables)
+    private async Task<(BucketState, SnapshotDescriptor)> ConvertAsync(SnapshotDescriptor snapshot, ITableStore tables, SpaceUse use)
     {
         var (decoder, unflushed, written) = (new StateDecoder(), 0L, default(StateTables));
         try
@@ -80,12 +80,12 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
                 if ((unflushed >= budget.ConversionBytes || decoder.IsCompleted) && decoder.BeginFlush() is { } flush)
                 {
                     (written, unflushed) = (flush.Source, 0);
-                    await FlushAsync(snapshot.Bucket, flush, tables);
+                    await FlushAsync(snapshot.Bucket, flush, tables, use);
                 }
             }
 
             var state = decoder.Complete();
-            return (state, state.HasTables ? await ReplaceAsync(snapshot, state, tables) : snapshot);
+            return (state, state.HasTables ? await ReplaceAsync(snapshot, state, tables, use) : snapshot);
         }
         catch
         {
@@ -95,17 +95,17 @@ internal sealed class SnapshotLoader(SiloStorage storage, TableBudget budget, Ta
     }
 
     /// <summary>Writes a table that only a later snapshot commits.</summary>
-    private async Task FlushAsync(BucketId bucket, StateFlush flush, ITableStore tables)
+    private async Task FlushAsync(BucketId bucket, StateFlush flush, ITableStore tables, SpaceUse use)
     {
-        flush.Source.Complete(flush, await tables.FlushAsync(bucket, flush.ToTableFlush(), threads.Work.Stopping));
-        await tables.MergeAsync(flush.Source.Current!, threads.Work.Stopping);
+        flush.Source.Complete(flush, await tables.FlushAsync(bucket, flush.ToTableFlush(), threads.Work.Stopping, use));
+        await tables.MergeAsync(flush.Source.Current!, threads.Work.Stopping, use);
         flush.Source.FollowMerges();
     }
 
-    private static async Task<SnapshotDescriptor> ReplaceAsync(SnapshotDescriptor snapshot, BucketState state, ITableStore tables)
+    private static async Task<SnapshotDescriptor> ReplaceAsync(SnapshotDescriptor snapshot, BucketState state, ITableStore tables, SpaceUse use)
     {
         await using var writer = await tables.CreateSnapshotAsync(
-            snapshot.Bucket, snapshot.Revision, snapshot.Metadata, state.Tables.Current!, state.ResidentRecordBytes);
+            snapshot.Bucket, snapshot.Revision, snapshot.Metadata, state.Tables.Current!, state.ResidentRecordBytes, use);
         var newest = await SnapshotContent.WriteAsync(writer, state.TakeView(), hasTables: true);
 
         // A later snapshot may have overtaken this one. The caller needs the position of the state.

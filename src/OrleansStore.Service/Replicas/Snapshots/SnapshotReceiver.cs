@@ -20,6 +20,9 @@ internal sealed class SnapshotReceiver(
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
+    // A sender gives up much earlier, but does not say so. The transfer must not keep its file and its disk space.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(20);
+
     // A leader repeats its offer within this time.
     private static readonly TimeSpan MaxRefusalAge = TimeSpan.FromSeconds(30);
 
@@ -33,7 +36,7 @@ internal sealed class SnapshotReceiver(
     /// <summary>The space to free for the refused snapshots without which their groups have no majority; 0 if there are none.</summary>
     /// <remarks>It includes a tenth for the entries that follow them.</remarks>
     public long AwaitedBytes => _refusals.Values.Sum(static refusal => refusal.IsAwaited ? refusal.Bytes : 0) is > 0 and var bytes
-        ? Math.Max(0, bytes - storage.Opened.Statistics.Space.SpaceFor(SpaceUse.Relief)) * 11 / 10
+        ? storage.ShortfallOf(SpaceUse.Relief, bytes) * 11 / 10
         : 0;
 
     /// <summary>Whether a snapshot of a bucket was refused recently, and the disk still has no room for it.</summary>
@@ -97,7 +100,7 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    /// <summary>Tells the senders of complete snapshots to keep waiting, because verifying and converting a large one takes long.</summary>
+    /// <summary>Ends abandoned transfers, and tells the senders of complete snapshots to keep waiting, because converting one can take long.</summary>
     public void Tick(MonotonicTime now)
     {
         if (now < _nextProgress)
@@ -111,9 +114,16 @@ internal sealed class SnapshotReceiver(
             _refusals.TryRemove(outdated);
         }
 
-        foreach (var reception in _receptions.Values.Where(static each => each.NextOffset == each.Snapshot.SizeBytes))
+        foreach (var reception in _receptions.Values)
         {
-            Acknowledge(reception, reception.NextOffset);
+            if (reception.NextOffset == reception.Snapshot.SizeBytes)
+            {
+                Acknowledge(reception, reception.NextOffset);
+            }
+            else if (reception.MeasureSilence(now) > MaxSilence)
+            {
+                reception.Cancel();
+            }
         }
     }
 
@@ -145,18 +155,19 @@ internal sealed class SnapshotReceiver(
 
     private bool CheckRoomFor(SnapshotDescriptor snapshot)
     {
-        var bytes = loader.SpaceFor(snapshot);
-        if (storage.Opened.Snapshots.HasRoomFor(bytes) || (IsAwaited(snapshot) && bytes <= storage.Opened.Statistics.Space.SpaceFor(SpaceUse.Relief)))
+        // A transfer takes over the space of the one that it replaces.
+        var (bytes, held) = (loader.SpaceFor(snapshot), _receptions.GetValueOrDefault(snapshot.Bucket)?.Snapshot.SizeBytes ?? 0);
+        if (storage.ShortfallOf(UseOf(snapshot), bytes - held) == 0)
         {
             _refusals.TryRemove(snapshot.Bucket, out _);
             return true;
         }
 
-        _refusals[snapshot.Bucket] = (bytes, IsAwaited(snapshot), _nextProgress);
+        _refusals[snapshot.Bucket] = (bytes, UseOf(snapshot) == SpaceUse.Relief, _nextProgress);
         return false;
     }
 
-    private bool IsAwaited(SnapshotDescriptor snapshot) => cluster.IsAwaited(snapshot.Bucket, snapshot.Metadata.Config);
+    private SpaceUse UseOf(SnapshotDescriptor snapshot) => cluster.IsAwaited(snapshot.Bucket, snapshot.Metadata.Config) ? SpaceUse.Relief : SpaceUse.Snapshot;
 
     /// <summary>If memory is critical, a snapshot must be no larger than the one that it replaces.</summary>
     private bool HasMemoryFor(SnapshotDescriptor snapshot) =>
@@ -186,8 +197,8 @@ internal sealed class SnapshotReceiver(
     /// <returns>False if the transfer was cancelled, or the snapshot has no records.</returns>
     private async Task<bool> StageAsync(Mailbox mailbox, SnapshotReception reception)
     {
-        using var urgency = IsAwaited(reception.Snapshot) ? storage.Opened.Snapshots.MarkUrgent(reception.Snapshot.Bucket) : null;
-        await using var file = await storage.Opened.Snapshots.ReceiveAsync(reception.Snapshot, CancellationToken.None);
+        var use = UseOf(reception.Snapshot);
+        await using var file = await storage.Opened.Snapshots.ReceiveAsync(reception.Snapshot, use);
         Acknowledge(reception, file.NextOffset);
         while (file.NextOffset < reception.Snapshot.SizeBytes)
         {
@@ -213,7 +224,7 @@ internal sealed class SnapshotReceiver(
         }
 
         // This may be newer than the announced snapshot. Take the index and the state from the same one.
-        var (state, snapshot) = await loader.LoadAsync(await file.CommitAsync());
+        var (state, snapshot) = await loader.LoadAsync(await file.CommitAsync(), use);
         mailbox.Post(new HostInput.Received(reception.Offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value), snapshot, state));
         return !state.IsHollow;
     }

@@ -13,6 +13,7 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
     private long _bytes;
     private long _nextOffset;
     private bool _isCancelled;
+    private (long? Offset, MonotonicTime Since) _observed;
 
     public DatacenterId From => from;
 
@@ -50,6 +51,13 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
         }
 
         Signal();
+    }
+
+    /// <summary>Returns for how long the calls of this method have seen no progress. Calls must not overlap.</summary>
+    public TimeSpan MeasureSilence(MonotonicTime now)
+    {
+        _observed = _observed.Offset == NextOffset ? _observed : (NextOffset, now);
+        return now - _observed.Since;
     }
 
     /// <summary>Gives the transfer up.</summary>

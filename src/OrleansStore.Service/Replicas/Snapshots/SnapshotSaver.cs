@@ -45,7 +45,7 @@ internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, 
         try
         {
             // A bucket can order a snapshot after the shutdown has waited for all work. The storage is being closed by then.
-            saved = work.IsStopping ? default : await SaveAsync(job.Source.Bucket, job.Order);
+            saved = work.IsStopping ? default : await SaveAsync(job.Source.Bucket, job.Order, SpaceUse.Snapshot);
         }
         catch (StoreException failure) when (failure.Code == ErrorCode.DiskFull)
         {
@@ -82,17 +82,17 @@ internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, 
     }
 
     /// <remarks>A failed write leaves the bucket as it was, and a failed sync stops the whole storage by itself.</remarks>
-    public async Task<(SnapshotDescriptor Snapshot, TablePin? Tables)> SaveAsync(BucketId bucket, SnapshotOrder order)
+    public async Task<(SnapshotDescriptor Snapshot, TablePin? Tables)> SaveAsync(BucketId bucket, SnapshotOrder order, SpaceUse use)
     {
         try
         {
             if (order.Flush is { } flush)
             {
-                return await FlushAsync(bucket, order, flush.ToTableFlush());
+                return await FlushAsync(bucket, order, flush.ToTableFlush(), use);
             }
 
             await using var writer = await storage.Opened.Snapshots.CreateAsync(
-                bucket, order.View.Revision, order.Metadata, order.ExpectedBytes, CancellationToken.None);
+                bucket, order.View.Revision, order.Metadata, order.ExpectedBytes, order.View.IsHollow ? SpaceUse.Release : use);
             return (await SnapshotContent.WriteAsync(writer, order.View, hasTables: false), null);
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
@@ -114,13 +114,13 @@ internal sealed class SnapshotSaver(SiloStorage storage, SiloTopology topology, 
     }
 
     /// <summary>Writes a table, and then the snapshot that commits it. The tables are returned with their pin.</summary>
-    private async Task<(SnapshotDescriptor, TablePin?)> FlushAsync(BucketId bucket, SnapshotOrder order, TableFlush flush)
+    private async Task<(SnapshotDescriptor, TablePin?)> FlushAsync(BucketId bucket, SnapshotOrder order, TableFlush flush, SpaceUse use)
     {
         var store = storage.Opened.Tables!;
-        var tables = await store.FlushAsync(bucket, flush, work.Stopping);
+        var tables = await store.FlushAsync(bucket, flush, work.Stopping, use);
         try
         {
-            await using var writer = await store.CreateSnapshotAsync(bucket, order.View.Revision, order.Metadata, tables.Tables, order.ExpectedBytes);
+            await using var writer = await store.CreateSnapshotAsync(bucket, order.View.Revision, order.Metadata, tables.Tables, order.ExpectedBytes, use);
             return (await SnapshotContent.WriteAsync(writer, order.View, hasTables: true), tables);
         }
         catch

@@ -30,9 +30,6 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
     /// <returns>The parent's half, if the split is committed.</returns>
     public async Task<BucketState?> RunAsync(SplitOrder order)
     {
-        // A bucket with a committed split cannot leave a full disk until it is divided.
-        using var parentUrgency = order.Commit is null ? null : services.Storage.Opened.Snapshots.MarkUrgent(bucket);
-        using var childUrgency = order.Commit is null ? null : services.Storage.Opened.Snapshots.MarkUrgent(_child);
         _opened ??= services.Storage.SnapshotBytesOf(_child) == 0 ? await HoldAndOpenChildAsync() : null;
         var source = (order.Tables?.Tables.Mark, order.History.Moved);
         if (source != _source)
@@ -71,6 +68,11 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
         ReleaseHalves();
         if (order.Tables is not null)
         {
+            // Each half reserves its own space. This keeps other splits from counting on the space of the second one.
+            using var space = order.Commit is null && services.Storage.Opened.Account is { } account
+                ? await account.ReserveAsync(SpaceUse.Split, services.CopyBytesOf(bucket))
+                : null;
+
             // The parent's result depends on the leases in the other half. If the child exists, that half is only a temporary table of the parent.
             // A committed split cannot be refused for lack of space, so the parent then keeps its tables, unless it must drop inherited events.
             var keepsTables = order.Commit is not null && order.History.Kept.WholeFrom <= order.Totals.Compacted.Next;
@@ -91,7 +93,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
                 flush = flush with { ExpectedBytes = Measure(Describe(new TableHalf(range.Child, history))) };
             }
 
-            half.Pin = await storage.Tables!.FlushAsync(owner, flush, services.Work.Stopping);
+            half.Pin = await storage.Tables!.FlushAsync(owner, flush, services.Work.Stopping, order.Commit is null ? SpaceUse.Snapshot : SpaceUse.Relief);
             return half;
         });
 
@@ -125,7 +127,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
                 // No margin is added, because the bucket can neither serve nor move until this is saved.
                 var bytes = child.ResidentRecordBytes + (flush is null ? child.HistoryBytes : 0);
                 var snapshot = new SnapshotOrder(flush?.View ?? child.TakeView(), commit.Position) { Flush = flush, ExpectedBytes = bytes };
-                (await services.Saver.SaveAsync(_child, snapshot)).Tables?.Dispose();
+                (await services.Saver.SaveAsync(_child, snapshot, SpaceUse.Relief)).Tables?.Dispose();
             }
 
             // A start deletes the snapshots of a bucket that has no log record. Opening the child records its snapshot in the log, which must be durable

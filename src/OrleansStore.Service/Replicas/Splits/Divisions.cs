@@ -4,6 +4,7 @@ using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Storage;
 using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Service.Replicas.Splits;
@@ -11,9 +12,8 @@ namespace OrleansStore.Service.Replicas.Splits;
 /// <summary>Runs at most one <see cref="Division"/> for each local replica. Safe for concurrent use.</summary>
 internal sealed class Divisions(SplitServices services, IActivationGate gate)
 {
-    // Changes in memory are divided after the commit, while requests wait. The split cannot be refused then, so they must also fit well into the reserve.
+    // Changes in memory are divided after the commit, while requests wait.
     private const long MaxUnflushedBytes = 2 << 20;
-    private const int UnflushedReserveDivisor = 8;
 
     // A request to prepare is answered after this time at the latest, so that the leader renews those of the other voters.
     private static readonly TimeSpan MaxAnswerDelay = TimeSpan.FromMilliseconds(250);
@@ -22,9 +22,6 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
 
     // The orders that wait for the worker of each bucket. Null ends the present division.
     private readonly Dictionary<BucketId, Queue<SplitOrder?>> _orders = [];
-
-    // The disk space that each admitted preparation has still to write.
-    private readonly Dictionary<BucketId, (long Bytes, MonotonicTime At)> _admitted = [];
 
     /// <summary>Encodes a leader's request to prepare: bucket 8, little-endian | splits so far 1.</summary>
     public static byte[] EncodeRequest(BucketId bucket, HashRange range)
@@ -60,7 +57,7 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
         var range = map.RangeOf(bucket);
         if (StageOf(bucket) == SplitStage.None && !IsReady())
         {
-            Admit(bucket);
+            RequireSpace(SpaceUse.Split, services.CopyBytesOf(bucket));
         }
 
         services.Hosts.GetOrAdd(bucket)?.Post(new HostInput.Visit(replica =>
@@ -69,9 +66,12 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
             replica?.Split.Prepare(range, services.Clock.Now, FindUnflushedLimit());
         }));
         var isReady = await services.StageChanged.TryWaitUntilAsync(IsReady, MaxAnswerDelay, CancellationToken.None);
-        return services.Hosts.StatusOf(bucket) is { SplitRemainingBytes: > 0 and var remaining } && !services.Storage.Opened.Snapshots.HasRoomFor(remaining)
-            ? throw RefuseForSpace(remaining)
-            : [Convert.ToByte(isReady)];
+        if (services.Hosts.StatusOf(bucket) is { SplitRemainingBytes: > 0 and var remaining })
+        {
+            RequireSpace(SpaceUse.Snapshot, remaining);
+        }
+
+        return [Convert.ToByte(isReady)];
 
         bool IsReady() => services.Hosts.StatusOf(bucket) is { } status
             && (status.Splits > range.Splits || ((status.IsHollow || status.Splits == range.Splits) && StageOf(bucket) >= SplitStage.Prepared));
@@ -107,44 +107,23 @@ internal sealed class Divisions(SplitServices services, IActivationGate gate)
         services.StageChanged.Set();
     }
 
-    private static StoreException RefuseForSpace(long bytes) =>
-        new(ErrorCode.DiskFull, $"It needs {ByteText.Of(bytes)} more disk space. Free some, or add a silo to its datacenter.");
+    private void RequireSpace(SpaceUse use, long bytes)
+    {
+        if (services.Storage.ShortfallOf(use, bytes) is > 0 and var missing)
+        {
+            throw new StoreException(ErrorCode.DiskFull, $"It needs {ByteText.Of(missing)} more disk space. Free some, or add a silo to its datacenter.");
+        }
+    }
 
     private long? FindUnflushedLimit() => services.Storage.Opened switch
     {
         { Tables: null } => null,
-        { Statistics.Space: { MinReserveBytes: > 0 } space } => Math.Min(MaxUnflushedBytes, space.MinReserveBytes / UnflushedReserveDivisor),
+        { Statistics.Space: { MinReserveBytes: > 0 } space } => Math.Min(MaxUnflushedBytes, SpaceLevels.MaxUnflushed(space.MinReserveBytes)),
         _ => MaxUnflushedBytes,
     };
 
     private SplitStage StageOf(BucketId bucket) =>
         services.Hosts.Find(bucket) is { State: HostState.Active, LastStatus: { } status } ? status.SplitStage : SplitStage.None;
-
-    /// <summary>Refuses a preparation whose second copy of the bucket would use up the reserve.</summary>
-    private void Admit(BucketId bucket)
-    {
-        var (space, now) = (services.Storage.Opened.Statistics.Space, services.Clock.Now);
-        var bytes = services.CopyBytesOf(bucket);
-        lock (_gate)
-        {
-            foreach (var (other, admission) in _admitted)
-            {
-                if (other == bucket || (StageOf(other) is not (SplitStage.Flushing or SplitStage.Preparing) && now - admission.At > MaxAnswerDelay))
-                {
-                    _admitted.Remove(other);
-                }
-            }
-
-            // A single split may use the space that is kept for rewriting the largest bucket, because it halves that need.
-            var free = space.AvailableBytes - (_admitted.Count == 0 ? space.MinReserveBytes : space.ReserveBytes + _admitted.Values.Sum(each => each.Bytes));
-            if (space.VolumeBytes > 0 && bytes > free)
-            {
-                throw RefuseForSpace(bytes - free);
-            }
-
-            _admitted[bucket] = (bytes, now);
-        }
-    }
 
     /// <summary>Runs one division, until its commit, its failure, or the replica's return to an earlier stage.</summary>
     private async Task WorkAsync(BucketId bucket)

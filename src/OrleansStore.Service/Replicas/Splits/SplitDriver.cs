@@ -84,8 +84,9 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         }
     }
 
-    // A replica may have to divide a committed split after it has lost its prepared halves. Those are larger than the bucket, as they share some events.
-    private void HoldSpace() => services.Storage.Current?.HoldSpaceForSplit(_open.Parents.Select(services.CopyBytesOf).DefaultIfEmpty().Max() * 3 / 2);
+    // A replica may have to divide a committed split after it has lost its prepared halves.
+    private void HoldSpace() =>
+        services.Storage.Current?.Account?.Ballast?.WantSurplus(SpaceLevels.ToRewrite(_open.Parents.Select(services.CopyBytesOf).DefaultIfEmpty().Max()));
 
     // After a crash, a child may have only its snapshot, and nothing else would load it.
     private void WakeChild(BucketId child, bool isDue)
