@@ -64,7 +64,8 @@ internal sealed class ReplicaParts
         var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, Conditions, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
         Votes = new VoteHandler(
-            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, options.Raft.TickInterval);
+            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, Duties.History,
+            options.Raft.TickInterval);
         var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(

@@ -389,7 +389,9 @@ public sealed class BucketState
     internal bool IsPending(RequestId request) => _state.Parts.IsPending(request);
 
     /// <summary>Whether an attempt is prepared and waiting to commit or abort.</summary>
-    internal bool IsPrepared(PartId id) => _state.Parts.FindPrepared(id) is not null;
+    internal bool IsPrepared(PartId id) => FindPrepared(id) is not null;
+
+    internal TransactionPart? FindPrepared(PartId id) => _state.Parts.FindPrepared(id)?.Part;
 
     /// <inheritdoc cref="PartVoter.Knows"/>
     internal bool Knows(TransactionPart part) => _state.Voter.Knows(part);

@@ -1,3 +1,6 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Tests.Replicas;
@@ -54,6 +57,23 @@ public sealed class HistoryTrimTests
         Assert.Equal(20, group[1].Replica.State.HistoryCount);
 
         group.Write(1, Transaction.Of(Operation.Delete(StoreKey.FromText("status"))));
+        group.Tick(5);
+
+        Assert.All([1, 2, 3], id => Assert.Equal(isDropped, group[id].Replica.State.HistoryBytes == 0));
+    }
+
+    [Theory]
+    [InlineData(PartVerdict.Commit, true), InlineData(PartVerdict.Abort, false)]
+    public void DeletionAcrossBuckets_DropsTheHistoryOnAFullDisk_IfItCommits(PartVerdict verdict, bool isDropped)
+    {
+        var group = Overwrite(FeatureLevels.Hardening, valueBytes: 300_000);
+        group[1].Replica.RefusesWritesWith = WriteStatus.DiskFull;
+        var part = new TransactionPart(
+            new PartId(group.Time.Wall, 1), [new Participant(new BucketId(5), new WallTime(1))], TimeSpan.FromSeconds(1),
+            new RequestIdentity(RequestId.ForKey("delete")), Transaction.Of(Operation.Delete(StoreKey.FromText("status"))));
+
+        group.Ask(1, new PartRequest(new PrepareCommand(WallTime.Zero, part), Waits: false, group.Later));
+        group.Ask(1, new PartRequest(new ResolveCommand(WallTime.Zero, part.Id, verdict), Waits: false, group.Later));
         group.Tick(5);
 
         Assert.All([1, 2, 3], id => Assert.Equal(isDropped, group[id].Replica.State.HistoryBytes == 0));

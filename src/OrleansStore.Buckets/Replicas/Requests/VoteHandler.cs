@@ -11,7 +11,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles the requests that prepare, commit, abort or query this bucket's part of a cross-bucket transaction, on the leader.</summary>
 internal sealed class VoteHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
-    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, TimeSpan tickInterval)
+    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history, TimeSpan tickInterval)
 {
     // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
     // and would fail again once they slept.
@@ -100,15 +100,20 @@ internal sealed class VoteHandler(
     private void Decide(ulong token, PartRequest request, ResolveCommand decision)
     {
         var command = new ResolveCommand(clock.ReadBucketTime(), decision.Id, decision.Verdict, decision.Finished);
+        var freesSpace = decision.Verdict == PartVerdict.Commit && admission.MustFreeSpace(applied.State.FindPrepared(decision.Id)!.Transaction);
 
         // The votes have already fixed the outcome, so a delay is visible only to watches and to requests for the locked keys.
-        if (request.Waits && _isBusy && blocked.Count == 0 && !core.DoesAnyMemberAwaitCommits())
+        if (request.Waits && _isBusy && !freesSpace && blocked.Count == 0 && !core.DoesAnyMemberAwaitCommits())
         {
             proposals.AddDeferred(token, request, command);
             return;
         }
 
         proposals.Add(token, request, command);
+        if (freesSpace)
+        {
+            history.FollowDeletion();
+        }
 
         // A prepare request that waits for these keys can follow in the same append.
         blocked.RequestRetry();
