@@ -46,7 +46,7 @@ internal sealed class EncryptedFolderData(
     // The log's folder needs no sync: recovery deletes a segment that has come back, and does not read it.
     public async ValueTask SyncRemovalsAsync() => await GuardAsync(async () =>
     {
-        await snapshotFiles.SyncChangesAsync(snapshots.SyncDirectoryAsync);
+        await snapshotFiles.SyncChangesAsync(snapshots.SyncDeletionsAsync);
         await snapshots.SyncDirectoryAsync(folder.Path);
         return true;
     });

@@ -32,7 +32,7 @@ internal sealed class TableFiles(IBlockingFileSystem files, FileSnapshotStore sn
     public async ValueTask<ITableOutput> CreateAsync(TableName name, long expectedBytes, SpaceUse use) => new Output(
         snapshots, await snapshots.CreateStagedAsync(files, name.Bucket, PathOf(name) + SnapshotNames.TemporarySuffix, expectedBytes, use), PathOf(name));
 
-    public ValueTask DeleteAsync(TableName name) => snapshots.DeleteTableAsync(PathOf(name));
+    public ValueTask DeleteAsync(TableName name) => snapshots.DeleteTableAsync(name.Bucket, PathOf(name));
 
     public async ValueTask<TableSpace> ReserveAsync(long largestBucketBytes)
     {

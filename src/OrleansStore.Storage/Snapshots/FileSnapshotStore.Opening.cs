@@ -57,7 +57,7 @@ internal sealed partial class FileSnapshotStore
 
         // A directory entry created by a crashed process may exist only in the cache. Sync it, because the log may be compacted based on this snapshot.
         await _files.SyncDirectoryAsync(directory);
-        _directories.Add(bucket);
+        _directories.Add(directory);
 
         // At the same index, the log-only snapshot is the newer one. It has the lower revision.
         found.Sort(static (left, right) => (left.Metadata.Index, right.Revision).CompareTo((right.Metadata.Index, left.Revision)));
@@ -73,6 +73,7 @@ internal sealed partial class FileSnapshotStore
         }
 
         await RemoveStaleReceptionAsync(bucket, directory);
+        await (found.Count == 0 ? _directories.TryRemoveAsync(directory) : default);
     }
 
     private async ValueTask<SnapshotDescriptor> DescribeAsync(BucketId bucket, string directory, string name)
@@ -125,7 +126,7 @@ internal sealed partial class FileSnapshotStore
     private async ValueTask<SnapshotReceiver> StageAsync(SnapshotDescriptor snapshot, SpaceUse use)
     {
         var wanted = SnapshotNames.OfSnapshot(snapshot.Revision) + SnapshotNames.IncomingSuffix;
-        var (file, received) = await GuardWriteAsync(() => OpenStagedAsync(snapshot, wanted));
+        var (file, received) = await GuardWriteAsync(() => _directories.UseAsync(DirectoryOf(snapshot.Bucket), () => OpenStagedAsync(snapshot, wanted)));
         try
         {
             var space = await GuardReadAsync(() => _space.ReserveAsync(use, snapshot.SizeBytes - received));
@@ -141,7 +142,6 @@ internal sealed partial class FileSnapshotStore
 
     private async ValueTask<(IFile File, long Received)> OpenStagedAsync(SnapshotDescriptor snapshot, string wanted)
     {
-        await EnsureDirectoryAsync(snapshot.Bucket);
         var directory = DirectoryOf(snapshot.Bucket);
         var exists = false;
         foreach (var name in await _files.ListAsync(directory))

@@ -114,10 +114,11 @@ internal sealed partial class FileSnapshotStore
     }
 
     /// <summary>Deletes the file of a table. That is refused after a failed sync, because it is then unknown which snapshot is durable.</summary>
-    internal async ValueTask DeleteTableAsync(string path) => await GuardWriteAsync(async () =>
+    internal async ValueTask DeleteTableAsync(BucketId bucket, string path) => await GuardWriteAsync(async () =>
     {
         ThrowIfFailed();
         await _files.DeleteAsync(path);
+        await RemoveDirectoryIfUnusedAsync(bucket);
         return true;
     });
 
@@ -252,24 +253,6 @@ internal sealed partial class FileSnapshotStore
             {
                 // Nothing refers to the file, and it is deleted when the folder is next opened.
             }
-        }
-    }
-
-    private async ValueTask EnsureDirectoryAsync(BucketId bucket)
-    {
-        lock (_gate)
-        {
-            if (_directories.Contains(bucket))
-            {
-                return;
-            }
-        }
-
-        await _files.CreateDirectoryAsync(DirectoryOf(bucket));
-        await SyncDirectoryAsync(_directory);
-        lock (_gate)
-        {
-            _directories.Add(bucket);
         }
     }
 }

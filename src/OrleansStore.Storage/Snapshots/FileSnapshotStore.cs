@@ -17,6 +17,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     private readonly StoreId _storeId;
     private readonly WriteAheadLog _log;
     private readonly SpaceAccount _space;
+    private readonly BucketDirectories _directories;
 
     // Allows one switch at a time, because two snapshots of a bucket may have the same revision and so the same file name.
     private readonly SemaphoreSlim _switching = new(1, 1);
@@ -25,7 +26,6 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, List<SnapshotDescriptor>> _snapshots = [];
     private readonly Dictionary<BucketId, SnapshotReceiver> _receivers = [];
-    private readonly HashSet<BucketId> _directories = [];
     private StoreException? _failure;
     private List<(BucketId Bucket, List<TableName> Names)> _foundTables = [];
     private long _lastTemporary;
@@ -38,6 +38,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         _storeId = storeId;
         _log = log;
         _space = space;
+        _directories = new BucketDirectories(files, SyncDirectoryAsync);
     }
 
     /// <summary>Raised with the mark of a bucket's newest snapshot, or 0, once a switch or a removal is durable. Calls do not overlap.</summary>
@@ -111,11 +112,8 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         var space = await GuardReadAsync(() => _space.ReserveAsync(use, expectedBytes));
         try
         {
-            return await GuardWriteAsync(async () =>
-            {
-                await EnsureDirectoryAsync(bucket);
-                return new StagedFile(await files.OpenAsync(path, FileOpenMode.Create), space);
-            });
+            var file = await GuardWriteAsync(() => _directories.UseAsync(DirectoryOf(bucket), () => files.OpenAsync(path, FileOpenMode.Create)));
+            return new StagedFile(file, space);
         }
         catch
         {
@@ -235,9 +233,17 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         {
             _switching.Release();
         }
+
+        await RemoveDirectoryIfUnusedAsync(bucket);
     }
 
+    /// <summary>Makes the deletions in the directory of a bucket durable, even if it is being removed.</summary>
+    internal ValueTask SyncDeletionsAsync(string directory) => _directories.SyncAsync(directory);
+
     public void Dispose() => _switching.Dispose();
+
+    private async ValueTask RemoveDirectoryIfUnusedAsync(BucketId bucket) =>
+        await (Newest(bucket) is null ? GuardWriteAsync(() => _directories.TryRemoveAsync(DirectoryOf(bucket))) : default);
 
     private void PublishLargestSize()
     {
@@ -261,7 +267,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
 
             if (names.Count > 0)
             {
-                await SyncDirectoryAsync(directory);
+                await _directories.SyncAsync(directory);
             }
 
             return true;

@@ -186,6 +186,29 @@ public sealed class DiskSpaceTests
             host.Pump.Run(() => host.Storage.Snapshots.CreateAsync(bucket, new Revision(1), At(1), bytes, CancellationToken.None));
     }
 
+    [Theory, Trait("Category", "Durability")]
+    [InlineData(false), InlineData(true)]
+    public void RemovedBucket_LeavesNoDirectory_AndNeedsNoReserve(bool crashes)
+    {
+        var disk = new MemoryDisk(seed: 1) { CapacityBytes = MiB };
+        var host = StorageHost.Open(disk, new StorageOptions());
+        host.TakeSnapshot(new BucketId(1), new Revision(1), At(1), new byte[MiB / 2]);
+
+        host.Pump.Run(async () =>
+        {
+            await host.Storage.Snapshots.RemoveAsync(new BucketId(1));
+            return await host.Storage.CheckSpaceAsync();
+        });
+        if (crashes)
+        {
+            disk.Crash(CrashLoss.All);
+            host = StorageHost.Open(disk, new StorageOptions());
+        }
+
+        Assert.Empty(host.Pump.Run(() => disk.ListAsync($"{StorageHost.FolderPath}/snapshots")));
+        Assert.Equal(MiB / 4, host.Storage.Statistics.Space.ReserveBytes);
+    }
+
     // After everything was deleted: nothing is written any more, and the log still holds what nobody needs.
     [Fact, Trait("Category", "Durability")]
     public void Log_GivesRoomBack_WhenItIsShort_ThoughNobodyWrites()

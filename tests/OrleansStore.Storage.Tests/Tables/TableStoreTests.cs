@@ -187,6 +187,7 @@ public sealed class TableStoreTests
         rig.Maintain();
 
         Assert.Empty(rig.Files);
+        Assert.Empty(rig.Host.Pump.Run(() => rig.Host.Disk.ListAsync($"{StorageHost.FolderPath}/snapshots")));
         Assert.Null(set.TryPin());
         Assert.Equal(ErrorCode.NotFound, Assert.Throws<StoreException>(() => rig.Host.Pump.Run(() => rig.Bucket.Store.OpenAsync(snapshot))).Code);
         rig.Save(0);
