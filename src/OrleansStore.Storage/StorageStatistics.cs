@@ -30,6 +30,9 @@ public readonly record struct StorageStatistics
     /// <summary>The free space on the volume, or the default value if the storage cannot measure it.</summary>
     public SpaceReport Space { get; init; }
 
+    /// <summary>The part of the ballast that is sure to become usable.</summary>
+    internal long AssuredBallastBytes { get; init; }
+
     /// <summary>Buckets that storage knows.</summary>
     public int Buckets { get; init; }
 }

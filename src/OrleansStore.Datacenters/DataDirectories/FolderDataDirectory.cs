@@ -56,6 +56,11 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
 
         var space = _storage.Statistics.Space;
         LogReserve(_options.Datacenter, ByteText.Of(space.ReserveBytes), ByteText.Of(space.VolumeBytes), _folder.Path, ByteText.Of(space.AvailableBytes));
+        if (_folder.Ballast?.Warning is { } warning)
+        {
+            LogWeakBallast(_folder.Path, warning);
+        }
+
         return opened;
     }
 
@@ -89,4 +94,7 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
     [LoggerMessage(2, LogLevel.Warning,
         "{Datacenter} removed an incomplete write that a crash had left at the end of its log. The write had not been acknowledged: {Torn}")]
     private partial void LogTornTail(string datacenter, string torn);
+
+    [LoggerMessage(11, LogLevel.Warning, "The ballast in {Folder} may not let buckets leave a disk that another program has filled: {Reason}")]
+    private partial void LogWeakBallast(string folder, string reason);
 }

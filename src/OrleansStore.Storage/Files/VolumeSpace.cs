@@ -12,7 +12,7 @@ internal static class VolumeSpace
         if (!OperatingSystem.IsWindows())
         {
             var drive = new DriveInfo(path);
-            return new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize) { Inodes = NativeInodes.Measure(path) };
+            return NativeVolume.AddTo(new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize), path);
         }
 
         // On Windows, DriveInfo takes only the drive letter. It refuses a UNC path, and measures the wrong volume below a mounted folder.

@@ -60,7 +60,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
     }
 
     /// <inheritdoc/>
-    public StorageStatistics Statistics => _log.Statistics;
+    public StorageStatistics Statistics => _log.Statistics with { AssuredBallastBytes = Account.Ballast?.AssuredBytes ?? 0 };
 
     /// <summary>The incomplete, unacknowledged batch that recovery truncated from the log; null if there was none.</summary>
     public TornTail? TornTail => _log.TornTail;

@@ -25,7 +25,21 @@ internal sealed class Ballast(IAllocatingFileSystem files, string path)
     // A copy of a folder may have a sparse file, so each process allocates it once more.
     private bool _wasAllocated;
 
+    private DiskSpace _volume;
+
+    // The blocks that the volume reserves for root, as far as they were seen free. Other users get nothing until these are whole again.
+    private long _rootBytes;
+
     private volatile bool _wasReleased;
+
+    /// <summary>The part of the base that is sure to become usable when it is released, as of the last measurement.</summary>
+    public long AssuredBytes { get; private set; }
+
+    /// <summary>The reason why the ballast may not work on its volume; null if none is known.</summary>
+    public string? Warning => _volume.UnassuredFormat is { } format ? $"{format} does not guarantee the space of an allocated file. Use ext4 or XFS"
+        : _rootBytes > _baseBytes
+            ? $"the volume reserves {ByteText.Of(_rootBytes)} for root, and freed space refills that first. Use a volume of its own, or `tune2fs -m 0`"
+        : null;
 
     /// <summary>Whether a write has found the disk full since the last measurement.</summary>
     public bool WasReleased => _wasReleased;
@@ -40,7 +54,11 @@ internal sealed class Ballast(IAllocatingFileSystem files, string path)
         lock (_gate)
         {
             (_baseBytes, _wasReleased) = (Math.Max(_baseBytes, BaseBytesOn(space.TotalBytes)), false);
-            return space with { AvailableBytes = space.AvailableBytes + Surplus, BallastBytes = _bytes - Surplus };
+            (_volume, _rootBytes) = (space, Math.Max(space.AvailableBytes > 0 ? 0 : _rootBytes, space.RootBytes));
+            var usable = Math.Max(0, _bytes - (_rootBytes - space.RootBytes));
+            var held = Math.Min(usable, _baseBytes);
+            AssuredBytes = space.UnassuredFormat is null ? held : 0;
+            return space with { AvailableBytes = space.AvailableBytes + usable - held, BallastBytes = held };
         }
     }
 
@@ -62,9 +80,10 @@ internal sealed class Ballast(IAllocatingFileSystem files, string path)
 
             // The base does not count as free, so it keeps its distance from the levels at which buckets move away and puts are refused.
             var affordableBase = found + Math.Max(0, free - SpaceLevels.Spare(space.ReserveBytes));
+            var surplus = _volume.UnassuredFormat is null ? _wantedSurplus ?? Surplus : 0;
             var wanted = affordableBase < _baseBytes
                 ? affordableBase
-                : Math.Min(_baseBytes + (_wantedSurplus ?? Surplus), found + Math.Max(0, free - space.MinReserveBytes));
+                : Math.Min(_baseBytes + surplus, found + Math.Max(0, free - space.MinReserveBytes));
             _bytes = wanted == found && _wasAllocated ? found : files.Allocate(path, wanted);
             _wasAllocated = true;
             return _bytes != found;

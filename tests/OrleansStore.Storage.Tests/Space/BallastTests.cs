@@ -104,6 +104,31 @@ public sealed class BallastTests
     }
 
     [Fact]
+    public async Task BlocksThatRootHasUsed_DoNotCount()
+    {
+        await AdjustAsync();
+        Assert.Equal((Base, null), (_ballast.AssuredBytes, _ballast.Warning));
+        _ballast.AddTo(new DiskSpace(1, Volume) { RootBytes = 2 * Base });
+
+        var space = _ballast.AddTo(new DiskSpace(0, Volume) { RootBytes = Base + 7 });
+
+        Assert.Equal((7, 7), (space.BallastBytes, _ballast.AssuredBytes));
+        Assert.Contains("200 kB for root", _ballast.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void FileSystemWithoutAGuarantee_GetsAWarning_AndNoSurplus()
+    {
+        var volume = new DiskSpace(Volume, Volume) { UnassuredFormat = "ZFS" };
+        _ballast.WantSurplus(Base);
+        _monitor.Update(_ballast.AddTo(volume));
+        _ballast.Adjust(_monitor.Report);
+
+        Assert.Equal((Volume, 0), (_ballast.AddTo(volume).AvailableBytes, _ballast.AssuredBytes));
+        Assert.StartsWith("ZFS", _ballast.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void LocalFile_GrowsOnLinux_AndShrinks()
     {
         IAllocatingFileSystem files = new LocalFileSystem();

@@ -68,7 +68,7 @@ internal sealed class SiloMetrics : IDisposable
             "By",
             "Bytes of free disk space below which all writes except deletes are refused.",
             () => storage()?.Space.ReserveBytes ?? 0);
-        Observe("orleansstore.storage.ballast", "By", "Bytes held so that buckets can leave a full disk.", () => storage()?.Space.BallastBytes ?? 0);
+        Observe("orleansstore.storage.ballast", "By", "Bytes held so that buckets can leave a full disk.", () => storage()?.AssuredBallastBytes ?? 0);
         Observe(
             "orleansstore.storage.space",
             "{state}",
