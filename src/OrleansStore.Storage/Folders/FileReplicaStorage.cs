@@ -20,6 +20,9 @@ public sealed class FileReplicaStorage : IReplicaStorage
     private readonly MonotonicTime _openedAt;
     private ulong _lastEpoch;
 
+    // Every refused write reports the shortage, so the files are summed only once for each measurement.
+    private volatile Tuple<SpaceReport, string>? _shortage;
+
     private FileReplicaStorage(
         string folder, StoreIdentity identity, WriteAheadLog log, FileSnapshotStore snapshots, StorageOptions options, MonotonicTime openedAt)
     {
@@ -55,7 +58,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
             return space.State == DiskSpaceState.Ample ? null
                 : space.Inodes.Available < space.Inodes.LogReserve
                     ? $"the disk of {_folder} has {space.Inodes.Available} free inodes, but {space.Inodes.LogReserve} must stay free"
-                : $"the disk of {_folder} has {ByteText.Of(space.AvailableBytes)} free, but {ByteText.Of(space.ReserveBytes)} must stay free (--disk-reserve)";
+                : (_shortage is { } known && known.Item1 == space ? known : _shortage = new(space, DescribeShortage(space))).Item2;
         }
     }
 
@@ -219,6 +222,16 @@ public sealed class FileReplicaStorage : IReplicaStorage
         {
             await _snapshots.RemoveAsync(bucket);
         }
+    }
+
+    private string DescribeShortage(SpaceReport space)
+    {
+        var (log, records) = (Statistics.LogBytes, _snapshots.ListBuckets().Sum(bucket => _snapshots.Newest(bucket)?.SizeBytes ?? 0));
+        records += Tables?.Statistics.DiskBytes ?? 0;
+        var others = Math.Max(0, space.VolumeBytes - space.AvailableBytes - space.BallastBytes - records - log);
+        return $"the disk of {_folder} has {ByteText.Of(space.AvailableBytes)} free, but {ByteText.Of(space.ReserveBytes)} must stay free "
+            + (space.RewriteBytes > 0 ? "(more than --disk-reserve, to rewrite the largest bucket)" : "(--disk-reserve)")
+            + $"; records and their history take {ByteText.Of(records)}, the log {ByteText.Of(log)}, and files and other programs {ByteText.Of(others)}";
     }
 
     private void RequireSnapshots()

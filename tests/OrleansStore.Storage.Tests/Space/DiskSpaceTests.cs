@@ -209,6 +209,18 @@ public sealed class DiskSpaceTests
         Assert.Equal(MiB / 4, host.Storage.Statistics.Space.ReserveBytes);
     }
 
+    [Fact, Trait("Category", "Durability")]
+    public void Shortage_NamesWhatTakesTheSpace()
+    {
+        var disk = new MemoryDisk(seed: 1) { CapacityBytes = 10_000_000, ForeignBytes = 8_000_000 };
+        var host = StorageHost.Open(disk, new StorageOptions { ZeroAheadBytes = 0 });
+        host.Append(host.OpenReplica(new BucketId(1)).Log, Entry(1));
+        host.TakeSnapshot(new BucketId(1), new Revision(1), At(1), new byte[1_000_000]);
+        host.Pump.Run(host.Storage.CheckSpaceAsync);
+
+        Assert.Matches(@"history take 1 MB, the log 3\.\d+ kB, and files and other programs 8 MB$", host.Storage.Shortage);
+    }
+
     // After everything was deleted: nothing is written any more, and the log still holds what nobody needs.
     [Fact, Trait("Category", "Durability")]
     public void Log_GivesRoomBack_WhenItIsShort_ThoughNobodyWrites()
