@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Buckets.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
@@ -102,6 +103,35 @@ public sealed class FlushBarrierTests
         Assert.InRange(replica.Tables.FlushableBytes, 120 * ValueBytes, 140 * ValueBytes);
         Assert.NotNull(replica.Effects.Snapshot?.Flush);
         Assert.Equal(SplitStage.Preparing, replica.Split.Stage);
+    }
+
+    [Fact]
+    public void DividedSplit_IsApplied_ThoughTheChangesAreAtTheCeiling()
+    {
+        var (follower, term) = (new ReplicaId(2), new Term(1));
+        var replica = Start(follower, [Leader, follower], isOverrun: false);
+        List<ReadOnlyMemory<byte>> commands = [.. Keys[..10].Select(key => Encode(Operation.Delete(key))), CommandCodec.Encode(new SplitCommand(Now, default))];
+        Entry[] entries = [.. commands.Select((command, i) => new Entry(term, new LogIndex((ulong)i + 1), EntryType.Normal, command))];
+        replica.Receive(default, new() { Type = RaftMessageType.Append, From = Leader, To = follower, Term = term, Commit = new(11), Entries = entries });
+        replica.Flush();
+        replica.CompleteWrite(default, replica.Effects.Writes[^1].Token);
+        replica.Flush();
+        Assert.Equal(SplitStage.Dividing, replica.Split.Stage);
+        var order = replica.Effects.Split!;
+        replica.Effects.Clear();
+
+        replica.Tables.MaxRangeBytes = ValueBytes;
+        replica.Split.Complete(order, hasSucceeded: true, order.Commit!.Work.Run(default, Divide(order.History.Kept), Divide(order.History.Moved)).Parent);
+        replica.Flush();
+
+        Assert.Equal(entries[^1].Index, replica.Applied);
+
+        TableHalf Divide(HistoryShare history)
+        {
+            var half = new TableHalf(order.Range.Child, history);
+            half.Pin = new ListTables(half.ToTableFlush(order.Tables!.Tables, order.Totals)).TakeFirstPin();
+            return half;
+        }
     }
 
     [Fact]

@@ -95,6 +95,38 @@ public sealed class MovedCopyTests
         AwaitCopy(store);
     }
 
+    [Fact]
+    public void UnloadedCopy_KeepsItsUndividedRecords_UntilItsReplacementHasTheChild()
+    {
+        using var store = new SplittingStore(policy: new() { Synchronous = ["dc1"], Asynchronous = ["dc2"] });
+        store.Cluster.World.RunFor(While);
+        AwaitCopy(store);
+        store.Cluster.Execute(2, new BucketSnapshotRequest(store.Parent.Number), SplittingStore.Name);
+        store.Cluster.Stop(2);
+        store.Order(4);
+        store.AwaitCount(4);
+        var held = store.HoldSnapshots(store.Child, 3);
+        store.Cluster.Execute(1, new PutKeyspaceRequest(new(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1"], Asynchronous = ["dc3"] } }));
+        store.Cluster.World.RunFor(While);
+
+        var load = new TaskCompletionSource();
+        store.Cluster.Start(2);
+        store.Cluster.DiskOf(2).Latency = operation =>
+            store.Cluster.Running.Contains(2) && operation.Path.EndsWith(".snap", StringComparison.Ordinal) ? new ValueTask(load.Task) : default;
+        store.Cluster.World.RunFor(While);
+        Assert.Null(store.StatusOf(2, store.Parent));
+        Assert.False(store.Cluster[2].Buckets.Topology.HasDeparted(store.Parent));
+
+        load.SetResult();
+        store.Cluster.World.RunFor(While);
+        Assert.True(HasRecords());
+
+        held.SetResult();
+        store.Cluster.RunUntil(() => !HasRecords());
+
+        bool HasRecords() => store.Cluster[2].Buckets.Storage.Snapshots.Newest(store.Parent)!.Revision > Revision.None;
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -42,6 +42,21 @@ public sealed class SnapshotOfferTests
         Assert.Equal((RaftMessageType.AppendResponse, entries[^1].Index, false), (answer.Type, answer.Index, answer.Reject));
     });
 
+    [Fact]
+    public void AbandonedTransfer_ReturnsItsDiskSpace() => _time.Run(async () =>
+    {
+        var lone = await LoneSilo.StartAsync(_time);
+        await lone.FollowAsync();
+        var snapshot = SnapshotAt(lone.Silo, new Entry(LoneSilo.Term, new LogIndex(100), EntryType.Normal, default));
+        lone.Receive(Payloads.Encode(new SnapshotOffer(
+            LoneSilo.Placement.Topology.Epoch, TransferId: 7, snapshot, LoneSilo.IdOf(LoneSilo.There), LoneSilo.IdOf(LoneSilo.Here), LoneSilo.Term, default)));
+        await lone.UntilAsync(() => lone.Silo.Storage.Account!.OpenBytes == snapshot.SizeBytes);
+
+        await Task.Delay(TimeSpan.FromSeconds(30), _time);
+
+        Assert.Equal(0, lone.Silo.Storage.Account!.OpenBytes);
+    });
+
     // Storage keeps the newest one alone: an older one could not be sent, nor would anything ever replace it in a group that nobody writes to.
     [Fact]
     public void OlderSnapshot_IsNotOffered_WhenItsWordComesLate() => _time.Run(async () =>
