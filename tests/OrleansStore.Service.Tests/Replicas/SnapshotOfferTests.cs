@@ -57,6 +57,24 @@ public sealed class SnapshotOfferTests
         Assert.Equal(0, lone.Silo.Storage.Account!.OpenBytes);
     });
 
+    // Storage would discard every snapshot up to the late one, and the leader would send the same one for ever.
+    [Fact]
+    public void Repair_AsksForALaterSnapshot_ThanAnEarlierActivationHasSaved() => _time.Run(async () =>
+    {
+        WriterEpoch writer = default;
+        var lone = await LoneSilo.StartAsync(_time, storage => new ScriptedStorage(storage) { Opened = log => writer = log.Writer });
+        var entries = await lone.FollowAsync();
+        var host = lone.Silo.HostOf(LoneSilo.Bucket)!;
+        var (damaged, late) = (SnapshotAt(lone.Silo, entries[1]), SnapshotAt(lone.Silo, entries[2]));
+        host.Post(new HostInput.Snapshotted(writer, damaged.Metadata, damaged));
+        host.Post(new HostInput.Visit(static replica => replica!.Repair.Begin()));
+        await lone.UntilAsync(() => host.LastStatus?.RepairIndex == entries[2].Index);
+
+        host.Post(new HostInput.Snapshotted(Writer: default, late.Metadata, late));
+
+        await lone.UntilAsync(() => host.LastStatus?.RepairIndex == entries[2].Index.Next);
+    });
+
     // Storage keeps the newest one alone: an older one could not be sent, nor would anything ever replace it in a group that nobody writes to.
     [Fact]
     public void OlderSnapshot_IsNotOffered_WhenItsWordComesLate() => _time.Run(async () =>

@@ -20,6 +20,9 @@ internal sealed class RepairRequester(
     /// <summary>Starts the requests. Storage replaces the damaged snapshot only with a later one.</summary>
     public void Begin() => WantedIndex = snapshots.Latest!.Metadata.Index.Next;
 
+    /// <summary>Asks for a later snapshot than one that an earlier activation has just saved on top of the damaged tables.</summary>
+    public void OnLateSave(LogIndex index) => WantedIndex = index >= WantedIndex ? index.Next : WantedIndex;
+
     public void OnSnapshotStored(LogIndex index) => WantedIndex = index >= WantedIndex ? null : WantedIndex;
 
     public void SendIfDue()

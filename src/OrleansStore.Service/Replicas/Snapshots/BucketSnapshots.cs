@@ -45,6 +45,7 @@ internal sealed class BucketSnapshots(BucketId bucket, Mailbox mailbox)
         if (result.Writer != writer)
         {
             // An earlier activation ordered this snapshot, and the current one may not have applied that far. It can still be sent.
+            replica.Repair.OnLateSave(saved?.Metadata.Index ?? LogIndex.None);
             result.Discard();
             return;
         }
