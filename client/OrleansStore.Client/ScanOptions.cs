@@ -31,6 +31,10 @@ public sealed record ScanOptions : CallOptions
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public int PageSize { get; init => field = Arguments.InRange(value, 1, ScanRequest.MaxLimit, nameof(PageSize)); } = DefaultPageSize;
 
+    /// <summary>Whether the scan begins with the highest key. <see cref="Start"/> remains the lower bound, and <see cref="End"/> the upper one.</summary>
+    /// <remarks>Until the upgrade to release 0.6 is finalized, such a scan fails with a <see cref="StoreException"/>.</remarks>
+    public bool Descending { get; init; }
+
     /// <summary>Whether values come with the records. Default true.</summary>
     public bool IncludeValues { get; init; } = true;
 

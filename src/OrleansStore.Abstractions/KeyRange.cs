@@ -67,10 +67,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
             throw new ArgumentException("The key is empty. A range needs a valid key.", nameof(key));
         }
 
-        // The successor of a key is that key followed by a zero byte.
-        var end = new byte[key.Bytes.Length + 1];
-        key.Bytes.CopyTo(end);
-        return new KeyRange(key.Namespace, key.Bytes, end);
+        return new KeyRange(key.Namespace, key.Bytes, SuccessorOf(key.Bytes.Span));
     }
 
     /// <summary>The range of all keys that begin with some bytes and lie in <c>[start, end)</c>; empty means no bound.</summary>
@@ -108,6 +105,9 @@ public readonly struct KeyRange : IEquatable<KeyRange>
 
     /// <summary>A hash that is the same in every process.</summary>
     public override int GetHashCode() => Start.IsEmpty ? unchecked((int)Namespace.Value) : HashOf(Start.Span, Namespace.Value);
+
+    /// <summary>Returns the lowest key above a key, which is that key followed by a zero byte.</summary>
+    internal static byte[] SuccessorOf(ReadOnlySpan<byte> key) => [.. key, 0];
 
     /// <summary>Returns the first key after all keys with a prefix; empty if there is none.</summary>
     private static byte[] FindEnd(ReadOnlySpan<byte> prefix)

@@ -20,4 +20,7 @@ public sealed record ScanPage(ReadStatus Status, ImmutableArray<StoreRecord> Rec
 
     /// <summary>The totals if <see cref="ScanRequest.IncludeTotals"/> was set and a replica has served the request; otherwise null.</summary>
     internal PageTotals? Totals { get; init; }
+
+    /// <summary>Whether the records descend, and <see cref="Next"/> is below them.</summary>
+    internal bool IsDescending { get; init; }
 }

@@ -83,11 +83,11 @@ public sealed class ScanRequest
 
     /// <summary>Returns the same request with another consistency level.</summary>
     /// <param name="consistency">The consistency level of the read.</param>
-    public ScanRequest At(ReadConsistency consistency) => consistency == Consistency ? this : With(consistency, Moment);
+    public ScanRequest At(ReadConsistency consistency) => consistency == Consistency ? this : With(consistency, Moment, (Start, End));
 
     /// <summary>Returns the same request for another point in time.</summary>
     /// <param name="moment">The point in time to read at.</param>
-    public ScanRequest WithMoment(ReadMoment moment) => With(Consistency, moment);
+    public ScanRequest WithMoment(ReadMoment moment) => With(Consistency, moment, (Start, End));
 
     /// <summary>The point in time to read at; by default the present. Reads of the past require <see cref="ReadConsistency.Linearizable"/>.</summary>
     public ReadMoment Moment { get; init; }
@@ -109,6 +109,29 @@ public sealed class ScanRequest
         }
     }
 
+    /// <summary>
+    /// Whether the page begins with the highest key. The position of the next page is then its highest key, inclusive. It needs feature level 6, and applies
+    /// only to the default namespace without a <see cref="Delimiter"/>.
+    /// </summary>
+    internal bool IsDescending
+    {
+        get;
+        init => field = !value || Namespace == NamespaceId.Default ? value : throw new ArgumentException("Only records can be listed in descending order.");
+    }
+
+    /// <summary>Compares two keys in the order of the scan.</summary>
+    internal int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => IsDescending ? right.SequenceCompareTo(left) : left.SequenceCompareTo(right);
+
+    /// <summary>Returns the bounds of a part of the scan.</summary>
+    /// <param name="first">The first key in the order of the scan; empty for its beginning.</param>
+    /// <param name="stop">The key at which the part ends, exclusive; empty for the end of the scan.</param>
+    internal (ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End) BoundsOf(ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> stop = default) => IsDescending
+        ? (stop.IsEmpty ? Start : KeyRange.SuccessorOf(stop.Span), first.IsEmpty ? End : KeyRange.SuccessorOf(first.Span))
+        : (first.IsEmpty ? Start : first, stop.IsEmpty ? End : stop);
+
+    /// <summary>Returns the request for the page at a position that an earlier page has returned. An empty position gives the first page.</summary>
+    internal ScanRequest ContinueAt(ReadOnlyMemory<byte> position) => position.IsEmpty ? this : With(Consistency, Moment, BoundsOf(position));
+
     /// <summary>Returns the request that counts the records of this range. Over several buckets, the reply has only the sum of their counts.</summary>
     /// <exception cref="ArgumentException">The request is for deleted or uncommitted records.</exception>
     internal ScanRequest ToCount() => Moment.ShowsDeleted || Consistency == ReadConsistency.Uncommitted
@@ -125,11 +148,12 @@ public sealed class ScanRequest
     /// <summary>Returns the start of a page that begins with a key in the range, or with the whole group of that key.</summary>
     internal ReadOnlyMemory<byte> StartOf(ReadOnlyMemory<byte> key) => GroupOf(key) is { IsEmpty: false } group ? group : key;
 
-    private ScanRequest With(ReadConsistency consistency, ReadMoment moment) =>
-        new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency)
+    private ScanRequest With(ReadConsistency consistency, ReadMoment moment, (ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End) bounds) =>
+        new(Namespace, Prefix, bounds.Start, bounds.End, Limit, MaxBytes, IncludeValues, consistency)
         {
             Moment = moment,
             Delimiter = Delimiter,
             IncludeTotals = IncludeTotals,
+            IsDescending = IsDescending,
         };
 }

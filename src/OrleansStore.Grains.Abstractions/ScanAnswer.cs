@@ -33,4 +33,8 @@ public sealed class ScanAnswer
     /// <summary>How many buckets lacked a part of the history, in a scan with <see cref="ReadMoment.AllowsGaps"/>.</summary>
     [Id(6)]
     public int IncompleteBuckets { get; init; }
+
+    /// <summary>Whether the silo has read in descending order. A release before 0.6 ignores that part of a request.</summary>
+    [Id(7)]
+    internal bool IsDescending { get; init; }
 }

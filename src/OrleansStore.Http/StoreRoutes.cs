@@ -68,6 +68,10 @@ internal static class StoreRoutes
         api.Get("/v1/kv", "scan", ScanHandler.HandleAsync, "Lists keys in order, over all buckets.")
             .WithDescription("A scan is not a snapshot, but a key that exists throughout appears exactly once.")
             .With([Prefix, Start, End, Limit, Cursor, Flag("values", "Returns the values too."), .. ReadOptions])
+            .With(new ApiParameter(
+                "order",
+                "`descending` begins with the highest key. `start` remains the lower bound, and `end` the upper one.",
+                Schema: "'type':'string','enum':['ascending','descending'],'default':'ascending'") { Problems = [NotUpgraded] })
             .With(new ApiParameter("at", "Reads the state at this time.", Schema: "'type':'string','format':'date-time'"))
             .With(new ApiParameter(
                 "deleted",

@@ -19,6 +19,7 @@ public sealed class ScanTests(StoreFixture real) : IClassFixture<StoreFixture>
         Assert.Equal(["s1/b", "s1/c"], await KeysAsync("--prefix", "s1/", "--start", "s1/b", "--end", "s1/d"));
         Assert.Equal(["s1/b"], await KeysAsync("--prefix", "czEv", "--start", "czEvYg==", "--end", "czEvYw", "--key-base64"));
         Assert.Equal(["s1/a", "s1/b"], await KeysAsync("--prefix", "s1/", "--limit", "2"));
+        Assert.Equal(["s1/c", "s1/b"], await KeysAsync("--prefix", "s1/", "--end", "s1/d", "--limit", "2", "--descending"));
     }
 
     [Fact]

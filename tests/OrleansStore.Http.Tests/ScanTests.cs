@@ -35,6 +35,10 @@ public sealed class ScanTests : IAsyncLifetime
     [InlineData("?start=c&end=c%00", "")]
     [InlineData("?start=%C3", "%C3%A9")]
     [InlineData("?start=b&end=a", "")]
+    [InlineData("?order=ascending&prefix=a/", "a/1 a/10 a/2")]
+    [InlineData("?order=descending", "%C3%A9 c%00 b a/2 a/10 a/1 a%20b")]
+    [InlineData("?order=descending&start=a/10&end=b", "a/2 a/10")]
+    [InlineData("?order=descending&start=b&end=a", "")]
     public async Task Scan_GivesSortedKeysOfTheRange_StartInclusiveEndExclusive(string query, string keys)
     {
         var reply = await _host.GetAsync($"/v1/kv{query}");
@@ -43,6 +47,20 @@ public sealed class ScanTests : IAsyncLifetime
         Assert.Equal(keys, string.Join(' ', KeysOf(reply)));
         Assert.Null(reply.Json["next"]);
         Assert.NotNull(reply.Header("OrleansStore-Request-Id"));
+    }
+
+    [Theory]
+    [InlineData("ascending", "descending")]
+    [InlineData("descending", "ascending")]
+    [InlineData("descending", "down")]
+    public async Task Cursor_IsRefused_WithAnotherOrder(string first, string second)
+    {
+        var cursor = (await _host.GetAsync($"/v1/kv?limit=2&order={first}")).Json["next"];
+
+        Assert.Equal(200, (await _host.GetAsync($"/v1/kv?order={first}&cursor={cursor}")).Status);
+        var refusal = await _host.GetAsync($"/v1/kv?order={second}&cursor={cursor}");
+        Assert.Equal(400, refusal.Status);
+        Assert.Contains("order", (string?)refusal.Json["detail"], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -10,6 +10,7 @@ internal sealed class ScanCommand : CliCommand
 {
     private readonly RangeOptions _range;
     private readonly Option<int?> _limit = CountOption.CreateOptional("--limit", "Stop after this many records. Default: no limit.", 1, int.MaxValue);
+    private readonly Option<bool> _descending = NewOption.Flag("--descending", "Begin with the highest key. --start remains the lower bound.");
     private readonly Option<bool> _values = NewOption.Flag("--values", "Also print the start of each value. JSON output has the whole value, in base64.");
     private readonly Option<bool> _keysOnly = NewOption.Flag("--keys-only", "Print only the keys, one per line. Unprintable bytes are percent-encoded.");
     private readonly Option<bool> _isBase64 = NewOption.Flag("--key-base64", "Read the prefix, --start and --end as base64 or base64url.");
@@ -21,13 +22,14 @@ internal sealed class ScanCommand : CliCommand
             "scan",
             "Lists records in key order.",
             "ostore scan orders/",
+            "ostore scan orders/ --descending --limit 10",
             "ostore scan --start a --end n --limit 20 --values",
             "ostore scan --keys-only --prefix photos/",
             "ostore scan --values --output json")
     {
         Aliases.Add("ls");
         _range = new RangeOptions(this, takesPrefix: true);
-        this.AddAll(_limit, _values, _keysOnly, _isBase64);
+        this.AddAll(_limit, _descending, _values, _keysOnly, _isBase64);
         _state = new ReadStateOptions(this);
     }
 
@@ -40,7 +42,7 @@ internal sealed class ScanCommand : CliCommand
             throw new UsageException("Give only one of --values and --keys-only.");
         }
 
-        var range = _state.Read(arguments, _range.Read(arguments, arguments.GetValue(_isBase64)));
+        var range = _state.Read(arguments, _range.Read(arguments, arguments.GetValue(_isBase64))) with { Descending = arguments.GetValue(_descending) };
         var listing = new RecordListing(withValues, keysOnly, arguments.GetValue(_limit));
         await listing.WriteAsync(session, range, cancellationToken);
         if (listing.LostBuckets == 0)

@@ -31,20 +31,21 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
     public IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<ReadOnlyMemory<byte>?, StoreItem>(
-            (start, end) => ReadPageAsync(options, start ?? options.Start, end), keepsContext: true, cancellationToken),
+            (start, end) => ReadPageAsync(options, start ?? default, end), keepsContext: true, cancellationToken),
         Request.Watch watch => (IAsyncEnumerable<T>)new GrainWatch(client.Routers, client.Retries, watch.Target).RunAsync(cancellationToken),
         _ => _coordination.StreamAsync(request, cancellationToken),
     };
 
-    private static ScanRequest ScanOf(ScanOptions options, ReadOnlyMemory<byte> start) => new(
-        NamespaceId.Default, options.Prefix, start, options.End, options.PageSize, includeValues: options.IncludeValues, consistency: options.Consistency)
+    private static ScanRequest ScanOf(ScanOptions options) => new(
+        NamespaceId.Default, options.Prefix, options.Start, options.End, options.PageSize, ScanRequest.MaxPageBytes, options.IncludeValues, options.Consistency)
     {
         Moment = options.Moment,
+        IsDescending = options.Descending,
     };
 
     private ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken) => client.RunAsync(
         new CountRecords(
-            ScanOf(options, options.Start),
+            ScanOf(options with { Descending = false }),
             RouterClient.TermsOf(options.Consistency, options.MaxStaleness, options.Seen) ?? new ReadTerms { Consistency = options.Consistency }),
         static (router, count, time) => router.ExecuteAsync(count, time),
         static (count, answer) => Verdicts.OfPage(count.Scan, answer.Page, new RecordCount(answer.Count, answer.Revision)),
@@ -85,7 +86,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
     private async ValueTask<(IReadOnlyList<StoreItem> Items, ReadOnlyMemory<byte>? Next)> ReadPageAsync(
         ScanOptions options, ReadOnlyMemory<byte> start, CancellationToken cancellationToken)
     {
-        var page = await client.ReadPageAsync(ScanOf(options, start), options, options.MaxStaleness, cancellationToken);
+        var page = await client.ReadPageAsync(ScanOf(options).ContinueAt(start), options, options.MaxStaleness, cancellationToken);
         if (page.IncompleteBuckets > 0)
         {
             options.OnHistoryGap?.Invoke(new HistoryGap(page.IncompleteBuckets, page.OldestTime));

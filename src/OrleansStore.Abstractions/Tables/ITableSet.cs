@@ -31,6 +31,9 @@ internal interface ITableSet
     /// <summary>Returns a cursor before the first entry that is not below a key. It ends with the section of that key.</summary>
     ITableCursor Seek(ReadOnlySpan<byte> start);
 
+    /// <summary>Returns a cursor over the entries below a key, in descending order. It stays in the section of that key.</summary>
+    ITableCursor SeekBelow(ReadOnlySpan<byte> end);
+
     /// <summary>Sums the weights of the entries that are in the section of a key, and below that key.</summary>
     long CountBelow(ReadOnlySpan<byte> key);
 

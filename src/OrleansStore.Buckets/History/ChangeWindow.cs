@@ -14,14 +14,17 @@ internal sealed class ChangeWindow
 
     // A history without tables is in memory already, so it has no limit.
     private readonly long _maxBytes;
+    private readonly bool _isDescending;
     private long _bytes;
 
     /// <param name="history">The changes before the current command.</param>
     /// <param name="from">The first revision to examine in the history.</param>
     /// <param name="latest">The changes of the current command.</param>
     /// <param name="isWanted">Selects the changes. Its second argument says whether the change is in the history.</param>
-    public ChangeWindow(HistoryView history, Revision from, ReadOnlySpan<ChangeEvent> latest, Func<ChangeEvent, bool, bool> isWanted)
+    /// <param name="isDescending">Whether the window has the highest keys instead, and returns them in descending order.</param>
+    public ChangeWindow(HistoryView history, Revision from, ReadOnlySpan<ChangeEvent> latest, Func<ChangeEvent, bool, bool> isWanted, bool isDescending)
     {
+        _isDescending = isDescending;
         _maxBytes = (LoadFactor * history.Tables?.LoadBytes) ?? long.MaxValue;
         var (revision, number) = (Revision.None, 0);
         Func<Revision, int, IEnumerable<ChangeEvent>> readHistory = history.From;
@@ -58,9 +61,11 @@ internal sealed class ChangeWindow
 
     public bool HasChanged(PackedRecord record) => _changed.Count > 0 && _changed.ContainsKey(new StoreKey(record.Namespace, record.Key));
 
-    /// <summary>Returns the changes of a range in key order.</summary>
+    /// <summary>Returns the changes of a range in the order of the window.</summary>
     public IEnumerable<(KeyChange First, KeyChange Last)> Within(KeyRange range) =>
-        _changed.Where(each => range.Contains(each.Key)).OrderBy(static each => each.Key).Select(static each => each.Value);
+        Sort(_changed.Keys.Where(range.Contains), _isDescending).Select(key => _changed[key]);
+
+    private static IOrderedEnumerable<StoreKey> Sort(IEnumerable<StoreKey> keys, bool isDescending) => isDescending ? keys.OrderDescending() : keys.Order();
 
     private static int BytesOf(StoreKey key, (KeyChange First, KeyChange Last) changes) =>
         EntryBytes + key.Bytes.Length + changes.First.Kept.Bytes.Length + (changes.First == changes.Last ? 0 : changes.Last.Kept.Bytes.Length);
@@ -74,7 +79,7 @@ internal sealed class ChangeWindow
 
         LacksPrevious |= change.LacksPrevious;
         Growth += (change.Kind == ChangeKind.Put ? 1 : 0) - (change.Previous.IsValid || change.LacksPrevious ? 1 : 0);
-        if (change.StoreKey >= End)
+        if (_isDescending ? change.StoreKey <= End : change.StoreKey >= End)
         {
             return;
         }
@@ -89,13 +94,13 @@ internal sealed class ChangeWindow
         _bytes += BytesOf(key, known);
         if (_bytes > _maxBytes)
         {
-            DropHighest();
+            DropLast();
         }
     }
 
-    private void DropHighest()
+    private void DropLast()
     {
-        foreach (var key in _changed.Keys.OrderDescending().TakeWhile(_ => _changed.Count > 1 && _bytes > _maxBytes * 3 / 4))
+        foreach (var key in Sort(_changed.Keys, !_isDescending).TakeWhile(_ => _changed.Count > 1 && _bytes > _maxBytes * 3 / 4))
         {
             _changed.Remove(key, out var dropped);
             (_bytes, End) = (_bytes - BytesOf(key, dropped), key);

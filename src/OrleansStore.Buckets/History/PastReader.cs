@@ -36,7 +36,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         }
 
         var start = request.Moment == AllKnownDeletions ? FindOldest(range).Revision : FindRevision(request.Moment);
-        if (start is not { } moment || RecordsAsOf.After(records, history, moment, range, hashes) is not { } past)
+        if (start is not { } moment || RecordsAsOf.After(records, history, moment, range, hashes, request.IsDescending) is not { } past)
         {
             var oldest = FindOldest(range);
             oldest.Revision = request.Moment.Time is null && mark > oldest.Revision ? mark : oldest.Revision;

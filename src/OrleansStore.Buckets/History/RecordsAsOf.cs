@@ -8,6 +8,7 @@ namespace OrleansStore.Buckets.History;
 internal sealed class RecordsAsOf
 {
     private readonly RecordReader _records;
+    private readonly bool _isDescending;
 
     // The changes since the moment, and the means to collect those of the keys that did not fit. Both are null for the current records.
     private readonly ChangeWindow? _first;
@@ -16,10 +17,12 @@ internal sealed class RecordsAsOf
     /// <summary>Creates a view of the current records.</summary>
     public RecordsAsOf(RecordReader records) => _records = records;
 
-    private RecordsAsOf(RecordReader records, HistoryView history, Revision from, ReadOnlyMemory<ChangeEvent> latest, Func<ChangeEvent, bool, bool> isWanted)
+    private RecordsAsOf(
+        RecordReader records, HistoryView history, Revision from, ReadOnlyMemory<ChangeEvent> latest, Func<ChangeEvent, bool, bool> isWanted,
+        bool isDescending = false)
     {
-        (_records, _first) = (records, new ChangeWindow(history, from, latest.Span, isWanted));
-        _collect = includes => new ChangeWindow(history, from, latest.Span, (change, isLogged) => includes(change.StoreKey) && isWanted(change, isLogged));
+        (_records, _first, _isDescending) = (records, new ChangeWindow(history, from, latest.Span, isWanted, isDescending), isDescending);
+        _collect = includes => new(history, from, latest.Span, (change, isLogged) => includes(change.StoreKey) && isWanted(change, isLogged), isDescending);
     }
 
     /// <summary>The number of changes since the moment, in any range. It measures the work of creating this view.</summary>
@@ -43,9 +46,10 @@ internal sealed class RecordsAsOf
 
     /// <summary>Returns the records of a range as of a revision, which must not exceed the current one.</summary>
     /// <returns>Null if the history no longer covers that revision.</returns>
-    public static RecordsAsOf? After(RecordReader records, HistoryView history, Revision revision, KeyRange range, HashRange hashes)
+    /// <remarks>A descending view supports only <see cref="Range"/>, <see cref="Deleted"/> and <see cref="CountIn"/>.</remarks>
+    public static RecordsAsOf? After(RecordReader records, HistoryView history, Revision revision, KeyRange range, HashRange hashes, bool isDescending = false)
     {
-        var past = revision < history.Compacted ? null : new RecordsAsOf(records, history, revision.Next, default, IsWanted);
+        var past = revision < history.Compacted ? null : new RecordsAsOf(records, history, revision.Next, default, IsWanted, isDescending);
         return past?.Lacks(range, orLast: true) == false ? past : null;
 
         // A parent keeps the events of the keys that it has given to its child.
@@ -95,7 +99,7 @@ internal sealed class RecordsAsOf
         : _first is null ? _records.Range(range)
         : Divide(range).SelectMany(each => Restore(each.Window, each.Part, _records.Range(each.Part).Where(record => !each.Window.HasChanged(record))));
 
-    /// <summary>Returns the records that a scan selects, in key order. This view must come from <see cref="After"/> for the range of the scan.</summary>
+    /// <summary>Returns the records that a scan selects, in its order. This view must come from <see cref="After"/> for the range of the scan.</summary>
     public IEnumerable<PackedRecord> Range(ScanRequest request, KeyRange range) =>
         Divide(range).SelectMany(each => Restore(each.Window, each.Part, _records.Range(request, each.Window.HasChanged, each.Part)));
 
@@ -107,13 +111,13 @@ internal sealed class RecordsAsOf
         .Where(static change => change.Last.Kind == ChangeKind.Delete).Select(static change => change.Last.ReadPrevious());
 
     /// <summary>Merges two sequences that are in key order and have no key in common.</summary>
-    public static IEnumerable<PackedRecord> Merge(IEnumerable<PackedRecord> unchanged, IEnumerable<PackedRecord> previous)
+    public static IEnumerable<PackedRecord> Merge(IEnumerable<PackedRecord> unchanged, IEnumerable<PackedRecord> previous, bool isDescending = false)
     {
         using var rest = previous.GetEnumerator();
         var hasMore = rest.MoveNext();
         foreach (var record in unchanged)
         {
-            for (; hasMore && KeyOf(rest.Current) < KeyOf(record); hasMore = rest.MoveNext())
+            for (; hasMore && (KeyOf(rest.Current) < KeyOf(record)) != isDescending; hasMore = rest.MoveNext())
             {
                 yield return rest.Current;
             }
@@ -129,17 +133,19 @@ internal sealed class RecordsAsOf
 
     private static StoreKey KeyOf(PackedRecord record) => new(record.Namespace, record.Key);
 
-    private static IEnumerable<PackedRecord> Restore(ChangeWindow window, KeyRange part, IEnumerable<PackedRecord> unchanged) =>
-        Merge(unchanged, window.Within(part).Select(static change => change.First.ReadPrevious()).Where(static record => record.IsValid));
+    private IEnumerable<PackedRecord> Restore(ChangeWindow window, KeyRange part, IEnumerable<PackedRecord> unchanged) =>
+        Merge(unchanged, window.Within(part).Select(static change => change.First.ReadPrevious()).Where(static record => record.IsValid), _isDescending);
 
     /// <summary>Divides a range into consecutive parts, each with the window of its changes.</summary>
     private IEnumerable<(ChangeWindow Window, KeyRange Part)> Divide(KeyRange range)
     {
-        var window = range.FirstKey >= _first!.End ? _collect!(range.Contains) : _first;
+        var window = range.FirstKey >= _first!.End && !_isDescending ? _collect!(range.Contains) : _first;
         while (window.End is { } end && range.Contains(end))
         {
-            yield return (window, new KeyRange(range.Namespace, range.Start, end.Bytes));
-            range = new KeyRange(range.Namespace, end.Bytes, range.End);
+            var cut = _isDescending ? KeyRange.SuccessorOf(end.Bytes.Span) : end.Bytes;
+            var (lower, upper) = (new KeyRange(range.Namespace, range.Start, cut), new KeyRange(range.Namespace, cut, range.End));
+            yield return (window, _isDescending ? upper : lower);
+            range = _isDescending ? lower : upper;
             window = _collect!(range.Contains);
         }
 
@@ -163,5 +169,5 @@ internal sealed class RecordsAsOf
         return false;
     }
 
-    private ChangeWindow CollectFrom(StoreKey start) => _collect!(key => key >= start);
+    private ChangeWindow CollectFrom(StoreKey start) => _collect!(key => _isDescending ? key <= start : key >= start);
 }

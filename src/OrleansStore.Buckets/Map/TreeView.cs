@@ -54,4 +54,29 @@ internal readonly struct TreeView<TKey>
 
     /// <summary>A cursor before the first item whose key is not below <paramref name="start"/>.</summary>
     public TreeCursor<TKey> Seek(ReadOnlySpan<byte> start) => new(_root, start);
+
+    /// <summary>Returns the items whose key is below <paramref name="end"/>, in descending order.</summary>
+    public IEnumerable<byte[]> Below(byte[] end) => Below(_root, end);
+
+    private static IEnumerable<byte[]> Below(TreeNode node, byte[] end)
+    {
+        if (node is TreeLeaf<TKey> leaf)
+        {
+            for (var i = leaf.Slots.Search(end, out _) - 1; i >= 0; i--)
+            {
+                yield return leaf.Slots[i];
+            }
+
+            yield break;
+        }
+
+        var branch = (TreeBranch)node;
+        for (var i = branch.IndexOf(end); i >= 0; i--)
+        {
+            foreach (var item in Below(branch.Child(i), end))
+            {
+                yield return item;
+            }
+        }
+    }
 }

@@ -40,7 +40,7 @@ public readonly struct RecordReader
         return PageCollector.Collect(Range(request), request, page.Add);
     }
 
-    /// <summary>Returns the records that a scan selects, in key order. After the first record of a group, it skips the others without reading them.</summary>
+    /// <summary>Returns the records that a scan selects, in its order. After the first record of a group, it skips the others without reading them.</summary>
     /// <param name="request">The range and the delimiter.</param>
     /// <param name="isHidden">Tells records that count as missing.</param>
     /// <param name="part">The part of the range to read; null for all of it.</param>
@@ -51,7 +51,7 @@ public readonly struct RecordReader
         {
             start = null;
             var rest = new KeyRange(range.Namespace, from, range.End);
-            foreach (var record in rest.Namespace == NamespaceId.Versions ? this.ListVersions(rest) : Range(rest))
+            foreach (var record in rest.Namespace == NamespaceId.Versions ? this.ListVersions(rest) : request.IsDescending ? Descend(rest) : Range(rest))
             {
                 if (isHidden?.Invoke(record) == true)
                 {
@@ -129,6 +129,11 @@ public readonly struct RecordReader
         var common = MapKeyOf(prefix);
         return In(prefix.Namespace).From(MapKeyOf(start)).TakeWhile(item => ByKey.Of(item).StartsWith(common)).Select(static item => new PackedRecord(item));
     }
+
+    private IEnumerable<PackedRecord> Descend(KeyRange range) => range.IsOneKey
+        ? Range(range)
+        : In(range.Namespace).Below(MapKeyOf(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End)).Select(static item => new PackedRecord(item))
+            .TakeWhile(record => record.Namespace == range.Namespace && record.Key.Span.SequenceCompareTo(range.Start.Span) >= 0);
 
     /// <summary>Returns the layers that can have records of a namespace.</summary>
     private LayeredView<ByKey> In(NamespaceId space) => space == NamespaceId.System ? new LayeredView<ByKey>(_records.Resident) : _records;

@@ -7,4 +7,7 @@ namespace OrleansStore.Buckets.Tables;
 internal sealed record Gap(byte[] Start, byte[]? End, int Hidden)
 {
     public bool Contains(ReadOnlySpan<byte> key) => key.SequenceCompareTo(Start) >= 0 && (End is null || key.SequenceCompareTo(End) < 0);
+
+    /// <summary>Whether the keys just below an end are in the gap.</summary>
+    public bool Reaches(ReadOnlySpan<byte> end) => end.SequenceCompareTo(Start) > 0 && (End is null || end.SequenceCompareTo(End) <= 0);
 }

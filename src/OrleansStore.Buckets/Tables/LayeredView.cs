@@ -82,6 +82,27 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
         }
     }
 
+    /// <summary>Returns the items whose key is below <paramref name="end"/>, in descending order.</summary>
+    public IEnumerable<byte[]> Below(byte[] end)
+    {
+        using var cursor = resident.Below(end).GetEnumerator();
+        var hasResident = cursor.MoveNext();
+        foreach (var item in StoredCount == 0 ? [] : ReadStoredBelow(end))
+        {
+            for (; hasResident && TKey.Of(cursor.Current).SequenceCompareTo(TKey.Of(item)) > 0; hasResident = cursor.MoveNext())
+            {
+                yield return Complete(cursor.Current);
+            }
+
+            yield return item;
+        }
+
+        for (; hasResident; hasResident = cursor.MoveNext())
+        {
+            yield return Complete(cursor.Current);
+        }
+    }
+
     /// <summary>As <see cref="From"/>, for the items that are only in tables.</summary>
     public IEnumerable<byte[]> StoredFrom(byte[] start) => StoredCount == 0 ? [] : ReadStored(start);
 
@@ -179,11 +200,27 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
         }
     }
 
-    private Gap? FindGap(byte[] key)
+    private IEnumerable<byte[]> ReadStoredBelow(byte[] end)
+    {
+        var gap = FindGap(end, isEnd: true);
+        using var cursor = stored!.SeekBelow(gap?.Start ?? end);
+        var item = ReadNext(cursor, out var skipped);
+        if (skipped + cursor.Skipped >= MinGapItems)
+        {
+            stored.Remember(new Gap(item is null ? [] : KeyRange.SuccessorOf(TKey.Of(item)), gap is null ? end : gap.End, hidden.Count));
+        }
+
+        for (; item is not null; item = ReadNext(cursor, out _))
+        {
+            yield return item;
+        }
+    }
+
+    private Gap? FindGap(byte[] key, bool isEnd = false)
     {
         foreach (var gap in stored!.Gaps)
         {
-            if (gap.Hidden <= hidden.Count && gap.Contains(key))
+            if (gap.Hidden <= hidden.Count && (isEnd ? gap.Reaches(key) : gap.Contains(key)))
             {
                 return gap;
             }

@@ -99,6 +99,9 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
     /// <summary>Returns a cursor whose keys begin with the section.</summary>
     public ITableCursor Seek(ReadOnlySpan<byte> start) => tables.Seek(InSection(start, stackalloc byte[1 + start.Length]));
 
+    /// <summary>As <see cref="Seek"/>, for the keys below an end in descending order.</summary>
+    public ITableCursor SeekBelow(ReadOnlySpan<byte> end) => tables.SeekBelow(InSection(end, stackalloc byte[1 + end.Length]));
+
     private static Span<byte> InSection(ReadOnlySpan<byte> key, Span<byte> buffer)
     {
         buffer[0] = (byte)TKey.Section;

@@ -19,6 +19,7 @@ internal sealed class ScanRequestConverter : IConverter<ScanRequest, ScanRequest
                 : surrogate.Time is { } time ? (surrogate.ShowsDeleted ? ReadMoment.DeletedSince(time) : ReadMoment.At(time))
                 : surrogate.Revision != 0 ? ReadMoment.At(new Revision(surrogate.Revision))
                 : default,
+            IsDescending = surrogate.IsDescending,
         };
 
     public ScanRequestSurrogate ConvertToSurrogate(in ScanRequest value) => new()
@@ -35,5 +36,6 @@ internal sealed class ScanRequestConverter : IConverter<ScanRequest, ScanRequest
         Time = value.Moment.Time,
         ShowsDeleted = value.Moment.ShowsDeleted,
         AllowsGaps = value.Moment.AllowsGaps,
+        IsDescending = value.IsDescending,
     };
 }

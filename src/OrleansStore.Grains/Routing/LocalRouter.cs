@@ -59,13 +59,13 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
-        RunAsync(new ScanPageRequest(request), timeout, terms: null, PageOf, NoPage);
+        RunAsync(new ScanPageRequest(request), timeout, terms: null, reply => PageOf(reply, request.IsDescending), NoPage);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(terms);
-        return RunAsync(new ScanPageRequest(request.At(terms.Consistency)), timeout, terms, PageOf, NoPage);
+        return RunAsync(new ScanPageRequest(request.At(terms.Consistency)), timeout, terms, reply => PageOf(reply, request.IsDescending), NoPage);
     }
 
     public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
@@ -242,7 +242,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         WithoutBucket(new CountedRecords(PageOf(reply with { Records = [] }).Result, reply.Totals?.Count ?? 0, reply.CountedAt));
 
     // A scan answer cannot report a gap, so a page with lost buckets counts as not served.
-    private static StoreReply<ScanAnswer> PageOf(ScanReply reply) => WithoutBucket(reply.LostBuckets > 0 ? NoPage : new ScanAnswer
+    private static StoreReply<ScanAnswer> PageOf(ScanReply reply, bool isDescending = false) => WithoutBucket(reply.LostBuckets > 0 ? NoPage : new ScanAnswer
     {
         Status = reply.Status,
         Records = reply.Records,
@@ -251,6 +251,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         OldestRevision = reply.Oldest.Revision,
         OldestTime = reply.Gap?.CompleteSince ?? reply.Oldest.Time,
         IncompleteBuckets = reply.Gap?.Buckets ?? 0,
+        IsDescending = isDescending,
     });
 
     /// <summary>Authenticates the caller and opens the keyspace. A caller that is refused does not learn whether the keyspace exists.</summary>

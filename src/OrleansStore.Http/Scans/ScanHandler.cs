@@ -57,12 +57,12 @@ internal static class ScanHandler
                 : throw AnswerBudget.Throttled();
         }
 
-        ScanRequest PageOf(int bytes) => new(
-            NamespaceId.Default, query.Range.Prefix, query.Position.Length > 0 ? query.Position : query.Range.Start, query.Range.End, query.Limit, bytes,
-            includesValues, query.Level.Consistency)
+        ScanRequest PageOf(int bytes) => new ScanRequest(
+            NamespaceId.Default, query.Range.Prefix, query.Range.Start, query.Range.End, query.Limit, bytes, includesValues, query.Level.Consistency)
         {
             Moment = query.Moment,
-        };
+            IsDescending = query.IsDescending,
+        }.ContinueAt(query.Position);
     }
 
     private static async Task WriteAsync(Exchange exchange, PendingPage page, ScanQuery query)
@@ -94,7 +94,7 @@ internal static class ScanHandler
         }
 
         stream.Writer.WriteEndArray();
-        stream.Writer.WriteString("next"u8, page.Next is { } next ? ScanCursor.Write(query.Range, query.Moment, next.Span) : null);
+        stream.Writer.WriteString("next"u8, page.Next is { } next ? ScanCursor.Write(query.Range, query.Moment, next.Span, query.IsDescending) : null);
         if (page.Revision != Revision.None)
         {
             stream.Writer.WriteNumber("revision"u8, page.Revision.Value);

@@ -18,8 +18,10 @@ internal readonly record struct ScanQuery(KeyBounds Range, byte[] Position, int 
     private static readonly string[] Names =
     [
         "prefix", "start", "end", "limit", "cursor", "values", ConsistencyText.Parameter,
-        MomentText.RevisionParameter, MomentText.TimeParameter, MomentText.DeletedParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter
+        MomentText.RevisionParameter, MomentText.TimeParameter, MomentText.DeletedParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter, "order"
     ];
+
+    public bool IsDescending { get; init; }
 
     /// <summary>Reads a query. A parameter with an empty value counts as not given.</summary>
     /// <exception cref="ProblemException">A parameter is invalid.</exception>
@@ -41,9 +43,17 @@ internal readonly record struct ScanQuery(KeyBounds Range, byte[] Position, int 
             throw new ProblemException(problem);
         }
 
+        var isDescending = query.NonEmpty(12) switch
+        {
+            null or "ascending" => false,
+            "descending" => true,
+            _ => throw ProblemException.BadRequest("order must be ascending or descending."),
+        };
+
         byte[] position = [];
-        return query.NonEmpty(4) is not { } cursor || ScanCursor.TryRead(cursor, range, moment, out position)
-            ? new ScanQuery(range, position, limit, values, level, moment)
-            : throw ProblemException.BadRequest("The cursor belongs to another query. Send it with the same prefix, start, end, revision, at and deleted.");
+        return query.NonEmpty(4) is not { } cursor || ScanCursor.TryRead(cursor, range, moment, out position, isDescending: isDescending)
+            ? new ScanQuery(range, position, limit, values, level, moment) { IsDescending = isDescending }
+            : throw ProblemException.BadRequest(
+                "The cursor belongs to another query. Send it with the same prefix, start, end, order, revision, at and deleted.");
     }
 }

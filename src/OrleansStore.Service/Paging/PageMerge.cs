@@ -1,21 +1,21 @@
 namespace OrleansStore.Service.Paging;
 
-/// <summary>Keeps the first records in key order that fit into a page, of those that several sources offer. Not thread-safe.</summary>
+/// <summary>Keeps the first records in scan order that fit into a page, of those that several sources offer. Not thread-safe.</summary>
 /// <param name="request">The page that is wanted.</param>
 /// <param name="firstBound">The first value of <see cref="Bound"/>.</param>
 internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? firstBound = null)
 {
     private static readonly Comparer<StoreKey> Descending = Comparer<StoreKey>.Create(static (left, right) => right.CompareTo(left));
 
-    // The largest key comes first, so that records that no longer fit can be removed from the end.
-    private readonly PriorityQueue<(BucketId Bucket, StoreRecord Record), StoreKey> _selected = new(Descending);
+    // The last key comes first, so that records that no longer fit can be removed from the end.
+    private readonly PriorityQueue<(BucketId Bucket, StoreRecord Record), StoreKey> _selected = new(request.IsDescending ? null : Descending);
 
     // The groups that were ever selected. Several buckets have records of one group, and only the first to arrive counts.
     private readonly HashSet<StoreKey> _groups = [];
     private long _bytes;
 
-    /// <summary>The smallest key that is known not to be in the page; null while all known records fit.</summary>
-    // Invariant: it only decreases, and every selected key is below it.
+    /// <summary>The first key that is known not to be in the page; null while all known records fit.</summary>
+    // Invariant: it only moves towards the beginning of the scan, and every selected key precedes it.
     public ReadOnlyMemory<byte>? Bound { get; private set; } = firstBound;
 
     /// <summary>The size that a record counts towards the byte limit of a page.</summary>
@@ -44,7 +44,7 @@ internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? first
             return OfCount(pages.Sum(static page => page.Totals!.Value.Count));
         }
 
-        // Only the keys below the earliest end were read from all buckets.
+        // Only the keys before the earliest end were read from all buckets.
         var merge = new PageMerge(request);
         foreach (var page in pages)
         {
@@ -62,7 +62,7 @@ internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? first
         return merge.TakePage();
     }
 
-    public bool IsInPage(ReadOnlySpan<byte> key) => Bound is not { } bound || key.SequenceCompareTo(bound.Span) < 0;
+    public bool IsInPage(ReadOnlySpan<byte> key) => Bound is not { } bound || request.Compare(key, bound.Span) < 0;
 
     /// <summary>Returns whether a key is in the page and the first of its group. If so, <see cref="Add"/> must follow.</summary>
     public bool Admit(ReadOnlyMemory<byte> key) =>
@@ -85,7 +85,7 @@ internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? first
         }
     }
 
-    /// <summary>The selected records in key order, each with its bucket. Ends the merge.</summary>
+    /// <summary>The selected records in scan order, each with its bucket. Ends the merge.</summary>
     public (BucketId Bucket, StoreRecord Record)[] Take()
     {
         var records = new (BucketId Bucket, StoreRecord Record)[_selected.Count];
@@ -98,5 +98,6 @@ internal sealed class PageMerge(ScanRequest request, ReadOnlyMemory<byte>? first
     }
 
     /// <summary>The page. Ends the merge.</summary>
-    public ScanPage TakePage() => new(ReadStatus.Found, [.. Take().Select(static each => each.Record)], Bound, Revision.None, LogIndex.None);
+    public ScanPage TakePage() =>
+        new(ReadStatus.Found, [.. Take().Select(static each => each.Record)], Bound, Revision.None, LogIndex.None) { IsDescending = request.IsDescending };
 }

@@ -23,7 +23,11 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         ArgumentNullException.ThrowIfNull(scan);
         await base.ValidateAsync(router, context, cancellationToken);
         router.Scanner.CheckMoment(scan);
-        if (scan.Namespace.BelongsToFiles || !scan.Delimiter.IsEmpty)
+        if (scan.IsDescending)
+        {
+            await router.Environment.RequireLevel6Async("A list in descending order", cancellationToken);
+        }
+        else if (scan.Namespace.BelongsToFiles || !scan.Delimiter.IsEmpty)
         {
             await router.RequireFilesAsync(cancellationToken);
         }

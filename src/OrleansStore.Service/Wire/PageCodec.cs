@@ -13,9 +13,11 @@ namespace OrleansStore.Service.Wire;
 ///        | Found: count v (0..1,000), records (RecordCodec) | length of next v (0 for none, ..1,025), bytes
 /// </code>
 /// Records are of one namespace and in key order, and next comes after the last: a page that broke this would make a scan skip or repeat keys.
+/// Bit 6 of the status reverses the order. It is set only in the answer to a descending scan.
 /// </remarks>
 internal static class PageCodec
 {
+    private const byte Descending = 64;
     private const byte WithTotals = 128;
 
     public static void Write(ref WireWriter writer, ScanPage page)
@@ -25,7 +27,7 @@ internal static class PageCodec
         Invariant.Check(isServed || (page.Records.IsEmpty && page.Next is null), $"{page.Status} with {page.Records.Length} records");
         Invariant.Check(page.Records.Length <= ScanRequest.MaxLimit, $"a page with {page.Records.Length} records");
         Invariant.Check(page.Next is not { IsEmpty: true }, "nothing starts at the empty key");
-        writer.Byte((byte)((byte)page.Status | (page.Totals is null ? 0 : WithTotals)));
+        writer.Byte((byte)((byte)page.Status | (page.Totals is null ? 0 : WithTotals) | (page.IsDescending ? Descending : 0)));
         writer.Varint(page.Revision.Value);
         writer.Varint(page.AppliedIndex.Value);
         ResultCodec.WriteAdvice(ref writer, page.RetryAfter);
@@ -52,19 +54,19 @@ internal static class PageCodec
         writer.Varint((uint)page.Records.Length);
         foreach (var record in page.Records)
         {
-            Invariant.Check(Follows(record.Key, previous), "the records of a page are of one namespace and in key order");
+            Invariant.Check(Follows(record.Key, previous, page.IsDescending), "the records of a page are of one namespace and in key order");
             RecordCodec.Write(ref writer, record);
             previous = record;
         }
 
-        Invariant.Check(IsNext(page.Next, previous), "the next page starts after this one");
+        Invariant.Check(IsNext(page.Next, previous, page.IsDescending), "the next page starts after this one");
         writer.Counted(page.Next is { } next ? next.Span : default);
     }
 
     public static ScanPage Read(ref WireReader reader)
     {
         var first = reader.Byte("page status");
-        var status = (ReadStatus)(first & ~WithTotals);
+        var (status, isDescending) = ((ReadStatus)(first & ~(WithTotals | Descending)), (first & Descending) != 0);
         reader.Require(status != 0, "page status", first);
         if (status > ReadStatus.NotReached)
         {
@@ -80,16 +82,16 @@ internal static class PageCodec
             var oldest = status == ReadStatus.Compacted
                 ? (new Revision(reader.Varint("oldest revision")), reader.Time("oldest time", allowZero: true))
                 : default;
-            return new ScanPage(status, [], null, revision, applied) { RetryAfter = advice, Oldest = oldest, Totals = totals };
+            return new ScanPage(status, [], null, revision, applied) { RetryAfter = advice, Oldest = oldest, Totals = totals, IsDescending = isDescending };
         }
 
-        var records = ReadRecords(ref reader);
-        var bytes = reader.Counted("next", 0, VersionKeys.MaxBytes + 1);
+        var records = ReadRecords(ref reader, isDescending);
+        var bytes = reader.Counted("next", 0, isDescending ? StoreLimits.MaxKeyBytes : VersionKeys.MaxBytes + 1);
 
         // Without the explicit type, null would convert to an array and then to an empty memory.
         var next = bytes.IsEmpty ? default(ReadOnlyMemory<byte>?) : bytes;
-        reader.Require(IsNext(next, records.IsEmpty ? null : records[^1]), "next", (uint)bytes.Length);
-        return new ScanPage(status, records, next, revision, applied) { RetryAfter = advice, Totals = totals };
+        reader.Require(IsNext(next, records.IsEmpty ? null : records[^1], isDescending), "next", (uint)bytes.Length);
+        return new ScanPage(status, records, next, revision, applied) { RetryAfter = advice, Totals = totals, IsDescending = isDescending };
     }
 
     private static PageTotals ReadTotals(ref WireReader reader) => new(
@@ -98,23 +100,23 @@ internal static class PageCodec
         new Revision(reader.Varint("dropped revision", 0, ulong.MaxValue - 1)),
         new Revision(reader.Varint("compaction mark")));
 
-    private static ImmutableArray<StoreRecord> ReadRecords(ref WireReader reader)
+    private static ImmutableArray<StoreRecord> ReadRecords(ref WireReader reader, bool isDescending)
     {
         var count = reader.Count("record count", 0, ScanRequest.MaxLimit);
         var records = ImmutableArray.CreateBuilder<StoreRecord>(count);
         for (var i = 0; i < count; i++)
         {
             var record = RecordCodec.Read(ref reader);
-            reader.Require(Follows(record.Key, i == 0 ? null : records[i - 1]), "order of records", (uint)i);
+            reader.Require(Follows(record.Key, i == 0 ? null : records[i - 1], isDescending), "order of records", (uint)i);
             records.Add(record);
         }
 
         return records.MoveToImmutable();
     }
 
-    private static bool Follows(StoreKey key, StoreRecord? previous) =>
-        previous is null || (key.Namespace == previous.Key.Namespace && key > previous.Key);
+    private static bool Follows(StoreKey key, StoreRecord? previous, bool isDescending) =>
+        previous is null || (key.Namespace == previous.Key.Namespace && (isDescending ? key < previous.Key : key > previous.Key));
 
-    private static bool IsNext(ReadOnlyMemory<byte>? next, StoreRecord? last) =>
-        next is not { } start || last is null || start.Span.SequenceCompareTo(last.Key.Bytes.Span) > 0;
+    private static bool IsNext(ReadOnlyMemory<byte>? next, StoreRecord? last, bool isDescending) =>
+        next is not { } start || last is null || Math.Sign(start.Span.SequenceCompareTo(last.Key.Bytes.Span)) == (isDescending ? -1 : 1);
 }

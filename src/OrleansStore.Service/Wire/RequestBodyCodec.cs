@@ -13,7 +13,8 @@ namespace OrleansStore.Service.Wire;
 /// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds
 /// Read      consistency | key (RecordCodec)
 /// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8,
-///             3 what was deleted since a time 8 (from feature level 3 on), bit 3 with a delimiter, bit 4 with totals (both from level 4 on), others 0
+///             3 what was deleted since a time 8 (from feature level 3 on), bit 3 with a delimiter, bit 4 with totals (both from level 4 on),
+///             bit 5 descending (from level 6 on; default namespace, no delimiter), others 0
 ///           | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
 ///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment | [delimiter: length v (1..1,024), bytes]
 /// History   HistoryCodec; from feature level 3 on
@@ -32,6 +33,7 @@ internal static class RequestBodyCodec
     private const byte DeletedSince = 3;
     private const byte WithDelimiter = 8;
     private const byte WithTotals = 16;
+    private const byte Descending = 32;
 
     // Used for bounded reads, and for eventual reads whose client passes the log index that it has seen.
     private const byte EventualAfter = (byte)ReadConsistency.Bounded;
@@ -238,7 +240,7 @@ internal static class RequestBodyCodec
         WriteConsistency(ref writer, scan.Consistency, after);
         var moment = scan.Moment.IsNow ? 0 : scan.Moment.Time is null ? AtRevision : scan.Moment.ShowsDeleted ? DeletedSince : AtTime;
         writer.Byte((byte)((scan.IncludeValues ? WithValues : 0) | (moment << MomentShift) | (scan.Delimiter.IsEmpty ? 0 : WithDelimiter)
-            | (scan.IncludeTotals ? WithTotals : 0)));
+            | (scan.IncludeTotals ? WithTotals : 0) | (scan.IsDescending ? Descending : 0)));
         writer.Varint(scan.Namespace.Value);
         writer.Varint((uint)scan.Limit);
         writer.Varint((uint)Math.Min(scan.MaxBytes, WireLimits.MaxPageBytes));
@@ -263,9 +265,10 @@ internal static class RequestBodyCodec
     internal static PageRequest ReadPage(ref WireReader reader, MonotonicTime deadline)
     {
         var (consistency, after) = ReadConsistencyOf(ref reader);
-        var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift) | WithDelimiter | WithTotals);
+        var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift) | WithDelimiter | WithTotals | Descending);
         var includeValues = (options & WithValues) != 0;
         var space = RecordCodec.ReadNamespace(ref reader);
+        reader.Require((options & Descending) == 0 || (space == NamespaceId.Default && (options & WithDelimiter) == 0), "page options", options);
         var limit = reader.Count("limit", 1, ScanRequest.MaxLimit);
         var maxBytes = reader.Count("page bytes", 1, WireLimits.MaxPageBytes);
         var prefix = reader.Counted("prefix", 0, space.MaxKeyBytes);
@@ -275,6 +278,7 @@ internal static class RequestBodyCodec
         {
             Moment = ReadMomentOf(ref reader, (options >> MomentShift) & DeletedSince),
             IncludeTotals = (options & WithTotals) != 0,
+            IsDescending = (options & Descending) != 0,
             Delimiter = (options & WithDelimiter) == 0 ? default : reader.Counted("delimiter", 1, StoreLimits.MaxKeyBytes),
         };
         return new PageRequest(scan, deadline) { After = after };

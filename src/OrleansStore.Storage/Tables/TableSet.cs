@@ -24,6 +24,8 @@ internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] ch
 
     public ITableCursor Seek(ReadOnlySpan<byte> start) => new MergingCursor(chain, start, isBackground: false);
 
+    public ITableCursor SeekBelow(ReadOnlySpan<byte> end) => new MergingCursor(chain, end, isBackground: false, isDescending: true);
+
     public long CountBelow(ReadOnlySpan<byte> key) => TableLookup.CountBelow(chain, key);
 
     /// <summary>Returns the pin with which the set starts. Only its creator calls this.</summary>
@@ -52,4 +54,5 @@ internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] ch
         {
             catalog.Release(this);
         }
-    }}
+    }
+}

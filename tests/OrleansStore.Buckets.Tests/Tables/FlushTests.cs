@@ -101,6 +101,20 @@ public sealed class FlushTests
         Assert.Equal(500, earlier.Records.After(null).Count());
     }
 
+    [Fact, Trait("Category", "Unit")]
+    public void TopOfAStack_IsFoundWithoutPassingTheSameRemovalsAgain()
+    {
+        var (state, scan) = (Fill(500), new ScanRequest(NamespaceId.Default) { IsDescending = true });
+        var (tables, earlier) = (Complete(state.BeginFlush()), state.Freeze());
+        while (state.Records.Range(scan).FirstOrDefault() is { IsValid: true } top)
+        {
+            state.Apply(new TransactionCommand(Start, default, Transaction.Of(Operation.Delete(top.DetachedKey))));
+        }
+
+        Assert.InRange(tables.Visited, 500, 500 * 12);
+        Assert.Equal((0, 500), (state.Records.Count, earlier.Records.Range(scan).Count()));
+    }
+
     [Fact, Trait("Category", "Property")]
     public void SweepsRunsAndGaps_NeverShowInAResult() => Seeds.ForEach(10, seed =>
     {
@@ -282,6 +296,7 @@ public sealed class FlushTests
     {
         List<PackedRecord> records = [];
         ReadMoment[] moments = [default, ReadMoment.At(revision), ReadMoment.At(state.AppliedTime + TimeSpan.FromSeconds(-2)), PastReader.AllKnownDeletions];
+        Array.ForEach(moments, moment => DescendingPages.AssertReversed(state, moment, limit: 40));
         var pages = moments
             .Select(moment => state.ReadPage(new ScanRequest(NamespaceId.Default) { IncludeTotals = true }.WithMoment(moment), records)).ToList();
         var leases = OrderedGenerator.Leases.Select(lease => Convert.ToHexString((state.DescribeLease(lease)?.Value ?? default).Span));

@@ -66,6 +66,8 @@ internal sealed class ListTables : ITableSet
 
     public ITableCursor Seek(ReadOnlySpan<byte> start) => new Cursor(this, start[0], IndexOf(start) - 1);
 
+    public ITableCursor SeekBelow(ReadOnlySpan<byte> end) => new Cursor(this, end[0], IndexOf(end), step: -1);
+
     public long CountBelow(ReadOnlySpan<byte> key) => IndexOf(key) - IndexOf([key[0]]);
 
     public TablePin TakeFirstPin() => new(this, () => Pins--);
@@ -80,7 +82,7 @@ internal sealed class ListTables : ITableSet
 
     private readonly record struct Entry(byte[] Key, byte[] Value);
 
-    private sealed class Cursor(ListTables tables, byte section, int index) : ITableCursor
+    private sealed class Cursor(ListTables tables, byte section, int index, int step = 1) : ITableCursor
     {
         public ReadOnlySpan<byte> Key => tables.Entries[index].Key;
 
@@ -92,7 +94,8 @@ internal sealed class ListTables : ITableSet
         {
             tables.Visited++;
             tables.OnRead?.Invoke();
-            return ++index < tables.Entries.Count && Key[0] == section;
+            index += step;
+            return index >= 0 && index < tables.Entries.Count && Key[0] == section;
         }
 
         public void Dispose()

@@ -153,6 +153,16 @@ public sealed class ListTests
         Assert.Equal([0u, 2u], answer!.Unread.Select(static bucket => bucket.Number));
     }
 
+    [Fact]
+    public void DescendingList_IsRefused_UntilTheUpgradeIsFinalized()
+    {
+        using var store = new VirtualCluster(new() { Program = new(4, 3, "0.3.0") });
+        Array.ForEach([1, 2], number => store.Upgrade(number, new ClusterSettings().Program));
+        store.AwaitReady();
+
+        Assert.Equal(ErrorCode.NotUpgraded, Assert.Throws<StoreException>(() => List(store, 1, 10, isDescending: true)).Code);
+    }
+
     private static void Fill(VirtualCluster store, string keyspace = Default)
     {
         Array.ForEach(Keys, key => KeyspaceCalls.Write(store, 1, keyspace, key, key));
@@ -174,6 +184,7 @@ public sealed class ListTests
     private static void AssertLists(VirtualCluster store, int through, string keyspace = Default, ReadConsistency level = ReadConsistency.Linearizable)
     {
         Assert.Equal(Keys, List(store, through, 25, keyspace, level));
+        Assert.Equal(Enumerable.Reverse(Keys), List(store, through, 25, keyspace, level, isDescending: true));
         Assert.Equal(Keys.Select(static key => key[..4]).Distinct(), List(store, through, 8, keyspace, level, "/"));
         var count = new ScanRequest(NamespaceId.Default, "d1"u8.ToArray(), consistency: level).ToCount();
         Assert.Equal(20, store.Execute(through, new ScanPageRequest(count), keyspace).Totals?.Count);
@@ -181,12 +192,16 @@ public sealed class ListTests
 
     private static List<string> List(
         VirtualCluster store, int through, int limit, string keyspace = Default, ReadConsistency level = ReadConsistency.Linearizable, string delimiter = "",
-        ReadOnlyMemory<byte> start = default)
+        ReadOnlyMemory<byte> start = default, bool isDescending = false)
     {
         List<string> entries = [];
         for (ReadOnlyMemory<byte>? next = start; next is { } from;)
         {
-            var request = new ScanRequest(NamespaceId.Default, start: from, limit: limit, consistency: level) { Delimiter = Encoding.UTF8.GetBytes(delimiter) };
+            var request = new ScanRequest(NamespaceId.Default, limit: limit, consistency: level)
+            {
+                Delimiter = Encoding.UTF8.GetBytes(delimiter),
+                IsDescending = isDescending,
+            }.ContinueAt(from);
             var page = store.Execute(through, new ScanPageRequest(request), keyspace);
             Assert.Equal(ReadStatus.Found, page.Status);
             Assert.True(page.Next is null || page.Records.Length == limit, $"A page of {limit} has {page.Records.Length} records.");

@@ -28,6 +28,13 @@ public sealed class OlderSiloTests
     }
 
     [Fact]
+    public async Task DescendingScan_Fails_InsteadOfAscending()
+    {
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => Store.ScanAsync(new ScanOptions { Descending = true }).ToListAsync().AsTask());
+        Assert.Equal(ErrorCode.NotUpgraded, refusal.Code);
+    }
+
+    [Fact]
     public async Task ScanOfThePresent_StillWorks()
     {
         Assert.Empty(await Store.ScanAsync(new ScanOptions()).ToListAsync());

@@ -27,9 +27,9 @@ public sealed class ScanPropertyTests
         world.Fill();
         var request = world.RandomRequest();
         var rest = world.AllIn(request);
-        for (ReadOnlyMemory<byte>? start = request.Start; start is { } from;)
+        for (ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty; start is { } from;)
         {
-            var page = world.Scan(World.From(request, from));
+            var page = world.Scan(request.ContinueAt(from));
 
             var expected = Beginning(rest, request);
             Assert.Equal(expected.Select(World.Text), page.Records.Select(World.Text));
@@ -56,9 +56,9 @@ public sealed class ScanPropertyTests
         {
             using var stop = new CancellationTokenSource();
             var changes = world.KeepChangingAsync(stop.Token);
-            for (ReadOnlyMemory<byte>? start = request.Start; start is { } from;)
+            for (ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty; start is { } from;)
             {
-                var reply = await world.ScanAsync(World.From(request, from));
+                var reply = await world.ScanAsync(request.ContinueAt(from));
                 if (reply.Status != ReadStatus.Found)
                 {
                     Assert.True(reply.Records.IsEmpty && reply.Next is null);
@@ -67,11 +67,11 @@ public sealed class ScanPropertyTests
 
                 Assert.True(reply.Records.Length <= request.Limit);
                 Assert.True(reply.Records.Length <= 1 || reply.Records.Sum(record => World.SizeOf(record, request.IncludeValues)) <= request.MaxBytes);
-                Assert.All(reply.Records, record => Assert.True(record.Key.Bytes.Span.SequenceCompareTo(from.Span) >= 0));
+                Assert.All(reply.Records, record => Assert.True(from.IsEmpty || request.Compare(record.Key.Bytes.Span, from.Span) >= 0));
 
                 // The scan gets further, or it would never end.
-                Assert.True(reply.Next is not { } next || next.Span.SequenceCompareTo(from.Span) > 0 || from.IsEmpty);
-                Assert.True(reply.Next is not { } bound || reply.Records.All(record => record.Key.Bytes.Span.SequenceCompareTo(bound.Span) < 0));
+                Assert.True(reply.Next is not { } next || request.Compare(next.Span, from.Span) > 0 || from.IsEmpty);
+                Assert.True(reply.Next is not { } bound || reply.Records.All(record => request.Compare(record.Key.Bytes.Span, bound.Span) < 0));
                 seen.AddRange(reply.Records);
                 start = reply.Next;
             }
@@ -81,8 +81,8 @@ public sealed class ScanPropertyTests
         });
 
         var keys = seen.Select(World.Text).ToList();
-        Assert.Equal(keys.Distinct().Order(StringComparer.Ordinal), keys);
-        var stable = world.Stable.Where(key => World.IsIn(request, key)).Select(World.Text).Order(StringComparer.Ordinal);
+        Assert.Equal(World.Sort(request, keys.Distinct(), static key => key), keys);
+        var stable = World.Sort(request, world.Stable.Where(key => World.IsIn(request, key)), World.Text).Select(World.Text);
         Assert.Equal(stable, keys.Where(world.StableTexts.Contains));
         Assert.All(seen, record => Assert.True(World.IsIn(request, record.Key)));
         Assert.All(seen, record => Assert.Equal(request.IncludeValues ? record.ValueBytes : 0, record.Value.Length));
@@ -158,8 +158,8 @@ public sealed class ScanPropertyTests
         public static long SizeOf(StoreRecord record, bool includeValues) =>
             record.Key.Bytes.Length + record.ContentType.Length + (includeValues ? record.ValueBytes : 0);
 
-        public static ScanRequest From(ScanRequest request, ReadOnlyMemory<byte> start) => new(
-            request.Namespace, request.Prefix, start, request.End, request.Limit, request.MaxBytes, request.IncludeValues, request.Consistency);
+        public static IOrderedEnumerable<T> Sort<T>(ScanRequest request, IEnumerable<T> items, Func<T, string> key) =>
+            request.IsDescending ? items.OrderByDescending(key, StringComparer.Ordinal) : items.OrderBy(key, StringComparer.Ordinal);
 
         public static bool IsIn(ScanRequest request, StoreKey key) =>
             key.Bytes.Span.StartsWith(request.Prefix.Span)
@@ -193,7 +193,7 @@ public sealed class ScanPropertyTests
             var bytes = 1 + _random.Next(_random.Next(2) == 0 ? 5000 : ScanRequest.MaxPageBytes);
             return new ScanRequest(
                 NamespaceId.Default, Encoding.ASCII.GetBytes(prefix), Encoding.ASCII.GetBytes(start), Encoding.ASCII.GetBytes(end), limit, bytes,
-                _random.Next(3) > 0);
+                _random.Next(3) > 0) { IsDescending = _random.Next(2) == 0 };
         }
 
         public ImmutableArray<StoreRecord> AllIn(ScanRequest request)
@@ -205,7 +205,7 @@ public sealed class ScanPropertyTests
                 records.Add(record.ToRecord());
             }
 
-            return [.. records.OrderBy(Text, StringComparer.Ordinal)];
+            return [.. Sort(request, records, Text)];
         }
 
         public ScanReply Scan(ScanRequest request) => Time.Run(() => ScanAsync(request));

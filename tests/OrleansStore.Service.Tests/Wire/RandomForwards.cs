@@ -227,15 +227,17 @@ internal static class RandomForwards
         var status = random.Chance(70) ? ReadStatus.Found : (ReadStatus)(2 + random.Below(6));
         var records = ImmutableArray.CreateBuilder<StoreRecord>();
         ReadOnlyMemory<byte>? next = null;
+        var isDescending = random.Chance(30);
         if (status == ReadStatus.Found)
         {
             var space = new NamespaceId((uint)random.Number(max: uint.MaxValue));
             for (var i = random.Below(6); i > 0; i--)
             {
-                records.Add(Record(random, new StoreKey(space, (byte[])[(byte)records.Count, .. random.Bytes(0, 30)]), random.Chance(50)));
+                records.Add(Record(random, new StoreKey(space, (byte[])[NextByte(), .. random.Bytes(0, 30)]), random.Chance(50)));
             }
 
-            next = random.Chance(50) ? (byte[])[(byte)records.Count, .. random.Bytes(0, StoreLimits.MaxKeyBytes)] : default(ReadOnlyMemory<byte>?);
+            var rest = StoreLimits.MaxKeyBytes - (isDescending ? 1 : 0);
+            next = random.Chance(50) ? (byte[])[NextByte(), .. random.Bytes(0, rest)] : default(ReadOnlyMemory<byte>?);
         }
 
         return new ScanPage(status, records.ToImmutable(), next, new Revision(random.Number()), new LogIndex(random.Number()))
@@ -245,7 +247,10 @@ internal static class RandomForwards
             Totals = random.Chance(50)
                 ? new PageTotals((long)random.Number(0, int.MaxValue), new(random.Number()), new(random.Number(max: long.MaxValue)), new(random.Number()))
                 : null,
+            IsDescending = isDescending,
         };
+
+        byte NextByte() => (byte)(isDescending ? 9 - records.Count : records.Count);
     }
 
     private static KeyRange Range(WireRandom random) => new(
@@ -276,8 +281,10 @@ internal static class RandomForwards
         return new HistoryAnswer(status, revisions.ToImmutable(), revision, new Revision(random.Number()), new LogIndex(random.Number()));
     }
 
-    private static ScanRequest Scan(WireRandom random) => new(
-        new NamespaceId((uint)random.Number(max: uint.MaxValue)),
+    private static ScanRequest Scan(WireRandom random) => Scan(random, isDescending: random.Chance(30));
+
+    private static ScanRequest Scan(WireRandom random, bool isDescending) => new(
+        isDescending ? NamespaceId.Default : new NamespaceId((uint)random.Number(max: uint.MaxValue)),
         random.Bytes(0, StoreLimits.MaxKeyBytes),
         random.Bytes(0, StoreLimits.MaxKeyBytes + 1),
         random.Bytes(0, StoreLimits.MaxKeyBytes + 1),
@@ -286,6 +293,7 @@ internal static class RandomForwards
         random.Chance(50),
         Consistency(random))
     {
+        IsDescending = isDescending,
         IncludeTotals = random.Chance(50),
         Moment = random.Below(5) switch
         {

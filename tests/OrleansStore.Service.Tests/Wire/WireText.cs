@@ -59,7 +59,7 @@ internal static class WireText
         ReadRequest r => $"read {r.Key} {r.Consistency}",
         PageRequest { Scan: { } s } =>
             $"page {s.Namespace} {Of(s.Prefix)} {Of(s.Start)} {Of(s.End)} {s.Limit} {s.MaxBytes} {s.IncludeValues} {s.Consistency} {s.Moment} "
-                + $"{s.IncludeTotals}",
+                + $"{s.IncludeTotals} {s.IsDescending}",
         PartRequest p => $"part {p.Waits} {Convert.ToHexString(CommandCodec.Encode(p.Command))}",
         QueryRequest q => $"query {q.Since} {Convert.ToHexString(TransactionCodec.Encode(q.Transaction))}",
         HistoryRequest h => $"history {h.Waits} {h.From} {(h.Range is { } range ? $"{range.Namespace} {Of(range.Start)} {Of(range.End)}" : "all")}",
@@ -89,7 +89,7 @@ internal static class WireText
     private static string Of(ScanPage? p) => p is null
         ? "none"
         : $"{p.Status} {p.Revision} {p.AppliedIndex} retry {p.RetryAfter} oldest {p.Oldest} {p.Totals} next {(p.Next is { } next ? Of(next) : "none")} "
-            + string.Join('\n', p.Records.Select(Of));
+            + $"{p.IsDescending} " + string.Join('\n', p.Records.Select(Of));
 
     private static string Of(HistoryAnswer? h) => h is null
         ? "none"

@@ -44,9 +44,9 @@ internal sealed class ModelBucket(ulong seed)
 
     public static byte[]? Find(ITableSet set, string key) => set.Find(Bytes(key), static (_, value) => value.ToArray());
 
-    public static IEnumerable<KeyValuePair<string, byte[]>> Scan(ITableSet set, string start)
+    public static IEnumerable<KeyValuePair<string, byte[]>> Scan(ITableSet set, string start, bool isDescending = false)
     {
-        using var cursor = set.Seek(Bytes(start));
+        using var cursor = isDescending ? set.SeekBelow(Bytes(start)) : set.Seek(Bytes(start));
         while (cursor.MoveNext())
         {
             yield return new(Encoding.Latin1.GetString(cursor.Key), cursor.Value.ToArray());
@@ -136,6 +136,7 @@ internal sealed class ModelBucket(ulong seed)
     {
         var all = content.ToList();
         AssertSame(all, Sections.SelectMany(section => Scan(set, $"{section}")));
+        AssertSame(all, Sections.SelectMany(section => Scan(set, section + new string('\u00ff', 8), isDescending: true).Reverse()));
         for (var i = 0; i < 10; i++)
         {
             var key = all.Count > 0 && _random.Chance(50) ? all[_random.Next(all.Count)].Key : RandomKey();
@@ -145,6 +146,7 @@ internal sealed class ModelBucket(ulong seed)
             Assert.True(content.TryGetValue(key, out var value) ? found?.SequenceEqual(value) : found is null, $"key {key} differs");
             Assert.Equal(below, set.CountBelow(Bytes(key)));
             AssertSame(section.Skip(below).Take(3), Scan(set, key).Take(3));
+            AssertSame(section.Take(below).Reverse().Take(3), Scan(set, key, isDescending: true).Take(3));
         }
     }
 

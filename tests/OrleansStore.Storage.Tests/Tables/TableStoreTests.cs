@@ -101,6 +101,30 @@ public sealed class TableStoreTests
     }
 
     [Fact]
+    public void DescendingPage_ReadsAboutAsManyBlocksAsAnAscendingOne_AmongAMillionRecords()
+    {
+        var (rig, value) = (new TableRig(options: FullBlocks), new byte[32]);
+        var (store, changes) = (rig.Bucket.Store, Enumerable.Range(0, 1_000_000).Select(number => new TableChange(Bytes(KeyOf(number)), value, 1)));
+        rig.Run(async () => rig.Bucket.MoveTo(await store.FlushAsync(Id, new TableFlush(null, changes, 40_000_000, 40_000_000, []), default)));
+        store.CacheBytes = 0;
+
+        var pages = Enumerable.Range(0, 100).Select(static i => i * 9973).Append(999_990).Select(first => ReadsOf(first, 10)).ToList();
+        Assert.All(pages, static reads => Assert.InRange(reads.Down, 2, 2 * reads.Up));
+        var (up, down) = ReadsOf(500_000, 50_000);
+        Assert.InRange(down, 2, 2 * up);
+        File.WriteAllText("/tmp/speed-blocks.txt", $"{pages.Average(p => p.Up)} {pages.Average(p => p.Down)} {pages.Max(p => p.Down)} {up} {down}");
+
+        (long Up, long Down) ReadsOf(int first, int count)
+        {
+            var before = store.Statistics.BlockReads;
+            var keys = Scan(rig.Bucket.Set, KeyOf(first)).Take(count).Select(static pair => pair.Key).ToList();
+            var between = store.Statistics.BlockReads;
+            Assert.Equal(keys, Scan(rig.Bucket.Set, keys[^1] + "\0", isDescending: true).Take(count).Select(static pair => pair.Key).Reverse());
+            return (between - before, store.Statistics.BlockReads - between);
+        }
+    }
+
+    [Fact]
     public async Task Readers_SeeTheirOwnSet_WhileOthersEvictMergeAndDelete()
     {
         var rig = new TableRig(isEncrypted: true);

@@ -24,6 +24,30 @@ public abstract class RangeBehaviour
     }
 
     [Fact]
+    public async Task DescendingScan_ReversesTheAscendingOne_WithBoundsLevelsAndThePast()
+    {
+        var (prefix, seen) = (TestKeys.Unique(), new StorePosition());
+        var keys = Enumerable.Range(10, 12).Select(number => $"{prefix}{number}").Append($"{prefix}2".PadRight(StoreLimits.MaxKeyBytes, '0'));
+        await Store.CommitAsync(new([], [.. keys.Select(static key => Operation.Put(key, key))]), new WriteOptions { Seen = seen }).ThrowIfNotApplied();
+        var revision = await FillAsync("a", "b", "c");
+        (await Store.DeleteAsync(Key("b"))).ThrowIfNotApplied();
+
+        var all = ScanOptions.OfPrefix(prefix) with { PageSize = 5 };
+        await AssertReversedAsync(13, all with { PageSize = 1 });
+        await AssertReversedAsync(6, all with { Start = Encoding.UTF8.GetBytes($"{prefix}12"), End = Encoding.UTF8.GetBytes($"{prefix}18") });
+        await AssertReversedAsync(13, all with { Consistency = ReadConsistency.Eventual, Seen = seen });
+        await AssertReversedAsync(3, ScanOptions.OfPrefix(_prefix) with { Revision = revision, PageSize = 2 });
+        Assert.Equal(13, (await Store.CountAsync(all with { Descending = true })).Count);
+
+        async Task AssertReversedAsync(int count, ScanOptions options)
+        {
+            var descending = await Store.ScanAsync(options with { Descending = true }).Select(static item => (item.Key, item.GetText())).ToListAsync();
+            Assert.Equal(await Store.ScanAsync(options).Select(static item => (item.Key, item.GetText())).Reverse().ToListAsync(), descending);
+            Assert.Equal(count, descending.Count);
+        }
+    }
+
+    [Fact]
     public async Task CountScanAndWatch_MeetAtOneRevision()
     {
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));

@@ -108,14 +108,14 @@ internal sealed partial class MemoryStore : IStoreService
             }
 
             var next = read.Next;
-            if (next is { } end && (bound is null || end.Span.SequenceCompareTo(bound.Value.Span) < 0))
+            if (next is { } end && (bound is null || request.Compare(end.Span, bound.Value.Span) < 0))
             {
                 bound = end;
             }
         }
 
-        found.Sort((a, b) => a.Key.CompareTo(b.Key));
-        var page = found.TakeWhile(r => bound is null || r.Key.Bytes.Span.SequenceCompareTo(bound.Value.Span) < 0).ToList();
+        found.Sort((a, b) => request.Compare(a.Key.Bytes.Span, b.Key.Bytes.Span));
+        var page = found.TakeWhile(r => bound is null || request.Compare(r.Key.Bytes.Span, bound.Value.Span) < 0).ToList();
         var taken = Math.Min(page.Count, request.Limit);
         var bytes = 0L;
         for (var i = 0; i < taken; i++)

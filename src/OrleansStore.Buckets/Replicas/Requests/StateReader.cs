@@ -67,7 +67,12 @@ internal sealed class StateReader(
         // Each record is converted at once, so that a page without values does not hold them.
         var page = ImmutableArray.CreateBuilder<StoreRecord>();
         var shown = state.ReadPage(scan, record => page.Add(PageCollector.Show(record, scan)));
-        return new ScanPage(shown.Status, page.DrainToImmutable(), shown.Next, shown.Revision, index) { Oldest = shown.Oldest, Totals = shown.Totals };
+        return new ScanPage(shown.Status, page.DrainToImmutable(), shown.Next, shown.Revision, index)
+        {
+            Oldest = shown.Oldest,
+            Totals = shown.Totals,
+            IsDescending = scan.IsDescending,
+        };
     }
 
     private void AnswerLater(ulong token, BucketRequest request, BucketState frozen, LogIndex index, int copies)

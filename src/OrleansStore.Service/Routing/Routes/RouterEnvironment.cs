@@ -96,6 +96,10 @@ internal sealed class RouterEnvironment : IDisposable
     public ValueTask RequireLevel4Async(string subject, CancellationToken cancellationToken) =>
         Client.FeatureFloor >= FeatureLevels.Trimming ? default : LevelGate.RequireAsync(Status, Time, FeatureLevels.Trimming, subject, cancellationToken);
 
+    /// <summary>As <see cref="RequireLevel3Async"/>, for level 6.</summary>
+    public ValueTask RequireLevel6Async(string subject, CancellationToken cancellationToken) =>
+        Client.FeatureFloor >= FeatureLevels.Hardening ? default : LevelGate.RequireAsync(Status, Time, FeatureLevels.Hardening, subject, cancellationToken);
+
     /// <summary>Whether a majority of a bucket's voters is directly reachable.</summary>
     public bool ReachesMajority(PlacementMap map, BucketId bucket)
     {

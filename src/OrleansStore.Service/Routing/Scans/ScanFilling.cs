@@ -6,7 +6,7 @@ namespace OrleansStore.Service.Routing.Scans;
 /// <summary>Fetches the values of a selection, bucket by bucket, and cuts the page to what was read. Not thread-safe.</summary>
 /// <remarks>
 /// <para>Each bucket is read once, from its first selected key to its last. Records may have been added, deleted or enlarged since the selection. The page ends
-/// at the first key that a bucket did not reach. All buckets have read every key below <see cref="_bound"/>, so no record is skipped or repeated.</para>
+/// at the first key that a bucket did not reach. All buckets have read every key before <see cref="_bound"/>, so no record is skipped or repeated.</para>
 /// <para>A page always makes progress: the buckets are read in the order of their first selected keys, and each returns at least one record if it has
 /// any.</para>
 /// </remarks>
@@ -21,7 +21,7 @@ internal sealed class ScanFilling
     private int _begun;
     private long _bytes;
 
-    // Invariant: it only decreases, and the reads of all buckets cover the keys below it.
+    // Invariant: it only moves towards the beginning of the scan, and the reads of all buckets cover the keys before it.
     private ReadOnlyMemory<byte>? _bound;
 
     /// <summary>Begins to fill a page.</summary>
@@ -61,7 +61,7 @@ internal sealed class ScanFilling
 
             // Records have grown since the selection and the page is full, so skip this bucket and all later ones.
             _begun = _parts.Count;
-            Lower(part.First);
+            EndAt(part.First);
         }
 
         bucket = default;
@@ -80,14 +80,14 @@ internal sealed class ScanFilling
 
         if (page.Next is { } next)
         {
-            Lower(next);
+            EndAt(next);
         }
     }
 
     /// <summary>The page. Ends the filling.</summary>
     public ScanReply Take()
     {
-        _records.Sort((left, right) => left.Key.CompareTo(right.Key));
+        _records.Sort((left, right) => _request.Compare(left.Key.Bytes.Span, right.Key.Bytes.Span));
         var page = ImmutableArray.CreateBuilder<StoreRecord>(Math.Min(_records.Count, _request.Limit));
         long bytes = 0;
         foreach (var record in _records)
@@ -100,7 +100,7 @@ internal sealed class ScanFilling
 
             if (page.Count == _request.Limit || (bytes > _request.MaxBytes && page.Count > 0))
             {
-                Lower(record.Key.Bytes);
+                EndAt(record.Key.Bytes);
                 break;
             }
 
@@ -110,25 +110,25 @@ internal sealed class ScanFilling
         return new ScanReply(ReadStatus.Found, page.DrainToImmutable(), _bound);
     }
 
-    private bool IsInPage(ReadOnlySpan<byte> key) => _bound is not { } bound || key.SequenceCompareTo(bound.Span) < 0;
+    private bool IsInPage(ReadOnlySpan<byte> key) => _bound is not { } bound || _request.Compare(key, bound.Span) < 0;
 
-    private void Lower(ReadOnlyMemory<byte> bound) => _bound = IsInPage(bound.Span) ? bound : _bound;
+    private void EndAt(ReadOnlyMemory<byte> bound) => _bound = IsInPage(bound.Span) ? bound : _bound;
 
     private ScanRequest PageOf(Part part)
     {
         // Request slightly more than was selected, because new records between the selected keys also belong to the page.
         var bytes = Math.Clamp(part.Bytes + (part.Bytes / 8) + ByteSlack, 1, ScanRequest.MaxPageBytes);
         var limit = Math.Min(part.Count + RecordSlack, ScanRequest.MaxLimit);
-        return new ScanRequest(_request.Namespace, default, part.First, part.End, limit, (int)bytes, includeValues: true, _request.Consistency)
+        var (low, high) = _request.IsDescending ? (part.Last, part.First) : (part.First, part.Last);
+        return new ScanRequest(_request.Namespace, default, low, KeyRange.SuccessorOf(high.Span), limit, (int)bytes, includeValues: true, _request.Consistency)
         {
-            Moment = _request.Moment
+            Moment = _request.Moment,
+            IsDescending = _request.IsDescending,
         };
     }
 
     private sealed class Part(BucketId bucket, ReadOnlyMemory<byte> first)
     {
-        private ReadOnlyMemory<byte> _last;
-
         public BucketId Bucket => bucket;
 
         public ReadOnlyMemory<byte> First => first;
@@ -137,20 +137,11 @@ internal sealed class ScanFilling
 
         public long Bytes { get; private set; }
 
-        /// <summary>The smallest key above the last one: that key and a zero byte.</summary>
-        public ReadOnlyMemory<byte> End
-        {
-            get
-            {
-                var end = new byte[_last.Length + 1];
-                _last.Span.CopyTo(end);
-                return end;
-            }
-        }
+        public ReadOnlyMemory<byte> Last { get; private set; }
 
         public void Add(StoreRecord record)
         {
-            _last = record.Key.Bytes;
+            Last = record.Key.Bytes;
             Count++;
             Bytes += PageMerge.SizeOf(record, includeValue: true);
         }

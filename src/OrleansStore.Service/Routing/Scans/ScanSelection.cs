@@ -3,7 +3,7 @@ using OrleansStore.Service.Paging;
 
 namespace OrleansStore.Service.Routing.Scans;
 
-/// <summary>Selects the records of a page from the pages of many buckets: the first ones in key order that fit. Not thread-safe.</summary>
+/// <summary>Selects the records of a page from the pages of many buckets: the first ones in scan order that fit. Not thread-safe.</summary>
 /// <remarks>
 /// It holds no more than one page and, for each bucket with more to read, where to read on. Work is handed out as (bucket, start): first each bucket from the
 /// beginning, then the buckets whose next key may still be in the page.
@@ -52,7 +52,7 @@ internal sealed class ScanSelection
         if (_begun < _buckets.Length)
         {
             bucket = _buckets[_begun++];
-            page = PageFrom(_request.Start, _bucketLimit, SavesRounds ? Math.Max(1, _request.MaxBytes / _buckets.Length * 2) : _request.MaxBytes);
+            page = PageFrom(default, _bucketLimit, SavesRounds ? Math.Max(1, _request.MaxBytes / _buckets.Length * 2) : _request.MaxBytes);
             return true;
         }
 
@@ -90,10 +90,18 @@ internal sealed class ScanSelection
         }
     }
 
-    /// <summary>The selected records in key order, each with its bucket. Ends the selection.</summary>
+    /// <summary>The selected records in scan order, each with its bucket. Ends the selection.</summary>
     public (BucketId Bucket, StoreRecord Record)[] Take() => _merge.Take();
 
-    private ScanRequest PageFrom(ReadOnlyMemory<byte> start, int limit, int maxBytes) => new(
-        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, limit, SelectsValues ? maxBytes : ScanRequest.MaxPageBytes, SelectsValues,
-        _request.Consistency) { Moment = _request.Moment, Delimiter = _request.Delimiter };
+    private ScanRequest PageFrom(ReadOnlyMemory<byte> first, int limit, int maxBytes)
+    {
+        var (start, end) = _request.BoundsOf(first, Bound ?? default);
+        var bytes = SelectsValues ? maxBytes : ScanRequest.MaxPageBytes;
+        return new ScanRequest(_request.Namespace, _request.Prefix, start, end, limit, bytes, SelectsValues, _request.Consistency)
+        {
+            Moment = _request.Moment,
+            Delimiter = _request.Delimiter,
+            IsDescending = _request.IsDescending,
+        };
+    }
 }

@@ -10,7 +10,8 @@ internal struct BlockReader
     private readonly int _end;
     private readonly int _restarts;
 
-    // The positions of the current entry's suffix and value, and of the next entry.
+    // The positions of the current entry, of its suffix and value, and of the next entry.
+    private int _entry;
     private int _suffix;
     private int _value;
     private int _next;
@@ -44,6 +45,41 @@ internal struct BlockReader
         return reader;
     }
 
+    /// <summary>Returns a reader at the last entry, and replaces the content of a buffer with its key.</summary>
+    public static BlockReader SeekLast(ArraySegment<byte> block, PooledBuffer key)
+    {
+        var reader = new BlockReader(block);
+        reader._entry = reader._end;
+        reader.MovePrevious(key);
+        return reader;
+    }
+
+    /// <summary>Moves to the previous entry, and replaces the content of a buffer with its key.</summary>
+    public bool MovePrevious(PooledBuffer key)
+    {
+        var current = _entry;
+        if (current == _start)
+        {
+            return false;
+        }
+
+        // Keys can only be decoded forwards, from a restart point.
+        var (low, high) = (0, _restarts - 1);
+        while (low < high)
+        {
+            var middle = (low + high + 1) / 2;
+            (low, high) = PositionOf(middle) < current ? (middle, high) : (low, middle - 1);
+        }
+
+        for (_next = PositionOf(low); _next < current && MoveNext();)
+        {
+            key.Truncate(Shared);
+            key.Append(Suffix);
+        }
+
+        return true;
+    }
+
     public bool MoveNext()
     {
         var position = _next;
@@ -53,6 +89,7 @@ internal struct BlockReader
         }
 
         ReadOnlySpan<byte> bytes = _bytes;
+        _entry = position;
         Shared = (int)Varint.Read(bytes, ref position);
         var suffixLength = (int)Varint.Read(bytes, ref position);
         var lengthAndWeight = Varint.Read(bytes, ref position);

@@ -6,9 +6,10 @@ namespace OrleansStore.Storage.Tables.Reading;
 /// <summary>Enumerates one section of adjacent tables. Each key has the value of its newest entry, and the sum of the weights of all its entries.</summary>
 internal sealed class MergingCursor : ITableCursor
 {
-    // Invariant: sorted by key, and newest first among equal keys. A sorted list beats a heap here, because the largest table mostly stays in front.
+    // Invariant: in scan order, and newest first among equal keys. A sorted list beats a heap here, because the largest table mostly stays in front.
     private readonly List<SectionCursor> _cursors;
     private readonly bool _isBackground;
+    private readonly bool _isDescending;
 
     // The number of leading cursors that are at the current key.
     private int _current;
@@ -17,14 +18,15 @@ internal sealed class MergingCursor : ITableCursor
     /// <param name="tables">The tables.</param>
     /// <param name="start">The lowest key to return.</param>
     /// <param name="isBackground">Whether this is a merge or a scrub, which also gets the tombstones that hide entries of older tables.</param>
-    public MergingCursor(ReadOnlySpan<Table> tables, ReadOnlySpan<byte> start, bool isBackground)
+    /// <param name="isDescending">Whether to enumerate the keys below <paramref name="start"/> instead, highest first.</param>
+    public MergingCursor(ReadOnlySpan<Table> tables, ReadOnlySpan<byte> start, bool isBackground, bool isDescending = false)
     {
-        (_cursors, _isBackground) = (new(tables.Length), isBackground);
+        (_cursors, _isBackground, _isDescending) = (new(tables.Length), isBackground, isDescending);
         foreach (var table in tables)
         {
-            if (table.Root.SectionOf(start) is { } section && !section.EndsBelow(start))
+            if (table.Root.SectionOf(start) is { } section && !(isDescending ? section.StartsAbove(start) : section.EndsBelow(start)))
             {
-                _cursors.Insert(0, new SectionCursor(table, section, start, isBackground));
+                _cursors.Insert(0, new SectionCursor(table, section, start, isBackground, isDescending));
                 Sink(0);
             }
         }
@@ -67,8 +69,8 @@ internal sealed class MergingCursor : ITableCursor
         _cursors.Clear();
     }
 
-    private static bool Precedes(SectionCursor left, SectionCursor right) =>
-        left.Key.SequenceCompareTo(right.Key) is var order && order != 0 ? order < 0 : left.Mark > right.Mark;
+    private bool Precedes(SectionCursor left, SectionCursor right) =>
+        left.Key.SequenceCompareTo(right.Key) is var order && order != 0 ? (order < 0) != _isDescending : left.Mark > right.Mark;
 
     private bool MoveToNextKey()
     {

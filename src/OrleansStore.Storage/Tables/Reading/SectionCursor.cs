@@ -13,6 +13,7 @@ internal sealed class SectionCursor : IDisposable
     private readonly Table _table;
     private readonly TableSection _section;
     private readonly bool _isBackground;
+    private readonly bool _isDescending;
     private readonly PooledBuffer _key = new();
     private readonly PooledBuffer _window = new();
     private readonly PooledBuffer _expanded = new();
@@ -30,11 +31,12 @@ internal sealed class SectionCursor : IDisposable
     /// <param name="section">Its section, which must not end below the start.</param>
     /// <param name="start">The lowest key to return.</param>
     /// <param name="isBackground">Whether this is a merge or a scrub, which bypasses the cache and the meter.</param>
-    public SectionCursor(Table table, TableSection section, ReadOnlySpan<byte> start, bool isBackground)
+    /// <param name="isDescending">Whether to enumerate the keys below <paramref name="start"/> instead, highest first.</param>
+    public SectionCursor(Table table, TableSection section, ReadOnlySpan<byte> start, bool isBackground, bool isDescending = false)
     {
-        (_table, _section, _isBackground) = (table, section, isBackground);
+        (_table, _section, _isBackground, _isDescending) = (table, section, isBackground, isDescending);
         _readAheadBytes = isBackground ? MaxReadAheadBytes : MinReadAheadBytes;
-        _key.Append(section.StartsAbove(start) ? section.FirstKey : start);
+        _key.Append(section.StartsAbove(start) ? section.FirstKey : section.EndsBelow(start) ? KeyRange.SuccessorOf(section.LastKey) : start);
     }
 
     /// <summary>Higher for a newer table of the chain.</summary>
@@ -42,7 +44,7 @@ internal sealed class SectionCursor : IDisposable
 
     public bool IsStarted { get; private set; }
 
-    /// <summary>The current key. Before the first move, it is a lower bound of the first key.</summary>
+    /// <summary>The current key. Before the first move, it is a bound that no key of the cursor precedes.</summary>
     public ReadOnlySpan<byte> Key => _key.Bytes;
 
     public int Weight { get; private set; }
@@ -52,6 +54,11 @@ internal sealed class SectionCursor : IDisposable
 
     public bool MoveNext()
     {
+        if (_isDescending)
+        {
+            return MoveDown();
+        }
+
         if (_data.MoveNext())
         {
             Take(_data);
@@ -63,12 +70,7 @@ internal sealed class SectionCursor : IDisposable
             return false;
         }
 
-        _dataPage?.Dispose();
-        (_dataPage, _data) = (null, default);
-
-        // The index describes the only entry of a large block. So a merge holds one large value at a time, and never reads a replaced one.
-        _isValueDeferred = _index.Handle.Length > MaxReadAheadBytes;
-        if (!_isValueDeferred)
+        if (BeginBlock())
         {
             _data = Enter(ReadData(_index.Handle));
         }
@@ -95,6 +97,40 @@ internal sealed class SectionCursor : IDisposable
         _window.Dispose();
         _expanded.Dispose();
         _key.Dispose();
+    }
+
+    /// <summary>Releases the previous data block, and returns whether the one at the index must be read now.</summary>
+    private bool BeginBlock()
+    {
+        _dataPage?.Dispose();
+        (_dataPage, _data) = (null, default);
+
+        // The index describes the only entry of a large block. So a merge holds one large value at a time, and never reads a replaced one.
+        _isValueDeferred = _index.Handle.Length > MaxReadAheadBytes;
+        return !_isValueDeferred;
+    }
+
+    private bool MoveDown()
+    {
+        // Go to the first entry that is not below the start, so that the step back finds the first result.
+        if (!IsStarted && !_section.EndsBelow(Key))
+        {
+            IsStarted = MoveToNextBlock();
+            _data = BeginBlock() ? BlockReader.Seek(ReadData(_index.Handle), Key) : default;
+        }
+
+        if (!_data.MovePrevious(_key))
+        {
+            if (!MoveToPreviousBlock())
+            {
+                return false;
+            }
+
+            _data = BeginBlock() ? BlockReader.SeekLast(ReadData(_index.Handle), _key) : default;
+        }
+
+        (Weight, IsStarted) = (_isValueDeferred ? _index.Weight : _data.Weight, true);
+        return true;
     }
 
     private void Take(in BlockReader entry)
@@ -134,10 +170,37 @@ internal sealed class SectionCursor : IDisposable
             return false;
         }
 
+        _index = Enter(ReadIndex());
+        return true;
+    }
+
+    private bool MoveToPreviousBlock()
+    {
+        _blocks++;
+        if (_index.MovePrevious(_key))
+        {
+            return true;
+        }
+
+        if (!IsStarted)
+        {
+            _top = BlockReader.SeekLast(_section.TopIndex, _key);
+        }
+        else if (!_top.MovePrevious(_key))
+        {
+            return false;
+        }
+
+        _index = BlockReader.SeekLast(ReadIndex(), _key);
+        return true;
+    }
+
+    private ArraySegment<byte> ReadIndex()
+    {
         var page = GetPage(_top.Handle, isIndex: true);
         _indexPage?.Dispose();
-        (_indexPage, _index) = (page, Enter(IndexBlock.EntriesOf(page.Content)));
-        return true;
+        _indexPage = page;
+        return IndexBlock.EntriesOf(page.Content);
     }
 
     private BlockCache.Page GetPage(BlockHandle block, bool isIndex) => FromCache(block, isIndex) ?? _table.ReadPage(block, isMetered: !_isBackground);
@@ -147,7 +210,7 @@ internal sealed class SectionCursor : IDisposable
 
     private ArraySegment<byte> ReadData(BlockHandle block)
     {
-        if (block.End > _windowOffset + _window.Length)
+        if (block.Offset < _windowOffset || block.End > _windowOffset + _window.Length)
         {
             if ((_dataPage = FromCache(block, isIndex: false)) is not null)
             {
@@ -155,10 +218,11 @@ internal sealed class SectionCursor : IDisposable
             }
 
             // The data blocks of a partition end where its index block starts.
-            var length = (int)Math.Clamp(_readAheadBytes, block.Length, _top.Handle.Offset - block.Offset);
+            var length = (int)Math.Clamp(_readAheadBytes, block.Length, _isDescending ? block.End : _top.Handle.Offset - block.Offset);
+            var offset = _isDescending ? block.End - length : block.Offset;
             _window.Truncate(0);
-            _table.Read(block.Offset, _window.Extend(length), isMetered: !_isBackground);
-            (_windowOffset, _readAheadBytes) = (block.Offset, Math.Min(2 * _readAheadBytes, MaxReadAheadBytes));
+            _table.Read(offset, _window.Extend(length), isMetered: !_isBackground);
+            (_windowOffset, _readAheadBytes) = (offset, Math.Min(2 * _readAheadBytes, MaxReadAheadBytes));
         }
 
         return _table.Unseal(_window.Bytes.Slice((int)(block.Offset - _windowOffset), block.Length), block.Offset, _expanded);
