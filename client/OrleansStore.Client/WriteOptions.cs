@@ -30,6 +30,13 @@ public sealed record WriteOptions : CallOptions
     /// </remarks>
     public LeaseId? Lease { get; init; }
 
+    /// <summary>Whether the result may have <see cref="Revision.None"/> in place of the revision, if that makes the write faster.</summary>
+    /// <remarks>
+    /// It saves one of two round trips if the write changes one bucket under a lock or condition of another. The write is as durable and as visible as
+    /// without it. Transactions with files and servers before release 0.6 ignore this option.
+    /// </remarks>
+    public bool OmitRevision { get; init; }
+
     /// <summary>The caller's id for the write, 1 to <see cref="RequestId.MaxKeyLength"/> characters of printable ASCII; null to generate an id.</summary>
     /// <remarks>
     /// <para>Two calls with the same key and content are one write, and the second returns the first result. This holds across processes and restarts for as

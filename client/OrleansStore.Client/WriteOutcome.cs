@@ -60,8 +60,8 @@ public abstract record WriteOutcome
         }
 
         /// <summary>
-        /// The revision of the changes, or the bucket's current revision if nothing changed. It is <see cref="Revision.None"/> if the keys and locks of the
-        /// write span several buckets.
+        /// The revision of the changes, or the bucket's current revision if nothing changed. It is <see cref="Revision.None"/> if the write changes several
+        /// buckets. With a lock or condition of another bucket, it can also be missing after a failure or with <see cref="WriteOptions.OmitRevision"/>.
         /// </summary>
         public Revision Revision { get; }
 

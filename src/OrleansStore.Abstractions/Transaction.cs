@@ -103,6 +103,9 @@ public sealed class Transaction
     /// <summary>An estimate of the work that it causes, in bytes.</summary>
     internal int Weight { get; }
 
+    /// <summary>Whether the caller does not need the revision. This is a hint for the router, and no part of the logged or fingerprinted content.</summary>
+    internal bool OmitsRevision { get; private set; }
+
     /// <summary>The conditions, in the order in which they are tried.</summary>
     public ImmutableArray<Guard> Guards { get; }
 
@@ -161,6 +164,14 @@ public sealed class Transaction
         new(guards, operations, otherwise, StoreLimits.MaxValueBytes, usesRanges);
 
     internal ImmutableArray<Operation> BranchOf(bool succeeded) => succeeded ? Operations : Otherwise;
+
+    /// <summary>Returns the same transaction with <see cref="OmitsRevision"/> set.</summary>
+    internal Transaction WithoutRevision()
+    {
+        var copy = (Transaction)MemberwiseClone();
+        copy.OmitsRevision = true;
+        return copy;
+    }
 
     /// <summary>Whether it has operations, and all of them are in one namespace.</summary>
     internal bool IsWithin(NamespaceId space)

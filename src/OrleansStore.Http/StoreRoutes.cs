@@ -54,17 +54,17 @@ internal static class StoreRoutes
             .Returns(200, "The value, with the content type that it was put with.", Texts.DefaultContentType)
             .Returns(304, "The caller already has this revision.").Fails(NotFound);
         api.Put("/v1/kv/{**key}", "putKey", WriteHandler.PutAsync, "Creates or replaces a record.")
-            .With([Key, TimeToLive, AttachedLease, HeldLocks, .. Preconditions, .. Idempotency, ETag, BucketHeader, PositionHeader])
+            .With([Key, TimeToLive, AttachedLease, HeldLocks, .. Preconditions, .. Idempotency, Prefer, ETag, BucketHeader, PositionHeader])
             .Body(json: null, isRequired: false).Returns<PutAnswer>(200, "Replaced.").Returns<PutAnswer>(201, "Created.").Fails(QuotaExceeded);
         api.Map([HttpMethods.Patch], "/v1/kv/{**key}", "incrementKey", IncrementHandler.HandleAsync, "Adds to the decimal number in a record.")
             .WithDescription("A missing record counts as 0. The record keeps its content type.")
             .With(Key, Number("increment", "The amount to add.") with { IsRequired = true })
             .With(Number("min", "The lowest result allowed."), Number("max", "The highest result allowed."))
             .With(TimeToLive with { Description = "The time to live of the record if the increment creates it. An existing record keeps its expiry." })
-            .With([HeldLocks, .. Preconditions, .. Idempotency, ETag, BucketHeader, PositionHeader])
+            .With([HeldLocks, .. Preconditions, .. Idempotency, Prefer, ETag, BucketHeader, PositionHeader])
             .Returns<IncrementAnswer>().Fails(NotANumber, OutOfRange, QuotaExceeded);
         api.Delete("/v1/kv/{**key}", "deleteKey", WriteHandler.DeleteAsync, "Deletes a record.")
-            .With([Key, HeldLocks, .. Preconditions, .. Idempotency, BucketHeader, PositionHeader]).Returns(204, "Deleted.").Fails(NotFound);
+            .With([Key, HeldLocks, .. Preconditions, .. Idempotency, Prefer, BucketHeader, PositionHeader]).Returns(204, "Deleted.").Fails(NotFound);
         api.Get("/v1/kv", "scan", ScanHandler.HandleAsync, "Lists keys in order, over all buckets.")
             .WithDescription("A scan is not a snapshot, but a key that exists throughout appears exactly once.")
             .With([Prefix, Start, End, Limit, Cursor, Flag("values", "Returns the values too."), .. ReadOptions])
@@ -107,7 +107,7 @@ internal static class StoreRoutes
     private static void MapTransactions(RouteGroup api)
     {
         api.Post("/v1/txn", "transact", TransactionHandler.HandleAsync, "Runs an atomic transaction over any keys and files.")
-            .With([.. Idempotency, BucketHeader, PositionHeader]).Body(typeof(TransactionBody)).Returns<TransactionAnswer>()
+            .With([.. Idempotency, Prefer, BucketHeader, PositionHeader]).Body(typeof(TransactionBody)).Returns<TransactionAnswer>()
             .Fails(PreconditionFailed, LockLost, LeaseEnded, LeaseLimit, NotANumber, OutOfRange, QuotaExceeded, KeyspaceNotFound, KeyspaceDeleting)
             .Fails(NotFound, UploadNotFound, FileChanged, CrossBucket, RangeTooLarge);
         api.Post("/v1/outcomes", "getOutcome", OutcomeHandler.HandleAsync, "Finds out whether a write took effect.")

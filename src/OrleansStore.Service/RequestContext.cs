@@ -26,6 +26,9 @@ public readonly record struct RequestContext(TimeSpan Timeout, ClaimsPrincipal P
     /// <summary>Whether the request may use <see cref="NamespaceId.Fronts"/>. Only a front sets it, for keys that it has built itself.</summary>
     internal bool UsesFrontRecords { get; init; }
 
+    /// <summary>Whether a transaction over several buckets ends after the votes even if a second round could give it a revision.</summary>
+    internal bool OmitsRevision { get; init; }
+
     /// <summary>The current step of the request; null if it is not traced.</summary>
     internal TraceSpan? Trace { get; init; }
 

@@ -18,8 +18,9 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
     {
         Request.Get { Options.Revision: { } revision } get => get.Return<T>(GetPastAsync(get.Key, revision, get.Options!, cancellationToken)),
         Request.Get get => get.Return<T>(GetAsync(get, cancellationToken)),
-        Request.Commit { Options: var options } commit =>
-            commit.Return<T>(client.CommitAsync(commit.Transaction, options?.IdempotencyKey, options?.Timeout, options?.Seen, cancellationToken)),
+        Request.Commit { Options: var options } commit => commit.Return<T>(client.CommitAsync(
+            options is { OmitRevision: true } ? commit.Transaction.WithoutRevision() : commit.Transaction,
+            options?.IdempotencyKey, options?.Timeout, options?.Seen, cancellationToken)),
         Request.GetOutcome { Options.Keyspace: { } keyspace } get =>
             get.Return<T>(store.InKeyspace(keyspace).GetOutcomeAsync(get.Key, get.Id, get.Options! with { Keyspace = null }, cancellationToken)),
         Request.GetOutcome get => get.Return<T>(GetOutcomeAsync(get, cancellationToken)),

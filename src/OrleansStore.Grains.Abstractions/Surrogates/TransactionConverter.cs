@@ -4,10 +4,7 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 [RegisterConverter]
 internal sealed class TransactionConverter : IConverter<Transaction, TransactionSurrogate>
 {
-    public Transaction ConvertFromSurrogate(in TransactionSurrogate surrogate) => surrogate.Keyspaces is { } keyspaces ? WithKeyspaces(surrogate, keyspaces)
-        : surrogate.ExtendedGuards is { } guards
-        ? new([.. guards], [.. surrogate.Operations], surrogate.Otherwise is { } otherwise ? [.. otherwise] : default, StoreLimits.MaxValueBytes)
-        : new([.. surrogate.Guards!], [.. surrogate.Operations], StoreLimits.MaxValueBytes);
+    public Transaction ConvertFromSurrogate(in TransactionSurrogate surrogate) => surrogate.OmitsRevision ? Read(surrogate).WithoutRevision() : Read(surrogate);
 
     public TransactionSurrogate ConvertToSurrogate(in Transaction value) => new()
     {
@@ -19,7 +16,13 @@ internal sealed class TransactionConverter : IConverter<Transaction, Transaction
         Keyspaces = value.NamesKeyspaces
             ? [.. value.Guards.Select(static guard => guard.Keyspace), .. value.AllOperations.Select(static operation => operation.Keyspace)]
             : null,
+        OmitsRevision = value.OmitsRevision,
     };
+
+    private static Transaction Read(in TransactionSurrogate surrogate) => surrogate.Keyspaces is { } keyspaces ? WithKeyspaces(surrogate, keyspaces)
+        : surrogate.ExtendedGuards is { } guards
+        ? new([.. guards], [.. surrogate.Operations], surrogate.Otherwise is { } otherwise ? [.. otherwise] : default, StoreLimits.MaxValueBytes)
+        : new([.. surrogate.Guards!], [.. surrogate.Operations], StoreLimits.MaxValueBytes);
 
     private static Transaction WithKeyspaces(TransactionSurrogate surrogate, string?[] keyspaces)
     {

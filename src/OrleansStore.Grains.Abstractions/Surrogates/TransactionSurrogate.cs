@@ -24,4 +24,8 @@ internal struct TransactionSurrogate
     // The keyspace of each guard, followed by that of each operation in both branches.
     [Id(5)]
     public string?[]? Keyspaces;
+
+    // An older silo skips this field, and waits for the revision.
+    [Id(6)]
+    public bool OmitsRevision;
 }

@@ -29,7 +29,7 @@ internal static class IncrementHandler
 
         var transaction = new Transaction(
             [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(increment.Key)], [increment], exchange.Facade.Options.MaxValueBytes);
-        var reply = await exchange.ExecuteAsync(new CommitRequest(transaction, exchange.Identity), isWrite: true);
+        var reply = await exchange.ExecuteAsync(new CommitRequest(transaction.WithPreferences(exchange), exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result is not { Status: WriteStatus.Applied, Steps: [{ Number: { } sum }] })
         {

@@ -7,7 +7,7 @@ namespace OrleansStore.Http.KeyValue;
 internal static class KeyedWrites
 {
     /// <summary>Sets the ETag to the revision of the written record.</summary>
-    /// <remarks>A write under a lock of another bucket has none if its bucket fails after voting. The tag "0" would mean that there is no record.</remarks>
+    /// <remarks>A write under a lock of another bucket may have none. The tag "0" would mean that there is no record.</remarks>
     public static void Tag(Exchange exchange, WriteResult result)
     {
         if (result.Revision != Revision.None)

@@ -54,7 +54,7 @@ internal static class WriteHandler
 
     // A client that does not know the release of the server sends the header, which older ones ignore.
     private static Expiry ExpiryOf(Exchange exchange, in KeyRequest request) =>
-        request is { Expiry.Kind: ExpiryKind.Never, Lease: null } && exchange.Headers["Prefer"] == "ttl=never" ? Expiry.Permanent : request.Expiry;
+        request is { Expiry.Kind: ExpiryKind.Never, Lease: null } && exchange.Prefers("ttl", "never") ? Expiry.Permanent : request.Expiry;
 
     private static ImmutableArray<Guard> GuardsOf(in KeyRequest request, RequestConditions conditions) =>
         request.Locks.IsEmpty ? conditions.ToGuards(request.Key) : [.. request.Locks.Select(Guard.HoldsLock), .. conditions.ToGuards(request.Key)];
@@ -62,7 +62,7 @@ internal static class WriteHandler
     private static async Task WriteAsync(Exchange exchange, Operation operation, ImmutableArray<Guard> guards)
     {
         var transaction = new Transaction(guards, [operation], exchange.Facade.Options.MaxValueBytes);
-        var reply = await exchange.ExecuteAsync(new CommitRequest(transaction, exchange.Identity), isWrite: true);
+        var reply = await exchange.ExecuteAsync(new CommitRequest(transaction.WithPreferences(exchange), exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
         await (reply.Result.Status != WriteStatus.Applied ? KeyedWrites.RefuseAsync(exchange, operation.Key, reply.Result)
             : operation.Kind == OperationKind.Delete ? Reply.NoContentAsync(exchange)

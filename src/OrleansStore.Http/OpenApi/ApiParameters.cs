@@ -38,6 +38,9 @@ internal static class ApiParameters
         Problems = [ProblemTypes.LockLost],
     };
 
+    public static readonly ApiParameter Prefer = new(
+        Preferences.HeaderName, "`return=minimal` saves a round trip under a lock or condition of another bucket. The revision is then 0.", Header);
+
     /// <summary>The parameters that choose which state a read shows.</summary>
     public static readonly ApiParameter[] ReadOptions =
     [

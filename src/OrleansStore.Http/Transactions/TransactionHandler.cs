@@ -16,7 +16,7 @@ internal static class TransactionHandler
         var body = await exchange.ReadBodyAsync(options.MaxJsonBodyBytes, hasIdentity: true);
         var parsed = new TransactionReader(options.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).Read(body);
         var reply = exchange.Remaining > TimeSpan.Zero
-            ? await exchange.ExecuteAsync(TransactionRequests.Of(parsed.Transaction, exchange.Identity), isWrite: true)
+            ? await exchange.ExecuteAsync(TransactionRequests.Of(parsed.Transaction.WithPreferences(exchange), exchange.Identity), isWrite: true)
             : throw new ProblemException(BodyReader.TooSlow);
         exchange.Identify(reply.Bucket, reply.RequestId);
 

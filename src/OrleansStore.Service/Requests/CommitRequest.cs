@@ -127,7 +127,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
         : HasLevel3Form ? WriteRangesAsync(context, cancellationToken)
-        : _plan.Router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
+        : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => Enum.GetName(result.Result.Status)!;
 

@@ -32,6 +32,24 @@ public sealed class RoundTripTests : IDisposable
         Assert.Equal((2, 2), Count(at => Apply(at, new([Guard.HoldsLock(held)], [PutOf(KeyIn(1), "1")]))));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void LockedWrites_TakeOneRoundTripWithoutTheirRevision_AndAreReadEverywhereAtOnce(int at)
+    {
+        Start();
+        var (held, key) = (Acquire(1), KeyIn(1));
+        for (var i = 0; i < 5; i++)
+        {
+            var write = Transaction.Of(PutOf(key, $"{i}"), Guard.HoldsLock(held)).WithoutRevision();
+            var trips = TimeOf(_store, () => Apply(at, write)) / RoundTrip;
+            File.AppendAllText("/tmp/speed-trips.txt", $"{at} {trips}\n");
+            Assert.InRange(trips, 1, 1.3);
+        }
+
+        Assert.Equal("4", Read(_store, 3, Name, key));
+    }
+
     [Fact]
     public void Reads_FindTheirBucketsAwake_EvenIfTheyWereNeverUsed()
     {

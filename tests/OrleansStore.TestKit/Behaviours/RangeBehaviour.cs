@@ -3,7 +3,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.TestKit.Behaviours;
 
-/// <summary>Counts, watches from a revision and ranges in transactions, through any kind of <see cref="IStore"/>.</summary>
+/// <summary>Counts, descending scans, revisions and ranges in transactions, through any kind of <see cref="IStore"/>.</summary>
 public abstract class RangeBehaviour
 {
     private readonly string _prefix = $"{{{TestKeys.Unique()}}}/";
@@ -45,6 +45,29 @@ public abstract class RangeBehaviour
             Assert.Equal(await Store.ScanAsync(options).Select(static item => (item.Key, item.GetText())).Reverse().ToListAsync(), descending);
             Assert.Equal(count, descending.Count);
         }
+    }
+
+    [Fact]
+    public async Task LockedWrite_OmitsItsRevisionOnRequest_AndKeepsItsGuarantees()
+    {
+        await using var held = await Store.AcquireLockAsync(_prefix);
+        var (key, options) = (TestKeys.Unique(), new WriteOptions { OmitRevision = true, Seen = new() });
+
+        // A write in the bucket of the lock has its revision anyway.
+        for (var i = 0; (await held.Store.PutAsync(key, "1", options: options)).ThrowIfNotApplied().Revision != Revision.None; i++)
+        {
+            Assert.InRange(i, 0, 50);
+            key = TestKeys.Unique();
+        }
+
+        Assert.Equal("1", await Store.GetTextAsync(key, new ReadOptions { Consistency = ReadConsistency.Eventual, Seen = options.Seen }));
+        var once = options with { IdempotencyKey = key };
+        var first = (await held.Store.IncrementAsync(key, 1, options: once)).ThrowIfNotApplied();
+        var retry = (await held.Store.IncrementAsync(key, 1, options: once with { OmitRevision = false })).ThrowIfNotApplied();
+        Assert.Equal((2, Revision.None, 2, (await Store.GetAsync(key))!.Revision), (first.Number, first.Revision, retry.Number, retry.Revision));
+
+        await held.ReleaseAsync();
+        Assert.Equal(ErrorCode.LockLost, (await Assert.ThrowsAsync<StoreException>(async () => await held.Store.PutAsync(key, "3", options: options))).Code);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ internal sealed class PutCall : WriteCall
     public override StoreKey? LeaderKey => _put.Key;
 
     /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
-    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace)
+    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool mayPreferPermanence)
     {
         if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.UsesFiles
             || transaction.Operations is not [{ Kind: OperationKind.Put, WideFlags: 0 } put])
@@ -51,7 +51,7 @@ internal sealed class PutCall : WriteCall
         }
 
         // Older releases refuse ttl=never and ignore the preference for it. That suffices in their default keyspace, which has no time to live.
-        if (put.Expiry.Kind == ExpiryKind.At && !(put.Expiry.IsPermanent && isDefaultKeyspace))
+        if (put.Expiry.Kind == ExpiryKind.At && !(put.Expiry.IsPermanent && mayPreferPermanence))
         {
             return null;
         }

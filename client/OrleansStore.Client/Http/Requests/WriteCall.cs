@@ -10,6 +10,9 @@ namespace OrleansStore.Client.Http.Requests;
 /// <param name="guards">How many guards it has.</param>
 internal abstract class WriteCall(WriteTicket ticket, int guards) : StoreCall<WriteOutcome>
 {
+    /// <inheritdoc cref="WriteOptions.OmitRevision"/>
+    public bool OmitsRevision { get; set; }
+
     protected RequestId Id => ticket.Id;
 
     protected sealed override bool HasLongAnswers => false;
@@ -31,7 +34,16 @@ internal abstract class WriteCall(WriteTicket ticket, int guards) : StoreCall<Wr
         return message;
     }
 
-    public sealed override HttpRequestMessage CreateMessage(Endpoint endpoint) => AddId(CreateMessageWithoutId(endpoint), ticket);
+    public sealed override HttpRequestMessage CreateMessage(Endpoint endpoint)
+    {
+        var message = AddId(CreateMessageWithoutId(endpoint), ticket);
+        if (OmitsRevision)
+        {
+            message.Headers.TryAddWithoutValidation("Prefer", "return=minimal");
+        }
+
+        return message;
+    }
 
     public sealed override WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) => ticket.GiveUp(mayBeUnderWay, fault);
 

@@ -44,7 +44,7 @@ internal sealed class TransactionCoordinator(
         for (WriteResult? unknown = null; ; split = split.PlanAgain())
         {
             var port = new Port(environment, participants, decisions, context, clock);
-            var result = await new TransactionRun(split, identity, port).RunAsync(cancellationToken);
+            var result = await new TransactionRun(split, identity, port) { OmitsRevision = context.OmitsRevision }.RunAsync(cancellationToken);
             if (result.Status == WriteStatus.IdempotencyMismatch && split.Shares.Any(static share => share.Map.RangeOf(share.Bucket).Splits > 0))
             {
                 return await formerResults.FindAsync(split, identity.Id, context, clock) ?? unknown ?? result;

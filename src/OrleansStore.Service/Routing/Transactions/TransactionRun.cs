@@ -27,6 +27,9 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     private readonly int _count = split.Shares.Length;
     private readonly BranchChoice _branch = new(split);
 
+    /// <inheritdoc cref="RequestContext.OmitsRevision"/>
+    public bool OmitsRevision { get; init; }
+
     /// <summary>Performs the transaction.</summary>
     /// <param name="cancellationToken">Prevents further attempts. An attempt that has begun is finished.</param>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
@@ -163,7 +166,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     /// <returns>No revision if several buckets change, or if the bucket does not answer in time. The transaction is committed in either case.</returns>
     private async Task<Revision> CommitOnlyWriterAsync(PartId[] ids)
     {
-        if (split.OnlyWriter is not { } writer || _branch.Rejection is not null)
+        if (OmitsRevision || split.OnlyWriter is not { } writer || _branch.Rejection is not null)
         {
             return Revision.None;
         }
