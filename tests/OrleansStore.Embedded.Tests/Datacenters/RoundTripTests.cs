@@ -42,9 +42,7 @@ public sealed class RoundTripTests : IDisposable
         for (var i = 0; i < 5; i++)
         {
             var write = Transaction.Of(PutOf(key, $"{i}"), Guard.HoldsLock(held)).WithoutRevision();
-            var trips = TimeOf(_store, () => Apply(at, write)) / RoundTrip;
-            File.AppendAllText("/tmp/speed-trips.txt", $"{at} {trips}\n");
-            Assert.InRange(trips, 1, 1.3);
+            Assert.InRange(TimeOf(_store, () => Apply(at, write)) / RoundTrip, 1, 1.1);
         }
 
         Assert.Equal("4", Read(_store, 3, Name, key));

@@ -19,8 +19,11 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
     private readonly KeyLocks _wantedKeys = new();
 
     // Prepare requests that are proposed but not yet answered, by token, and their keys. The state takes their locks only when they are applied.
-    private readonly Dictionary<ulong, Transaction> _preparing = [];
+    private readonly Dictionary<ulong, (TransactionPart Part, KeyLocks Keys)> _preparing = [];
     private readonly KeyLocks _preparingKeys = new();
+
+    // The keys move here if the decision arrives first. A follower can report the vote before the leader has applied it.
+    private readonly KeyLocks _decidedKeys = new();
     private bool _mayProceed;
 
     public int Count => _requests.Count;
@@ -30,7 +33,7 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
 
     /// <summary>Whether a key of a transaction is locked, or an earlier request is waiting for it.</summary>
     public bool IsAnyKeyTaken(Transaction transaction) =>
-        applied.State.IsBlocked(transaction) || _preparingKeys.Blocks(transaction) || _wantedKeys.Blocks(transaction);
+        applied.State.IsBlocked(transaction) || _preparingKeys.Blocks(transaction) || _decidedKeys.Blocks(transaction) || _wantedKeys.Blocks(transaction);
 
     /// <summary>Whether the keys of a transaction are free, or will be once the commits and aborts that are already proposed have been applied.</summary>
     public bool AreKeysFreeAfterProposals(Transaction transaction) => !_preparingKeys.Blocks(transaction) && !_wantedKeys.Blocks(transaction)
@@ -72,10 +75,25 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
     }
 
     /// <summary>Reserves the keys of a prepare request until it is answered.</summary>
-    public void ReserveKeys(ulong token, Transaction transaction)
+    public void ReserveKeys(ulong token, TransactionPart part)
     {
-        _preparing[token] = transaction;
-        _preparingKeys.Add(transaction);
+        _preparing[token] = (part, _preparingKeys);
+        _preparingKeys.Add(part.Transaction);
+    }
+
+    /// <summary>Lets later prepare requests pass the reservation of a part, because its commit or abort precedes them in the log.</summary>
+    public void OnDecided(PartId id)
+    {
+        foreach (var (token, (part, keys)) in _preparing)
+        {
+            if (part.Id == id)
+            {
+                keys.Remove(part.Transaction);
+                _decidedKeys.Add(part.Transaction);
+                _preparing[token] = (part, _decidedKeys);
+                return;
+            }
+        }
     }
 
     /// <summary>Releases the reserved keys of the prepare requests that have been answered.</summary>
@@ -88,9 +106,9 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
 
         foreach (var reply in replies)
         {
-            if (reply.Vote is not null && _preparing.Remove(reply.Token, out var transaction))
+            if (reply.Vote is not null && _preparing.Remove(reply.Token, out var reserved))
             {
-                _preparingKeys.Remove(transaction);
+                reserved.Keys.Remove(reserved.Part.Transaction);
                 RequestRetry();
             }
         }

@@ -56,6 +56,10 @@ internal sealed class VoteHandler(
         else
         {
             proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), resolve.Id, resolve.Verdict, resolve.Finished));
+            if (resolve.Verdict is PartVerdict.Commit or PartVerdict.Abort)
+            {
+                blocked.OnDecided(resolve.Id);
+            }
         }
     }
 
@@ -137,7 +141,7 @@ internal sealed class VoteHandler(
         else if (blocked.AreKeysFreeAfterProposals(part.Transaction))
         {
             // The state checks the locks again when it applies the command, and votes no if a decision was lost.
-            blocked.ReserveKeys(token, part.Transaction);
+            blocked.ReserveKeys(token, part);
             proposals.Add(token, request, new PrepareCommand(clock.ReadBucketTime(), part));
         }
         else if (request.Waits)
