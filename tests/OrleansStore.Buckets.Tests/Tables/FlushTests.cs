@@ -144,6 +144,8 @@ public sealed class FlushTests
             var range = NextRange(random);
             Assert.Equal(expected.Records.CountIn(range), state.Records.CountIn(range));
             Assert.Equal(expected.Records.Range(range), state.Records.Range(range));
+            var descending = new ScanRequest(range.Namespace, default, range.Start, range.End) { IsDescending = true };
+            Assert.Equal(expected.Records.Range(range).Reverse(), state.Records.Range(descending));
             Assert.Equal(StateHash.Compute(expected.TakeView()), StateHash.Compute(state.TakeView()));
         }
     });

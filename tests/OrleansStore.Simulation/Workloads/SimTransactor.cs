@@ -285,6 +285,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         StoreRouter store, Transaction transaction, RequestIdentity identity, TimeSpan timeout, TimeSpan? patience = null, SimOrderedSwap? swap = null)
     {
         var (begun, context) = (World.Time, new RequestContext(timeout, Principal));
+        transaction = World.Time.Milliseconds % 2 == 0 ? transaction.WithoutRevision() : transaction;
         var call = swap?.SendAsync(store, identity, context) ?? store.WriteAsync(transaction, identity, context, CancellationToken.None).AsTask();
         if (!await AnswersWithinAsync(call, (patience ?? timeout) + Grace))
         {

@@ -112,7 +112,6 @@ public sealed class TableStoreTests
         Assert.All(pages, static reads => Assert.InRange(reads.Down, 2, 2 * reads.Up));
         var (up, down) = ReadsOf(500_000, 50_000);
         Assert.InRange(down, 2, 2 * up);
-        File.WriteAllText("/tmp/speed-blocks.txt", $"{pages.Average(p => p.Up)} {pages.Average(p => p.Down)} {pages.Max(p => p.Down)} {up} {down}");
 
         (long Up, long Down) ReadsOf(int first, int count)
         {

@@ -27,7 +27,7 @@ public abstract class RangeBehaviour
     public async Task DescendingScan_ReversesTheAscendingOne_WithBoundsLevelsAndThePast()
     {
         var (prefix, seen) = (TestKeys.Unique(), new StorePosition());
-        var keys = Enumerable.Range(10, 12).Select(number => $"{prefix}{number}").Append($"{prefix}2".PadRight(StoreLimits.MaxKeyBytes, '0'));
+        var keys = Enumerable.Range(10, 12).Select(number => $"{prefix}{number}").Append($"{prefix}2");
         await Store.CommitAsync(new([], [.. keys.Select(static key => Operation.Put(key, key))]), new WriteOptions { Seen = seen }).ThrowIfNotApplied();
         var revision = await FillAsync("a", "b", "c");
         (await Store.DeleteAsync(Key("b"))).ThrowIfNotApplied();

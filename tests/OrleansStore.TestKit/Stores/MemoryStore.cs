@@ -58,6 +58,8 @@ internal sealed partial class MemoryStore : IStoreService
     public ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
         Version.WaitsFor is { } reason ? throw new StoreException(ErrorCode.NotUpgraded, reason) : new(Version = Version with { Level = Version.NewestLevel });
 
+    public Transaction? LastWrite { get; private set; }
+
     public BucketId BucketOf(StoreKey key) => Find(key).Id;
 
     public ValueTask<StoreReply<WriteResult>> WriteAsync(
@@ -65,6 +67,7 @@ internal sealed partial class MemoryStore : IStoreService
     {
         Assert.True(context.Timeout > TimeSpan.Zero);
         Assert.NotNull(context.Principal);
+        LastWrite = transaction;
         var keys = transaction.Guards.Select(g => g.Key).Concat(transaction.AllOperations.Select(o => o.Key)).ToArray();
         var bucket = Find(keys[0]);
         if (keys.Any(k => Find(k) != bucket))
