@@ -33,6 +33,20 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public void Snapshots_BecomeRarer_AsTheHistoryThatTheyRewriteGrows()
+    {
+        var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, MinSnapshotLogBytes = 3_000 });
+        group.Elect(1);
+        for (var i = 0; i < 300; i++)
+        {
+            group.Write(1, Transaction.Of(Put("key", new string('v', 1_000))));
+        }
+
+        // The minimum interval alone would give 100.
+        Assert.InRange(group[1].SnapshotsTaken, 5, 20);
+    }
+
+    [Fact]
     public void Member_IsNotCaughtUp_WhileItNeedsASnapshotForAFewLargeEntries()
     {
         var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, MinSnapshotLogBytes = 3_000, TrailingLogBytes = 100 });

@@ -17,6 +17,10 @@ internal sealed class SnapshotKeeper(
     // snapshot loads faster.
     private const int SleepingLogDivisor = 4;
 
+    // A snapshot without tables rewrites the whole history, so it waits for a log of that size divided by this number. With the default history, that is the
+    // minimum interval, which keeps a restart short.
+    private const int HistoryLogDivisor = 4;
+
     // When disk space is short, the minimum snapshot interval is divided by this number.
     private const int ShortIntervalDivisor = 16;
 
@@ -228,7 +232,9 @@ internal sealed class SnapshotKeeper(
         // Snapshot early if memory is short, because the log uses memory. Also do so if a member is short of resources: it accepts no entries, so the leader
         // retains them until the next snapshot.
         var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
-        var allowed = isDueEarly ? state.ResidentRecordBytes / SleepingLogDivisor : state.ResidentRecordBytes;
+        var allowed = isDueEarly
+            ? state.ResidentRecordBytes / SleepingLogDivisor
+            : Math.Max(state.ResidentRecordBytes, state.HasTables ? 0 : state.HistoryBytes / HistoryLogDivisor);
         var isWorthwhile = state.Tables.IsFlushDue || gain >= Math.Max(minGain, allowed);
         if (!(_isWanted || _wantsTables || isWorthwhile) || AwaitsRetry)
         {
