@@ -1,4 +1,6 @@
 using OrleansStore.Consensus.Membership;
+using OrleansStore.Service.Peers;
+using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Membership;
 using OrleansStore.Service.Tests.Routing;
 
@@ -74,5 +76,19 @@ public sealed class MembershipStepTests
         var change = MembershipStep.Next(GroupConfig.Create([here, lost], learners: [there, third]), wanted, around, learner => learner == third, here)!;
 
         Assert.Equal([new MemberChange(ConfigChangeType.AddVoter, third), new MemberChange(ConfigChangeType.Remove, lost)], change.Changes.ToArray());
+    });
+
+    [Theory]
+    [InlineData(DatacenterCondition.None, true)]
+    [InlineData(DatacenterCondition.DiskNearlyExhausted, false)]
+    public void Voter_IsRemoved_OnlyIfTheOthersCanStoreThat(DatacenterCondition staying, bool isRemoved) => new VirtualTime().Run(() =>
+    {
+        var lone = LoneSilo.Create(new VirtualTime());
+        lone.Conditions[LoneSilo.There] = staying;
+        var view = ClusterView.Refresh(null, lone.Silo.Topology, lone.Environment.Links, true, null, DatacenterCondition.None, isMemoryShort: false);
+        var config = GroupConfig.Create([LoneSilo.IdOf(LoneSilo.Here), LoneSilo.IdOf(LoneSilo.There), LoneSilo.IdOf(new DatacenterId(3))]);
+
+        Assert.Equal(isRemoved, MembershipStep.Next(config, [LoneSilo.Here, LoneSilo.There], view, _ => true) is not null);
+        return Task.CompletedTask;
     });
 }

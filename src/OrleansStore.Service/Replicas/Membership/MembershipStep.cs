@@ -224,7 +224,11 @@ internal static class MembershipStep
     private static bool KeepsMajority(GroupConfig config, List<ReplicaId> goers, ClusterView cluster)
     {
         var staying = config.Voters.Except(goers).ToList();
-        return staying.Except(cluster.FindUnreachable(config)).Count() > staying.Count / 2;
+        var unreachable = cluster.FindUnreachable(config);
+
+        // A voter with an exhausted disk could not even store the configuration that tells it that it is needed.
+        var losesWorkingVoter = goers.Except(unreachable).Any(goer => config.IsVoter(goer) && !cluster.HasExhaustedDisk(goer));
+        return staying.Except(unreachable).Count(voter => !losesWorkingVoter || !cluster.HasExhaustedDisk(voter)) > staying.Count / 2;
     }
 
     private static bool IsLost(ReplicaId member, ClusterView cluster) =>
