@@ -29,6 +29,8 @@ async def churn(name: str, row: Row, datacenters: list[Fronts], pause: float, co
                 await row.wake(fronts, turn % 8)
                 await asyncio.sleep(pause)
         except Refused as refusal:
+            if (task := asyncio.current_task()) and task.cancelling():  # A failed release has taken the place of the cancellation.
+                return
             counts[f"refusals with status {refusal.status}"] += 1
             await asyncio.sleep(pause)
 
@@ -53,7 +55,7 @@ def observe(store: Store, seconds: float) -> list[Sample]:
             store.processes[index].kill()
             store.processes[index].wait()
             store.processes[index] = store.start(index)
-            store.wait_until_ready()
+            store.wait_until_ready(seconds=600)
     return samples
 
 

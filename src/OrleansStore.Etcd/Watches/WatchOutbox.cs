@@ -11,10 +11,11 @@ internal sealed class WatchOutbox(AnswerLease memory) : IDisposable
 {
     private const int Capacity = 256;
 
-    private const int MaxJoinedBytes = 128 * 1024;
+    private const int MaxJoinedBytes = 32 * 1024;
 
     // Beyond this, a stream queues one response at a time, within the budget. So a stalled client cannot take the budget, however many watches it has.
-    private const int MaxUncountedBytes = 128 * 1024;
+    // Every watch may have its own stream, so this must be a small part of the memory that is planned for a watch.
+    private const int MaxUncountedBytes = 12 * 1024;
 
     private readonly Channel<Entry> _queue = Channel.CreateBounded<Entry>(new BoundedChannelOptions(Capacity) { SingleReader = true });
 
@@ -40,7 +41,7 @@ internal sealed class WatchOutbox(AnswerLease memory) : IDisposable
 
         try
         {
-            await (entry.HasTurn ? memory.ReserveAsync(bytes, cancellationToken) : default);
+            await (entry.HasTurn ? memory.ReserveAsync(Math.Max(bytes, AnswerLease.FreeBytes + 1), cancellationToken) : default);
             response.Events.Add(events);
             await _queue.Writer.WriteAsync(entry, cancellationToken);
         }

@@ -100,7 +100,7 @@ internal static class ProblemDetails
         WriteStatus.LeaseLimit =>
             $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket, and a bucket at most {StoreLimits.MaxLeases} leases.",
         WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota. "
-            + "If this was a lock or a lease, release others: they may take as much again, and at most an eighth of the memory of a silo.",
+            + "If this was a lock or a lease, release other locks and leases: they may take as much again, and at most an eighth of the memory of a silo.",
         WriteStatus.KeyspaceDeleting => "A keyspace of this transaction is being deleted, so it accepts no transactions that span keyspaces.",
         WriteStatus.NotLeader or WriteStatus.Unavailable => "No leader with a quorum could be reached. The write was not proposed.",
         WriteStatus.NotFound => "The key has no record; there was nothing to delete.",

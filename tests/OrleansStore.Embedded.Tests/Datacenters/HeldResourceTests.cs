@@ -50,7 +50,8 @@ public sealed class HeldResourceTests
         SessionId NewSession(int client) => SessionId.Create(store[1].Buckets.Wall, 0, (ulong)client);
 
         WriteStatus Write(SessionId session, ulong sequence, string keyspace, params Operation[] steps) => store
-            .Execute(1, new CommitRequest(new([], [.. steps], StoreLimits.MaxValueBytes), new(RequestId.ForSession(session, sequence))), keyspace).Result.Status;
+            .Execute(1, new CommitRequest(new([], [.. steps], StoreLimits.MaxValueBytes), new(RequestId.ForSession(session, sequence))), keyspace)
+            .Result.Status;
     }
 
     [Fact]
@@ -69,7 +70,8 @@ public sealed class HeldResourceTests
 
         IAsyncEnumerator<WatchEvent> Open(string keyspace) => store.Run(1, async () =>
         {
-            var watch = (await store[1].Store.OpenKeyspaceAsync(keyspace, default)).WatchAsync(WatchRequest.ForPrefix("k"), new(), default).GetAsyncEnumerator();
+            var watch = (await store[1].Store.OpenKeyspaceAsync(keyspace, default)).WatchAsync(WatchRequest.ForPrefix("k"), new(), default)
+                .GetAsyncEnumerator();
             Assert.True(await watch.MoveNextAsync());
             return watch;
         });
