@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Space;
@@ -7,7 +6,6 @@ namespace OrleansStore.Archive.Targets;
 
 /// <summary>Stores backups in a folder, with one file for each object. Only the user of the process can read the files.</summary>
 /// <remarks>The folder must exist. It is never created again, because a volume that was unmounted must not be replaced by the disk below it.</remarks>
-[SuppressMessage("Design", "CA1001", Justification = "The semaphore holds no resource, because its wait handle is never used.")]
 public sealed class FolderBackupTarget : IBackupTarget
 {
     /// <summary>Marks a file that is still being written. A crash leaves it behind, and pruning deletes it.</summary>
@@ -20,11 +18,12 @@ public sealed class FolderBackupTarget : IBackupTarget
     // ENOSPC on Linux and macOS.
     private const int NoSpace = 28;
 
-    private const int MaxThreads = 32;
     private const int MaxMarkerBytes = 4096;
     private const int ListedEntriesPerCall = 1024;
 
-    private readonly SemaphoreSlim _threads = new(MaxThreads);
+    // A frozen volume still serves reads, which must not count as progress of its writes.
+    private readonly FolderThreads _reads;
+    private readonly FolderThreads _changes;
     private readonly string _root;
     private Func<long, long>? _reserveOf;
     private long _writingBytes;
@@ -35,6 +34,7 @@ public sealed class FolderBackupTarget : IBackupTarget
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        (_reads, _changes) = (new(_root, TimeProvider.System), new(_root, TimeProvider.System));
     }
 
     /// <inheritdoc/>
@@ -42,11 +42,11 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     /// <inheritdoc/>
     public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
-        RunAsync(() => WriteAboveReserve(name, content.Span), cancellationToken);
+        _changes.RunAsync(() => WriteAboveReserve(name, content.Span), cancellationToken);
 
     /// <inheritdoc/>
     public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        RunAsync(() => Read(PathOf(name), buffer.Span), cancellationToken);
+        _reads.RunAsync(() => Read(PathOf(name), buffer.Span), cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<string> ListAsync(string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -70,10 +70,10 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ListFoldersAsync(CancellationToken cancellationToken) =>
-        RunAsync<IReadOnlyList<string>>(() => [.. List(_root).Where(entry => entry.IsFolder).Select(entry => entry.Name)], cancellationToken);
+        _reads.RunAsync<IReadOnlyList<string>>(() => [.. List(_root).Where(entry => entry.IsFolder).Select(entry => entry.Name)], cancellationToken);
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) => RunAsync(() => Delete(PathOf(name)), cancellationToken);
+    public Task DeleteAsync(string name, CancellationToken cancellationToken) => _changes.RunAsync(() => Delete(PathOf(name)), cancellationToken);
 
     /// <summary>Returns a target for the same folder that leaves space free.</summary>
     /// <param name="reserveOf">Returns the bytes to leave free, given the size of the folder's volume. It may block.</param>
@@ -120,14 +120,14 @@ public sealed class FolderBackupTarget : IBackupTarget
     /// <summary>Lists a folder in batches, because that of a run has an entry for each block.</summary>
     private async IAsyncEnumerable<(string Name, bool IsFolder)> ListEntriesAsync(string path, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var batches = await RunAsync(() => List(path).Chunk(ListedEntriesPerCall).GetEnumerator(), cancellationToken);
+        var batches = await _reads.RunAsync(() => List(path).Chunk(ListedEntriesPerCall).GetEnumerator(), cancellationToken);
         try
         {
-            for (var hasMore = await RunAsync(batches.MoveNext, cancellationToken); hasMore;)
+            for (var hasMore = await _reads.RunAsync(batches.MoveNext, cancellationToken); hasMore;)
             {
                 // Reading ahead closes the folder before the caller deletes its last object, which removes the folder too.
                 var batch = batches.Current;
-                hasMore = await RunAsync(batches.MoveNext, cancellationToken);
+                hasMore = await _reads.RunAsync(batches.MoveNext, cancellationToken);
                 foreach (var entry in batch)
                 {
                     yield return entry;
@@ -136,8 +136,8 @@ public sealed class FolderBackupTarget : IBackupTarget
         }
         finally
         {
-            // A cancelled read may still block its thread, and disposing would wait for it. The finalizer then closes the folder.
-            if (!cancellationToken.IsCancellationRequested)
+            // An abandoned read may still block its thread, and disposing would wait for it. The finalizer then closes the folder.
+            if (!cancellationToken.IsCancellationRequested && !_reads.IsStalled)
             {
                 batches.Dispose();
             }
@@ -234,28 +234,4 @@ public sealed class FolderBackupTarget : IBackupTarget
     private string PathOf(string name) => name.Split('/').Any(segment => segment is "" or "." or "..")
         ? throw new ArgumentException($"'{name}' is not the name of a backup object.", nameof(name))
         : Path.Join(_root, name);
-
-    // File operations block, and a network volume can block for ever. They must neither occupy the thread pool, which Raft uses, nor delay a stop.
-    private async Task<T> RunAsync<T>(Func<T> operation, CancellationToken cancellationToken)
-    {
-        const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
-        await _threads.WaitAsync(cancellationToken);
-        return await Task.Factory.StartNew(() => Run(operation), CancellationToken.None, OwnThread, TaskScheduler.Default).WaitAsync(cancellationToken);
-    }
-
-    private T Run<T>(Func<T> operation)
-    {
-        try
-        {
-            return Directory.Exists(_root) ? operation() : throw new IOException($"The folder {_root} does not exist.");
-        }
-        catch (UnauthorizedAccessException denied)
-        {
-            throw new IOException(denied.Message, denied);
-        }
-        finally
-        {
-            _threads.Release();
-        }
-    }
 }
