@@ -14,9 +14,9 @@ namespace OrleansStore.Consul.Calls;
 internal static class BlockingQueries
 {
     /// <summary>Reads one record. The index is its revision, or that of the read if it does not exist.</summary>
-    public static async ValueTask<StoreRecord?> ReadKeyAsync(this ConsulCall call, StoreKey key)
+    public static async ValueTask<StoreRecord?> ReadKeyAsync(this ConsulCall call, StoreKey key, bool isRenewal = false)
     {
-        var (index, request) = (call.Query.Index, new GetRequest(key, call.Query.Consistency));
+        var (index, request) = (call.Query.Index, new GetRequest(key, call.Query.Consistency) { IsRenewal = isRenewal });
         var read = Served((await call.ExecuteAsync(request, isWrite: false)).Result);
         if (index != Revision.None && !(read.Record?.ModifyRevision > index))
         {

@@ -27,7 +27,10 @@ internal sealed class ConsulException(int status, string message) : Exception(me
     {
         var type when type == ProblemTypes.Unauthenticated => new(StatusCodes.Status403Forbidden, $"ACL not found: {problem.Detail}"),
         var type when type == ProblemTypes.Forbidden => new(StatusCodes.Status403Forbidden, $"Permission denied: {problem.Detail}"),
-        var type when type == ProblemTypes.Throttled || type == ProblemTypes.TooManyFailures => new(StatusCodes.Status429TooManyRequests, problem.Detail),
+        var type when type == ProblemTypes.TooManyFailures => new(StatusCodes.Status429TooManyRequests, problem.Detail),
+
+        // Consul's Go client and Patroni retry only status 500. After 429 they give up their lock.
+        var type when type == ProblemTypes.Throttled => Failed($"rate limit exceeded: {problem.Detail}"),
         var type when type == ProblemTypes.Unavailable => Failed($"No cluster leader: {problem.Detail}"),
         var type when type == ProblemTypes.OutcomeUnknown => Failed("The request timed out. It may or may not have taken effect."),
         { Status: StatusCodes.Status413PayloadTooLarge } => new(StatusCodes.Status413PayloadTooLarge, problem.Detail),

@@ -55,7 +55,8 @@ internal static class KvHandler
 
     private static async Task WriteAsync(ConsulCall call, KvOperation operation)
     {
-        var step = (await TransactionHandler.CommitAsync(call, [operation.ToStep()], isWrite: true)).Ordered!.Steps[0];
+        var isRelease = operation.Session is not null && call.Query.Has("release") && operation.Value.Length <= StoreLimits.MaxLockValueBytes;
+        var step = (await TransactionHandler.CommitAsync(call, [operation.ToStep()], isWrite: true, isRelease)).Ordered!.Steps[0];
         await call.SendJsonAsync(operation.LacksSession(step) ? throw ConsulException.Failed(operation.Explain(step)) : !step.IsFailure);
     }
 

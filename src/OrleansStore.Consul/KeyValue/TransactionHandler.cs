@@ -43,11 +43,11 @@ internal static class TransactionHandler
 
     /// <summary>Performs steps. The result is either applied or rejected by its conditions.</summary>
     /// <exception cref="ProblemException">The store did not decide it.</exception>
-    public static async ValueTask<WriteResult> CommitAsync(ConsulCall call, OrderedStep[] steps, bool isWrite)
+    public static async ValueTask<WriteResult> CommitAsync(ConsulCall call, OrderedStep[] steps, bool isWrite, bool isRelease = false)
     {
         var transaction = new OrderedTransaction([.. steps]);
         await BudgetedReads.AdmitAsync(call.Exchange, transaction);
-        var result = (await call.ExecuteAsync(new OrderedRequest(transaction), isWrite)).Result;
+        var result = (await call.ExecuteAsync(new OrderedRequest(transaction) { IsRenewal = isRelease }, isWrite)).Result;
         BudgetedReads.Hold(call.Exchange, transaction, result);
         return result is { Status: WriteStatus.Applied or WriteStatus.PreconditionFailed, Ordered: not null }
             ? result

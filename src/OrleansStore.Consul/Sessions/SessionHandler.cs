@@ -35,7 +35,7 @@ internal static class SessionHandler
         var reply = await call.ExecuteAsync(new KeepLeaseRequest(session), isWrite: false);
         var description = reply.Status switch
         {
-            CoordinationStatus.Ok => await call.ReadKeyAsync(SessionIds.DescriptionOf(session)),
+            CoordinationStatus.Ok => await call.ReadKeyAsync(SessionIds.DescriptionOf(session), isRenewal: true),
             CoordinationStatus.NotFound => null,
             _ => throw FailureOf(reply),
         };

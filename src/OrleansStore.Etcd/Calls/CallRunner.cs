@@ -65,7 +65,11 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
 
     protected override Task FailAsync(EtcdRequest exchange, Exception exception)
     {
-        exchange.Error = ErrorOf(exchange, exception);
+        var isRead = exchange.Name is "Range" or "Watch" or "Observe" or "Leader" or "LeaseTimeToLive" or "LeaseLeases" or "LeaseKeepAlive"
+            or "MemberList" or "Status";
+        exchange.Error = isRead && exchange.Caller is not null && NeedsBrake(exception)
+            ? EtcdErrors.TooManyReads((exception as StoreException)?.Message)
+            : ErrorOf(exchange, exception);
         return Task.CompletedTask;
     }
 

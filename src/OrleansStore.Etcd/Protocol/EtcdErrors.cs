@@ -99,6 +99,9 @@ internal static class EtcdErrors
 
     public static RpcException TooManyRequests() => Of(StatusCode.ResourceExhausted, "etcdserver: too many requests");
 
+    // Clients retry a read only after the code 14. The Go client would translate etcd's exact text back to the code 8.
+    public static RpcException TooManyReads(string? reason) => Of(StatusCode.Unavailable, $"etcdserver: too many requests: {reason ?? "Retry after a delay."}");
+
     private static RpcException NoSpace() => Of(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
 
     // Some clients write again after the code 14, and also after etcd's own text for a timeout, which they translate to that code.

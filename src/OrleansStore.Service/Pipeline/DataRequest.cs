@@ -9,6 +9,9 @@ internal abstract class DataRequest<TResult> : StoreRequest<TResult>
 {
     public override bool UsesRecords => true;
 
+    /// <summary>Whether the request is a step of a keep-alive or a release. It then waits for no other request, and takes no quota.</summary>
+    public bool IsRenewal { get; init; }
+
     /// <summary>The lane in which the request waits for its turn, and its cost there. It is read after the validation.</summary>
     protected virtual (WorkKind Kind, int Cost) Work => (WorkKind.Read, 1);
 
@@ -39,9 +42,9 @@ internal abstract class DataRequest<TResult> : StoreRequest<TResult>
     /// <summary>Takes the quota of the request, and waits for its turn.</summary>
     public ValueTask<Ticket> AdmitAsync(KeyspaceRouter router, in RequestContext context, CancellationToken cancellationToken)
     {
-        if (TryTakeQuota(router))
+        if (IsRenewal || TryTakeQuota(router))
         {
-            return router.AdmitAsync(Work, context, cancellationToken);
+            return router.AdmitAsync(IsRenewal ? (WorkKind.Renewal, 1) : Work, context, cancellationToken);
         }
 
         router.Environment.Admission.CountRefusal(router.FlowOf(context.Principal), context.Principal);

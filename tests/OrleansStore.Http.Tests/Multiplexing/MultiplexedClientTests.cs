@@ -57,6 +57,24 @@ public sealed class MultiplexedClientTests
         Assert.Equal(plain + plainPuts, server.PlainRequests);
     }
 
+    // A proxy would keep the connection at a datacenter that is cut off.
+    [Theory]
+    [InlineData(WriteStatus.Unavailable, 1)]
+    [InlineData(WriteStatus.Throttled, 0)]
+    public async Task Retry_LeavesTheConnection_UnlessTheServerIsOnlyOverloaded(WriteStatus refusal, int plainPuts)
+    {
+        var attempts = 0;
+        await using var server = await MultiplexHost.StartAsync(
+            new ScriptedStore { Write = (_, _, _, _) => Task.FromResult(attempts++ == 0 ? new WriteResult(refusal, Revision.None) : Applied) });
+        using var store = await server.ConnectMultiplexedAsync();
+        var plain = 0;
+        server.Intercept = http => plain += http.Request.Method == "PUT" ? 1 : 0;
+
+        await store.PutAsync("a", "1").ThrowIfNotApplied();
+
+        Assert.Equal(plainPuts, plain);
+    }
+
     [Fact]
     public async Task OversizedResponse_FailsOnlyItsOwnCall()
     {

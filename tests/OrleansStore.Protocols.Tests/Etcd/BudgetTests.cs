@@ -33,7 +33,7 @@ public sealed class BudgetTests(EtcdFixture store) : IClassFixture<EtcdFixture>
         var txn = etcd.Keys.TxnAsync(new() { Success = { Read(etcd) } }).ResponseAsync;
         await etcd.PutAsync("0", Value);
         await Until.TrueAsync("all four wait", () => Budget.Waiting == 4);
-        await RefusedAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", etcd.GetAsync("0"));
+        await RefusedAsync(StatusCode.Unavailable, "etcdserver: too many requests", etcd.GetAsync("0"));
         Budget.Return(Capacity);
 
         Assert.Equal([Value, Value], (await range).Kvs.Select(static each => each.Value.ToStringUtf8()));

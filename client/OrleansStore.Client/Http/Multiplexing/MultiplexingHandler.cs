@@ -41,8 +41,11 @@ internal sealed class MultiplexingHandler(StoreClientOptions options, TimeProvid
         base.Dispose(disposing);
     }
 
-    private static bool IsRefusalOfCredential(HttpResponseMessage response) =>
-        response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.TooManyRequests;
+    // A proxy may add a newer credential to the next request, or send it to a datacenter that works. Overload is no reason to reconnect.
+    private static async ValueTask<bool> NeedsNewConnectionAsync(HttpResponseMessage response) =>
+        response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.TooManyRequests or HttpStatusCode.GatewayTimeout
+        || (response.StatusCode == HttpStatusCode.ServiceUnavailable
+            && !(await response.Content.ReadAsStringAsync().ConfigureAwait(false)).Contains("\"throttled\"", StringComparison.Ordinal));
 
     private async Task<HttpResponseMessage> SendAsync(EndpointChannel channel, HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -51,9 +54,8 @@ internal sealed class MultiplexingHandler(StoreClientOptions options, TimeProvid
             && await connection.TrySendAsync(request, request.RequestUri!.OriginalString.AsMemory(channel.Origin.Length), cancellationToken)
                 .ConfigureAwait(false) is { } framed)
         {
-            if (IsRefusalOfCredential(framed))
+            if (await NeedsNewConnectionAsync(framed).ConfigureAwait(false))
             {
-                // A proxy may add a newer credential to the next request.
                 connection.Retire();
             }
 
