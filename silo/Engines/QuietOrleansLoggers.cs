@@ -22,6 +22,10 @@ internal sealed class QuietOrleansLoggers(ILoggerFactory loggers) : ILoggerFacto
         // This object owns nothing.
     }
 
+    // A stateless worker that gets a call after its silo has begun to stop finds no activation to forward it to. The caller repeats the call elsewhere.
+    private static bool IsInterruption(Exception? cause) => cause is OperationCanceledException or ObjectDisposedException
+        || (cause is NullReferenceException && cause.StackTrace?.Contains(".ForwardToReplacementContext(", StringComparison.Ordinal) == true);
+
     private sealed class Filter(ILogger logger, bool reportsStart) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
@@ -33,7 +37,7 @@ internal sealed class QuietOrleansLoggers(ILoggerFactory loggers) : ILoggerFacto
         {
             if (!reportsStart || exception is not (MasterKeyException or StoreException or ArgumentException))
             {
-                var isInterrupted = logLevel == LogLevel.Error && exception?.GetBaseException() is OperationCanceledException or ObjectDisposedException;
+                var isInterrupted = logLevel == LogLevel.Error && IsInterruption(exception?.GetBaseException());
                 logger.Log(isInterrupted ? LogLevel.Debug : logLevel, eventId, state, exception, formatter);
             }
         }

@@ -24,7 +24,8 @@ internal sealed class TopCommand(CommandRunner runner) : CliCommand(
         var silos = replies.SelectMany(static reply => reply.Answer?.Silos ?? []).DistinctBy(static silo => (silo.Datacenter, silo.Silo)).ToList();
         if (silos.Count == 0)
         {
-            throw client.Refusal ?? new StoreException(ErrorCode.Unavailable, "No datacenter reports its load.");
+            var reasons = string.Concat(replies.Select(static reply => $"\n{reply.Endpoint}: {reply.Problem ?? "no silo answered it in time"}"));
+            throw client.Refusal ?? new StoreException(ErrorCode.Unavailable, $"No datacenter reports its load.{reasons}");
         }
 
         foreach (var silo in silos.Where(static silo => silo.Flows is null))

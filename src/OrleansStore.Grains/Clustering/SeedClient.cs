@@ -48,7 +48,9 @@ internal sealed partial class SeedClient(Func<PeerEndpoint, RemoteGateway> dial,
             var waited = Stopwatch.GetElapsedTime(began);
             var isForeign = seeds.TrueForAll(static seed => seed.Endpoints.IsOtherCluster);
             var problem = isForeign ? "The seed belongs to another datacenter"
-                : waited > RejectionTimeout && seeds.TrueForAll(IsRejecting) ? "The seed rejects this silo. It may belong to another datacenter or service"
+                : waited > RejectionTimeout && seeds.TrueForAll(IsRejecting)
+                    ? "The seed does not answer: its address accepts connections and closes them. It may be down behind a proxy, or reject this silo, "
+                        + "because it belongs to another datacenter or service"
                 : waited > ConnectTimeout ? "No seed could be reached"
                 : null;
             if (problem is not null && !seeds.Exists(static seed => seed.Connected.IsCompleted))

@@ -121,7 +121,12 @@ internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time,
         lock (_gate)
         {
             var now = Now;
+
+            // The store's own principals are separate flows with one name.
             return [.. _flows.Values.Where(flow => !IsForgotten(flow, now)).Select(flow => flow.Describe(now))
+                .GroupBy(static flow => (flow.Keyspace, flow.User), static (name, parts) => new FlowStatus(
+                    name.Keyspace, name.User, parts.Sum(static each => each.Running), parts.Sum(static each => each.Waiting),
+                    parts.Sum(static each => each.EndedPerSecond), parts.Sum(static each => each.RefusedPerSecond)))
                 .OrderByDescending(static flow => (flow.Running + flow.Waiting, flow.EndedPerSecond + flow.RefusedPerSecond))];
         }
     }
