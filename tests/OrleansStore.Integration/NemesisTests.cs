@@ -97,6 +97,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         var options = new OwnClusterOptions
         {
             Program = SiloBinary.Path, Folder = folder.Child("data"), Links = links, WantsSmallDisk = faults.Contains(FaultKind.DiskFull), Engine = engine,
+            WantsHungDisk = faults.Contains(FaultKind.HungDisk),
         };
         await using var cluster = await OwnCluster.StartAsync(options, new SplitMix64(Seed), TimeProvider.System);
         return await RunAsync(cluster, duration, faults);

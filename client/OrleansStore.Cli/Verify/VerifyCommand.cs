@@ -98,6 +98,7 @@ internal sealed class VerifyCommand : CliCommand
             UsesTables = plan.UsesTables,
             Relocates = plan.Run.Faults.SequenceEqual([FaultKind.Relocate]),
             WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
+            WantsHungDisk = plan.Run.Faults.Contains(FaultKind.HungDisk),
             WantsSplits = plan.Run.Faults.Contains(FaultKind.Split),
 
             // The trash keeps a file for at least a minute, and a shorter run should not wait for that.

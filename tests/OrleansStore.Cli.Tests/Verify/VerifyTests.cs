@@ -26,7 +26,7 @@ public sealed class VerifyTests
         Assert.Contains("--endpoints", result.Output);
         Assert.Contains(
             "Left out kill, stop, partition, one-way, pair, blackhole, stall, disk-full, all-killed, replace, slow-clients, memory-full, relocate, flip, "
-                + "kill-silo, wipe-silo, add-silo, remove-silo, split: "
+                + "kill-silo, wipe-silo, add-silo, remove-silo, split, hung-disk, flap: "
                 + "this tool did not start the cluster", result.Output);
         foreach (var kind in new[] { "kill", "stop", "partition", "one-way", "pair", "blackhole", "stall", "disk-full", "all-killed", "replace", "slow-clients",
             "memory-full", "relocate", "flip" })

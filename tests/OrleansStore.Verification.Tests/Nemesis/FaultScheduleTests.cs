@@ -65,7 +65,7 @@ public sealed class FaultScheduleTests
 
             var counts = All.Select(kind => schedule.Count(fault => fault.Kind == kind)).ToList();
             Assert.True(counts.Min() >= 3 && counts.Max() - counts.Min() <= 1, $"seed {seed}: {string.Join(' ', counts)}");
-            foreach (var kind in All.Except([FaultKind.DiskFull, FaultKind.AllKilled]))
+            foreach (var kind in All.Except([FaultKind.DiskFull, FaultKind.HungDisk, FaultKind.AllKilled]))
             {
                 Assert.Equal([0, 1, 2], schedule.Where(fault => fault.Kind == kind).Select(fault => fault.Victim).Distinct().Order());
             }

@@ -65,4 +65,10 @@ public enum FaultKind
 
     /// <summary>The keyspaces double their buckets. Meanwhile, one datacenter is killed with <c>kill -9</c> and restarted.</summary>
     Split = 19,
+
+    /// <summary>The file system of the last datacenter is frozen, so that its writes block. Its processes and links keep running.</summary>
+    HungDisk = 20,
+
+    /// <summary>The links of one datacenter are blocked for two seconds in every five, which is long enough for an election each time.</summary>
+    Flap = 21,
 }

@@ -24,7 +24,7 @@ public static class FaultSchedule
     [
         FaultKind.Kill, FaultKind.Blackhole, FaultKind.DiskFull, FaultKind.Replace, FaultKind.AllKilled, FaultKind.MemoryFull, FaultKind.OneWay,
         FaultKind.Flip, FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
-        FaultKind.KillSilo, FaultKind.AddSilo, FaultKind.WipeSilo, FaultKind.RemoveSilo, FaultKind.Split,
+        FaultKind.KillSilo, FaultKind.AddSilo, FaultKind.WipeSilo, FaultKind.RemoveSilo, FaultKind.Split, FaultKind.HungDisk, FaultKind.Flap,
     ];
 
     /// <summary>Returns the minimum duration in which each of the given kinds can be injected once.</summary>
@@ -64,7 +64,7 @@ public static class FaultSchedule
     /// <param name="random">The source of randomness.</param>
     /// <returns>
     /// The faults in time order. The first round follows the order of <see cref="Choose"/>, and later rounds are shuffled, so the counts of any two kinds
-    /// other than splits differ by at most one. Each kind rotates through the datacenters, except that a full disk always affects the last one.
+    /// other than splits differ by at most one. Each kind rotates through the datacenters, except that a full or hung disk always affects the last one.
     /// </returns>
     public static IReadOnlyList<FaultEvent> Create(
         IReadOnlyCollection<FaultKind> kinds, TimeSpan from, TimeSpan duration, int datacenters, IRandomSource random)
@@ -92,7 +92,7 @@ public static class FaultSchedule
                     return schedule;
                 }
 
-                victims[kind] = kind == FaultKind.DiskFull ? datacenters - 1 : (victims[kind] + 1) % datacenters;
+                victims[kind] = kind is FaultKind.DiskFull or FaultKind.HungDisk ? datacenters - 1 : (victims[kind] + 1) % datacenters;
                 if (kind != FaultKind.Split || schedule.Count(static fault => fault.Kind == FaultKind.Split) < MaxSplits)
                 {
                     schedule.Add(Draw(kind, from + start, length, victims[kind], datacenters, random));
@@ -122,6 +122,9 @@ public static class FaultSchedule
         // The disk fills within a second. The cluster must then serve without it for longer than a client keeps retrying.
         FaultKind.DiskFull => Longer(slot, TimeSpan.FromSeconds(10)),
         FaultKind.SlowClients => Longer(slot, TimeSpan.FromSeconds(8)),
+
+        // Long enough for the silo to report its disk, and for the line to fail twice.
+        FaultKind.HungDisk or FaultKind.Flap => TimeSpan.FromSeconds(16),
 
         // Three graceful shutdowns, three starts, and three transfers of all data.
         FaultKind.Replace => TimeSpan.FromSeconds(18),

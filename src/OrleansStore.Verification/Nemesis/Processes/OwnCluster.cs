@@ -96,7 +96,9 @@ public sealed class OwnCluster : IStartedCluster
         // That flag came with the same release as splits.
         var canSplit = !options.WantsSplits || await SiloProcess.HasFlagAsync(options.Program, "--silo-absence", time).ConfigureAwait(false);
         var folder = Directory.CreateDirectory(options.Folder);
-        var smallDisk = options.WantsSmallDisk ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName).ConfigureAwait(false) : null;
+        var smallDisk = options.WantsSmallDisk || options.WantsHungDisk
+            ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName, options.WantsHungDisk).ConfigureAwait(false)
+            : null;
         OwnCluster? cluster = null;
         try
         {
@@ -145,12 +147,15 @@ public sealed class OwnCluster : IStartedCluster
             case FaultKind.Blackhole:
                 ForEachLinkOf(fault.Victim, HoldBoth);
                 break;
-            case FaultKind.Stall:
+            case FaultKind.Stall or FaultKind.Flap:
                 var stop = new CancellationTokenSource();
-                _stalling = (StallAsync(fault.Victim, stop.Token), stop);
+                _stalling = (StallAsync(fault.Victim, fault.Kind == FaultKind.Flap, stop.Token), stop);
                 break;
             case FaultKind.DiskFull:
                 await _smallDisk!.FillAsync(_time, cancellationToken).ConfigureAwait(false);
+                break;
+            case FaultKind.HungDisk:
+                await _smallDisk!.FreezeAsync().ConfigureAwait(false);
                 break;
             case FaultKind.Replace:
                 await ReplaceAsync(fault.Victim).ConfigureAwait(false);
@@ -179,6 +184,7 @@ public sealed class OwnCluster : IStartedCluster
     public async Task HealAsync(FaultEvent fault)
     {
         ArgumentNullException.ThrowIfNull(fault);
+        _smallDisk?.Thaw();
         await EndStallAsync().ConfigureAwait(false);
         _fleet.Links.Restore();
         if (fault.Kind == FaultKind.Stop)
@@ -224,6 +230,7 @@ public sealed class OwnCluster : IStartedCluster
     /// <summary>Kills the processes, closes the links and removes the folder.</summary>
     public async ValueTask DisposeAsync()
     {
+        _smallDisk?.Thaw();
         await EndStallAsync().ConfigureAwait(false);
         await EndSlowClientsAsync().ConfigureAwait(false);
         await _disposing.CancelAsync().ConfigureAwait(false);
@@ -286,10 +293,11 @@ public sealed class OwnCluster : IStartedCluster
         FaultKind.Relocate => _options.Relocates ? null : "it cannot be combined with other faults",
         _ when _options.Relocates => "this run only replaces the datacenters, and injects no other faults",
         _ when FaultEvent.IsOfOneSilo(kind) && _options.Silos == 1 => "it needs --silos 2 or more",
-        FaultKind.Partition or FaultKind.OneWay or FaultKind.Pair or FaultKind.Blackhole or FaultKind.Stall when !_options.HasProxies =>
+        FaultKind.Partition or FaultKind.OneWay or FaultKind.Pair or FaultKind.Blackhole or FaultKind.Stall or FaultKind.Flap when !_options.HasProxies =>
             "with several silos, it needs Linux",
         FaultKind.DiskFull when !_options.WantsSmallDisk => "no small disk was requested",
         FaultKind.DiskFull when _smallDisk is null => "mounting a small disk in memory is not permitted here",
+        FaultKind.HungDisk when _smallDisk is not { CanFreeze: true } => "it needs mkfs.ext4, fsfreeze and permission to mount a loop device",
         FaultKind.Stop when !ProcessSignal.IsSupported => "this system has no signal that suspends a process",
         FaultKind.Replace when !ProcessSignal.IsSupported => "this system has no signal that stops a process gracefully",
         FaultKind.Replace when _options.Silos > 1 => "it needs one silo per datacenter; wipe-silo empties one of several",
@@ -408,16 +416,16 @@ public sealed class OwnCluster : IStartedCluster
         }
     }
 
-    private async Task StallAsync(int victim, CancellationToken stop)
+    private async Task StallAsync(int victim, bool flaps, CancellationToken stop)
     {
         try
         {
             while (true)
             {
                 ForEachLinkOf(victim, HoldBoth);
-                await Task.Delay(StallTime(), _time, stop).ConfigureAwait(false);
+                await Task.Delay(flaps ? TimeSpan.FromSeconds(2) : StallTime(), _time, stop).ConfigureAwait(false);
                 _fleet.Links.Restore();
-                await Task.Delay(StallTime(), _time, stop).ConfigureAwait(false);
+                await Task.Delay(flaps ? TimeSpan.FromSeconds(3) : StallTime(), _time, stop).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)

@@ -36,6 +36,9 @@ public sealed record OwnClusterOptions
     /// </summary>
     public bool WantsSmallDisk { get; init; }
 
+    /// <summary>Whether the last datacenter gets a small disk that can be frozen.</summary>
+    internal bool WantsHungDisk { get; init; }
+
     /// <summary>The number of silos of each datacenter. More than one need Orleans.</summary>
     internal int Silos { get; init; } = 1;
 

@@ -2,11 +2,17 @@ using System.Diagnostics;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>An in-memory file system that is small enough to fill. Creating one requires permission to mount.</summary>
+/// <summary>A file system that is small enough to fill, in memory or in an image file. Creating one requires permission to mount.</summary>
 internal sealed class SmallDisk : IAsyncDisposable
 {
     /// <summary>The size in bytes. It covers the store's disk reserve and the log of a run.</summary>
     public const long Bytes = 1L << 30;
+
+    private const string MountImage =
+        "command -v fsfreeze && truncate -s $2 \"$1.img\" && mkfs.ext4 -q -m 0 \"$1.img\" && mount -o loop \"$1.img\" \"$1\"";
+
+    // A process that waits for a frozen disk cannot even be killed, so the thaw must not depend on this tool.
+    private const string FreezeUntilEndOfInput = "trap '' INT TERM HUP PIPE; mountpoint -q \"$1\" && fsfreeze -f \"$1\" || exit; echo; cat; fsfreeze -u \"$1\"";
 
     private const string FillerName = "filler";
     private const int FillStep = 64 << 20;
@@ -14,6 +20,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     private static readonly TimeSpan FillPause = TimeSpan.FromMilliseconds(50);
 
     private readonly string _filler;
+    private Process? _freezer;
 
     private SmallDisk(string folder)
     {
@@ -24,13 +31,32 @@ internal sealed class SmallDisk : IAsyncDisposable
     /// <summary>The mount point.</summary>
     public string Folder { get; }
 
+    public bool CanFreeze { get; private init; }
+
     /// <summary>Mounts a new one.</summary>
     /// <param name="folder">An empty folder, which becomes the file system's root.</param>
+    /// <param name="wantsFreezing">Whether to try an image file first. A file system in memory cannot be frozen.</param>
     /// <returns>The disk, or null if this process cannot mount one.</returns>
-    public static async Task<SmallDisk?> TryMountAsync(string folder) =>
-        OperatingSystem.IsLinux() && await RunAsync("mount", "-t", "tmpfs", "-o", $"size={Bytes}", "tmpfs", folder).ConfigureAwait(false)
-            ? new SmallDisk(folder)
-            : null;
+    public static async Task<SmallDisk?> TryMountAsync(string folder, bool wantsFreezing = false) =>
+        !OperatingSystem.IsLinux() ? null
+        : wantsFreezing && await RunAsync("sh", "-c", MountImage, "sh", folder, $"{Bytes}").ConfigureAwait(false) ? new(folder) { CanFreeze = true }
+        : await RunAsync("mount", "-t", "tmpfs", "-o", $"size={Bytes}", "tmpfs", folder).ConfigureAwait(false) ? new SmallDisk(folder)
+        : null;
+
+    /// <summary>Blocks all writes until <see cref="Thaw"/> is called or this process ends.</summary>
+    public async Task FreezeAsync()
+    {
+        _freezer = Process.Start(
+            new ProcessStartInfo("sh", ["-c", FreezeUntilEndOfInput, "sh", Folder]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        _ = await _freezer.StandardOutput.ReadLineAsync().ConfigureAwait(false) ?? throw new IOException($"{Folder} could not be frozen.");
+    }
+
+    public void Thaw()
+    {
+        using var freezer = Interlocked.Exchange(ref _freezer, null);
+        freezer?.StandardInput.Close();
+        freezer?.WaitForExit();
+    }
 
     /// <summary>Fills it step by step, as fast as a runaway log would, up to its last byte.</summary>
     public async Task FillAsync(TimeProvider time, CancellationToken cancellationToken)
@@ -58,6 +84,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     /// <summary>Unmounts the disk without checking the result.</summary>
     public void Abandon()
     {
+        Thaw();
         using var process = Process.Start("umount", ["-l", Folder]);
         process.WaitForExit(AbandonTimeout);
     }

@@ -19,6 +19,8 @@ internal static class FaultText
         FaultKind.Blackhole => $"black holes around dc{fault.Victim + 1}",
         FaultKind.Stall => $"links of dc{fault.Victim + 1} stall and resume",
         FaultKind.DiskFull => $"disk of dc{fault.Victim + 1} full",
+        FaultKind.HungDisk => $"disk of dc{fault.Victim + 1} hangs",
+        FaultKind.Flap => $"links of dc{fault.Victim + 1} flap",
         FaultKind.Replace => $"dc{fault.Victim + 1} replaced by an empty one",
         FaultKind.SlowClients => "slow uploads and scans everywhere",
         FaultKind.MemoryFull => "a small, full heap everywhere",

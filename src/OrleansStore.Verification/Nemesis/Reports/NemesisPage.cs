@@ -39,7 +39,7 @@ public static class NemesisPage
     private static readonly string[] Colours =
     [
         "#fff", "#ffd8b5", "#e9d8fd", "#ffcfd2", "#fbe38e", "#cdeac0", "#d0d7de", "#c7ecf2", "#f5d0e6", "#f0a8a8", "#b8c4f5", "#dfe3b4", "#e3c1a8", "#c9e0c9",
-        "#a8dcd1", "#ffc08a", "#9fb0ee", "#aee0a0", "#e6b8c8", "#d9c7a0",
+        "#a8dcd1", "#ffc08a", "#9fb0ee", "#aee0a0", "#e6b8c8", "#d9c7a0", "#d7b8e6", "#a9d3e8",
     ];
 
     /// <summary>Writes the page.</summary>
