@@ -8,8 +8,15 @@ using Google.Protobuf;
 using Grpc.Core;
 using OrleansStore;
 using OrleansStore.Client;
+using OrleansStore.Client.Benchmarks;
 
 const int Keys = 100_000;
+
+if (args is ["failover", var endpoints])
+{
+    Console.WriteLine(await FailoverClient.RunAsync(endpoints.Split(',')));
+    return 0;
+}
 
 if (args is not [("default" or "plain" or "etcd") and var side, var addresses, var callersText, var warmUpText, var secondsText])
 {
