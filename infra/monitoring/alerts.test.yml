@@ -190,6 +190,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="storage-slow"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreUnhealthy, eval_time: 9m}
+      - alertname: OrleansStoreUnhealthy
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: storage-slow, severity: warning}
+            exp_annotations:
+              summary: "dc1 keeps reporting storage-slow."
+              runbook: infra/docs/operate/runbook.md#orleansstoreunhealthy
+
+  - interval: 1m
+    input_series:
       - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="clock-off"}', values: 0x9 1x30}
     alert_rule_test:
       - {alertname: OrleansStoreClockOff, eval_time: 9m}

@@ -34,6 +34,14 @@ groups:
           summary: "{{ $labels.datacenter }} has no link to {{ $labels.peer }}."
           runbook: infra/docs/operate/runbook.md#orleansstorelinkdown
 
+      - alert: OrleansStoreUnhealthy
+        expr: max_over_time(orleansstore_datacenter_reasons{code=~"storage-slow|storage-stalled|partly-cut-off|datacenter-unstable"}[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} keeps reporting {{ $labels.code }}."
+          runbook: infra/docs/operate/runbook.md#orleansstoreunhealthy
+
       - alert: OrleansStoreClockOff
         expr: orleansstore_datacenter_reasons{code="clock-off"} > 0
         for: 5m

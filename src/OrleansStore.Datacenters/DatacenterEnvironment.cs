@@ -46,6 +46,12 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>The release of this program and the feature levels that it supports. Tests substitute older releases.</summary>
     public ProgramRelease Program { get; init; } = ProgramRelease.Current;
 
+    /// <summary>The running operations on the data folder, without those on blocks.</summary>
+    public DiskActivity FolderActivity { get; } = new();
+
+    /// <summary>The running operations on the disks of blocks.</summary>
+    public DiskActivity BlockActivity { get; } = new();
+
     /// <summary>Runs the turns of buckets.</summary>
     public TaskScheduler TurnScheduler => Scheduler ?? TaskScheduler.Default;
 

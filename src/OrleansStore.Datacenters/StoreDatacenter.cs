@@ -76,6 +76,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
                 Gate = gate,
                 ListReplicasAsync = uplink.ListReplicasAsync,
                 CallTag = callTag,
+                FolderActivity = environment.FolderActivity,
+                BlockActivity = environment.BlockActivity,
                 KeepsRingLeaders = options.Primary == KeyspaceWish.Ring,
                 SupportedLevel = environment.Program.Supported,
                 Scheduler = environment.TurnScheduler,

@@ -25,7 +25,7 @@ internal static class RareStates
         "past compared", "deletion by prefix Applied",
         "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described", "local lease kept", "record released",
         "abandoned under leader changes", "waiter cancelled before its turn",
-        "all buckets moved",
+        "all buckets moved", "stop approved beside a half-broken silo", "stop refused beside a half-broken silo",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
         "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
         "ordered transaction Applied", "ordered transaction PreconditionFailed", "first branch over buckets", "second branch over buckets",

@@ -4,6 +4,7 @@ using OrleansStore.Consensus;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Placement;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Routing;
@@ -87,6 +88,18 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
         {
             throw NotAlive($"still busy: {string.Join(", ", users.Where(static user => user.IsBusy).Select(static user => user.GetType().Name))}");
         }
+    }
+
+    /// <summary>No verdict of illness outlasts its cause. Leadership moves until the last one has ended.</summary>
+    public void AwaitHealth()
+    {
+        if (!cluster.World.Poll(() => !cluster.Datacenters.Any(SeesIllness), 2 * Patience))
+        {
+            throw NotAlive($"dc{cluster.Datacenters.First(SeesIllness).Number} still takes a healed silo for ill");
+        }
+
+        bool SeesIllness(SimDatacenter observer) => observer.Silo?.ClusterView is { } view
+            && cluster.Datacenters.Any(each => view.IsReachable(each.Id) && (view.IsOnProbation(each.Id) || view.ConditionOf(each.Id).Lags()));
     }
 
     /// <summary>The buckets reach their places.</summary>
@@ -255,7 +268,7 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
 
     /// <summary>Reads every key and puts one of each bucket. A long run does so through each datacenter, and a short one spreads the requests.</summary>
     /// <returns>Null where all is answered as it should be.</returns>
-    private string? FindUnanswered(IReadOnlyList<SimDatacenter> datacenters)
+    public string? FindUnanswered(IReadOnlyList<SimDatacenter> datacenters)
     {
         var timeout = TimeSpan.FromSeconds(10);
         var client = users.OfType<SimClient>().First();

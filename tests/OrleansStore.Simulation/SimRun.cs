@@ -107,6 +107,7 @@ internal sealed class SimRun : IDisposable
             CheckMajority();
             Heal();
             _users.ForEach(static user => user.Finish());
+            CheckHalfBroken();
             DisturbRest();
             _liveness.CheckRest();
         }
@@ -173,7 +174,19 @@ internal sealed class SimRun : IDisposable
     {
         _cluster.Nemesis.AwaitRepair();
         _cluster.AwaitReadiness();
+        _liveness.AwaitHealth();
         _liveness.AwaitSettled();
+    }
+
+    private void CheckHalfBroken()
+    {
+        if (_cluster.Faults is { SurvivesLosses: true, ReleasesDiffer: false } && !_cluster.Datacenters.Any(static each => each.IsCrowded)
+            && World.Random.Next(4) == 0)
+        {
+            AwaitRecovery();
+            new HalfBrokenCheck(_cluster, _liveness).Run();
+            AwaitRecovery();
+        }
     }
 
     /// <summary>Most buckets of a real store sleep when a fault comes, so no request makes them notice it.</summary>

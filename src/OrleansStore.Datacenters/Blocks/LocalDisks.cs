@@ -49,7 +49,8 @@ internal sealed class LocalDisks(
     /// <exception cref="StoreException">A folder is in use, belongs to another store, is a clone of another one, or has a newer format.</exception>
     public async Task OpenAsync(StoreId store, bool startsEmpty, bool hasOtherSilos)
     {
-        var disks = new DiskEnvironment(store, environment.Files, environment.Time, environment.Random, environment.Logger)
+        var files = ObservedFileSystem.Over(environment.Files, environment.BlockActivity);
+        var disks = new DiskEnvironment(store, files, environment.Time, environment.Random, environment.Logger)
         {
             Scheduler = environment.Scheduler,
             Storage = options.Storage,

@@ -16,6 +16,7 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
     private readonly DatacenterEnvironment _environment;
     private readonly ILogger _logger;
     private readonly DataFolder _folder;
+    private readonly FolderFormationStorage _formation;
     private DedicatedThreadScheduler? _logThread;
     private FileReplicaStorage? _storage;
 
@@ -25,17 +26,18 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
         _environment = environment;
         _logger = environment.Logger;
         _folder = folder;
-        Formation = new FolderFormationStorage(folder.Files, folder);
+        _formation = new FolderFormationStorage(folder.Files, folder) { WritesBlock = environment.Scheduler is null };
     }
 
-    public IFormationStorage Formation { get; }
+    public IFormationStorage Formation => _formation;
 
     public StorageEncryption? Encryption => _storage?.Encryption;
 
     /// <summary>Locks the folder.</summary>
     public static async ValueTask<FolderDataDirectory> OpenAsync(DatacenterOptions options, DatacenterEnvironment environment)
     {
-        var folder = await DataFolder.OpenAsync(environment.Files, FilePath.Join(Path.GetFullPath(options.DataDirectory), options.Datacenter));
+        var path = FilePath.Join(Path.GetFullPath(options.DataDirectory), options.Datacenter);
+        var folder = await DataFolder.OpenAsync(environment.Files, path, environment.FolderActivity);
         return new FolderDataDirectory(options, environment, folder);
     }
 
@@ -81,6 +83,7 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
             await storage.DisposeAsync();
         }
 
+        await _formation.CloseAsync();
         await _folder.DisposeAsync();
         _logThread?.Dispose();
     }

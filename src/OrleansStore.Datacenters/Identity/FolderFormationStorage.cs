@@ -9,8 +9,14 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
 {
     private readonly FormationFile _file = new(files, folder.Path);
     private readonly HistoryFile _history = new(files, folder.Path);
+    private readonly Lock _gate = new();
+    private Task _writing = Task.CompletedTask;
+    private bool _isClosed;
     private bool _isParentSynced;
     private ulong _outdated;
+
+    /// <summary>Whether writes block their thread. Each then gets its own, because the caller runs on the only scheduler of the links.</summary>
+    public bool WritesBlock { get; init; }
 
     public string RecordPath => _file.Path;
 
@@ -20,7 +26,7 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
 
     public ValueTask<FormationRecord?> ReadAsync() => _file.ReadAsync();
 
-    public async ValueTask WriteAsync(FormationRecord record)
+    public ValueTask WriteAsync(FormationRecord record) => RunAsync(async () =>
     {
         await _file.WriteAsync(record);
         if (!_isParentSynced && FilePath.Parent(folder.Path) is { Length: > 0 })
@@ -30,9 +36,9 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
         }
 
         _isParentSynced = true;
-    }
+    });
 
-    public ValueTask InitializeAsync(StoreIdentity identity) => folder.InitializeAsync(identity);
+    public ValueTask InitializeAsync(StoreIdentity identity) => RunAsync(() => folder.InitializeAsync(identity));
 
     // There is no way to detect that a folder is a copy.
     public ValueTask<string?> FindSuspicionAsync() => new((string?)null);
@@ -44,7 +50,7 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
 
     public ValueTask<RestoreHistory?> ReadHistoryAsync() => _history.ReadAsync();
 
-    public ValueTask WriteHistoryAsync(RestoreHistory history) => _history.WriteAsync(history);
+    public ValueTask WriteHistoryAsync(RestoreHistory history) => RunAsync(() => _history.WriteAsync(history));
 
     public async ValueTask<string> StartAnewAsync(FormationRecord next, bool mayBeNeeded = false)
     {
@@ -52,7 +58,7 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
         if (folder.Identity is { } identity)
         {
             _outdated = identity.Incarnation;
-            await folder.SetAsideAsync(_outdated, next.Encode());
+            await RunAsync(() => folder.SetAsideAsync(_outdated, next.Encode()));
         }
 
         // The peers will send about the same amount of data again, and a new snapshot needs space next to the one that it replaces.
@@ -64,5 +70,32 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
         }
 
         return $"that data stays in {folder.Path} with the suffix .{_outdated} until disk space runs low, and can be removed once the store is healthy";
+    }
+
+    /// <summary>Waits for the running write and refuses further ones, so that the folder can be unlocked. The caller of that write reports its error.</summary>
+    public Task CloseAsync()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            return Task.WhenAny(_writing);
+        }
+    }
+
+    // The formation writes one step at a time.
+    private ValueTask RunAsync(Func<ValueTask> write)
+    {
+        if (!WritesBlock)
+        {
+            return write();
+        }
+
+        lock (_gate)
+        {
+            _writing = _isClosed
+                ? throw new OperationCanceledException("The data folder is closed.")
+                : Task.Factory.StartNew(() => write().AsTask(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+            return new ValueTask(_writing);
+        }
     }
 }

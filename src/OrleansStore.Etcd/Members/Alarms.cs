@@ -25,7 +25,7 @@ internal static class Alarms
             yield return new AlarmMember { MemberID = ownId, Alarm = AlarmType.Corrupt };
         }
 
-        var full = status.Links.Where(static link => link is { State: LinkState.Up, Condition: not DatacenterCondition.None });
+        var full = status.Links.Where(static link => link.State == LinkState.Up && link.Condition.IsShort());
         foreach (var member in status.Members.IntersectBy(full.Select(static link => link.Peer), static member => member.Id))
         {
             yield return new AlarmMember { MemberID = FrontState.IdOf(member.Name), Alarm = AlarmType.Nospace };

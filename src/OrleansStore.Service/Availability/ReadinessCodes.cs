@@ -125,4 +125,13 @@ public static class ReadinessCodes
 
     /// <summary>Warns. Some blocks of files have no intact copy.</summary>
     public const string FilesDamaged = "files-damaged";
+
+    /// <summary>Warns. Disk operations are overdue.</summary>
+    public const string StorageSlow = "storage-slow";
+
+    /// <summary>Warns. This silo has no link to a silo that others reach.</summary>
+    public const string PartlyCutOff = "partly-cut-off";
+
+    /// <summary>Warns. Another silo has failed repeatedly, and must stay healthy for a while before it leads again.</summary>
+    public const string DatacenterUnstable = "datacenter-unstable";
 }

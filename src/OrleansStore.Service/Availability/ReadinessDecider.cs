@@ -20,6 +20,7 @@ public static class ReadinessDecider
         ArgumentNullException.ThrowIfNull(facts);
         var reasons = ImmutableArray.CreateBuilder<ReadinessReason>();
         AddBlocking(reasons, facts);
+        reasons.AddRange(facts.Health);
         AddWarnings(reasons, facts);
         return reasons.Count == 0 ? Readiness.Ready : new Readiness(reasons.ToImmutable());
     }
@@ -113,6 +114,10 @@ public static class ReadinessDecider
             facts.FailedReplicas > 0,
             ReadinessCodes.ReplicasFailed,
             $"{facts.FailedReplicas} replicas have stopped and stay down until this {facts.Subject} is restarted. See its log for the cause.");
+        Warn(
+            facts.Unstable.Length > 0,
+            ReadinessCodes.DatacenterUnstable,
+            $"{string.Join(", ", facts.Unstable.Take(MaxNamed))} has failed repeatedly. It leads again once it has stayed healthy, for up to two minutes.");
         Warn(facts.TableDamage is not null, ReadinessCodes.RecordsDamaged, facts.TableDamage!);
         Warn(
             facts.IsDiskFull,

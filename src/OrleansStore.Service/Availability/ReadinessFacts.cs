@@ -41,6 +41,12 @@ public sealed record ReadinessFacts
     /// <summary>Describes the local buckets whose tables are damaged; null if there are none.</summary>
     internal string? TableDamage { get; init; }
 
+    /// <summary>The faults that the silo has found in its disks and links.</summary>
+    internal ImmutableArray<ReadinessReason> Health { get; init; } = [];
+
+    /// <summary>The peers that are on probation.</summary>
+    internal ImmutableArray<string> Unstable { get; init; } = [];
+
     /// <summary>The datacenters that cannot be reached.</summary>
     public ImmutableArray<UnreachableDatacenter> Unreachable { get; init; } = [];
 

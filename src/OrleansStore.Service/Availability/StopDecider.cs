@@ -11,6 +11,9 @@ namespace OrleansStore.Service.Availability;
 /// <param name="local">The datacenter that is to be stopped.</param>
 internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
 {
+    /// <summary>Returns why a silo that is up to date cannot accept further writes, as the predicate of a sentence; null if it can.</summary>
+    public Func<SiloId, string?> FindIllness { get; init; } = static _ => null;
+
     /// <summary>Finds the highest known commit index of each bucket, which the other replicas must reach.</summary>
     /// <param name="own">The positions of the local replicas.</param>
     /// <param name="others">The responses of the other datacenters.</param>
@@ -106,7 +109,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
                 continue;
             }
 
-            if (FindObstacle(bucket, committed, others.TryGetValue(holder, out var answer) ? answer : null) is not (var code, var entries))
+            if (FindObstacle(holder, bucket, committed, others.TryGetValue(holder, out var answer) ? answer : null) is not (var code, var entries))
             {
                 fit++;
             }
@@ -127,7 +130,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         return canDo;
     }
 
-    private (string Code, ulong Entries)? FindObstacle(BucketId bucket, LogIndex committed, PositionAnswer? answer)
+    private (string Code, ulong Entries)? FindObstacle(SiloId holder, BucketId bucket, LogIndex committed, PositionAnswer? answer)
     {
         if (answer is not { } given)
         {
@@ -147,6 +150,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
 
         var position = report[bucket];
         return !position.Votes ? (StopObstacle.Joining, 0)
+            : FindIllness(holder) is not null ? (StopObstacle.Unhealthy, 0)
             : position.Commit < committed ? (StopObstacle.Behind, committed.Value - position.Commit.Value)
             : null;
     }
@@ -159,6 +163,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         {
             StopObstacle.Down => $"{title} cannot be reached.",
             StopObstacle.Joining => $"{title} is not a voter in {buckets} buckets yet: it is joining, or has stopped replicas.",
+            StopObstacle.Unhealthy => $"{title} {FindIllness(datacenter)}, so {buckets} buckets might accept no writes.",
             StopObstacle.Behind => $"{title} is behind in {buckets} buckets, by up to {entries} entries.",
             StopObstacle.OtherTopology => $"{title} has not yet received the topology that {buckets} buckets use.",
             StopObstacle.TooFewReplicas => $"{buckets} buckets have only {entries} replicas, so a majority needs all of them.",

@@ -27,4 +27,7 @@ public sealed record StopObstacle(string Code, string? Datacenter, int Buckets, 
 
     /// <summary>Blocks of files would keep too few copies within reach.</summary>
     public const string TooFewCopies = "too-few-copies";
+
+    /// <summary>The datacenter answers, but lacks the disk space, the memory, the working disk or the links to accept writes.</summary>
+    public const string Unhealthy = "unhealthy";
 }

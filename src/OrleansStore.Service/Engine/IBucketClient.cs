@@ -1,7 +1,7 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Paging;
-using OrleansStore.Service.Watches;
 
 namespace OrleansStore.Service.Engine;
 
@@ -47,6 +47,12 @@ public interface IBucketClient
     /// </summary>
     bool HasRoom(DatacenterId datacenter) => true;
 
+    /// <summary>Whether a silo has no fault that speaks against its leadership.</summary>
+    internal bool IsFitToLead(SiloId silo) => HasRoom(silo);
+
+    /// <summary>Whether the replicas of a silo probably lag, because of its disk or its links.</summary>
+    internal bool Lags(SiloId silo) => false;
+
     /// <summary>The source of change events for watches; null if the engine has none.</summary>
     IChangeSource? Changes => null;
 
@@ -55,9 +61,6 @@ public interface IBucketClient
 
     /// <summary>The shares of this silo's memory.</summary>
     internal MemoryPlan Memory => new(long.MaxValue);
-
-    /// <summary>Whether writes will soon be refused unless memory is freed.</summary>
-    internal bool IsMemoryScarce => false;
 
     /// <summary>Reads pages from whole silos; null if each bucket must be read by itself.</summary>
     internal ISiloScans? Scans => null;

@@ -1,8 +1,8 @@
 namespace OrleansStore.Service.Peers;
 
 /// <summary>
-/// The resources that a datacenter reports as exhausted. Its replicas do not lead while a replica with free capacity can. The values are part of the wire
-/// format: append only, and receivers ignore unknown flags.
+/// The verdict of a silo on its own health. Its replicas do not lead while a healthier one can. The values are part of the wire format: append only.
+/// Releases before 0.6 take any flag for a shortage, so those from 8 on are sent only from feature level 6.
 /// </summary>
 [Flags]
 public enum DatacenterCondition : uint
@@ -18,4 +18,19 @@ public enum DatacenterCondition : uint
 
     /// <summary>It has used half of its disk reserve. Leaders refuse the puts that cannot commit without it.</summary>
     DiskNearlyExhausted = 4,
+
+    /// <summary>Operations on its data folder are overdue.</summary>
+    StorageSlow = 8,
+
+    /// <summary>An operation on its data folder has not completed for seconds, or its database does not answer.</summary>
+    StorageStalled = 16,
+
+    /// <summary>An operation on one of its disks for blocks has not completed for seconds.</summary>
+    BlocksStalled = 32,
+
+    /// <summary>It has no link to some silo. Alone this is no fault, because that silo may be down.</summary>
+    LinkDown = 64,
+
+    /// <summary>It has no link to a silo that others reach, so these two get no appends from each other.</summary>
+    PartlyCutOff = 128,
 }

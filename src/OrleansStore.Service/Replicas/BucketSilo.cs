@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Placement;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
@@ -20,7 +21,6 @@ using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
-using OrleansStore.Service.Watches;
 using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
@@ -132,8 +132,6 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     MemoryPlan IBucketClient.Memory => _parts.TableBudget.Plan;
 
-    bool IBucketClient.IsMemoryScarce => _parts.TableBudget.IsScarce;
-
     ISiloScans? IBucketClient.Scans => _parts.Scans;
 
     DatacenterId IBucketClient.Home => Topology.Home;
@@ -237,6 +235,10 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     /// <inheritdoc/>
     public bool HasRoom(DatacenterId datacenter) => _parts.Cluster.HasRoom(datacenter);
+
+    bool IBucketClient.IsFitToLead(SiloId silo) => ClusterView.IsFitToLead(silo);
+
+    bool IBucketClient.Lags(SiloId silo) => ClusterView.ConditionOf(silo).Lags();
 
     /// <summary>The status of a bucket's local replica; null if it has not been loaded since the start.</summary>
     public ReplicaStatus? StatusOf(BucketId bucket) => _parts.Hosts.StatusOf(bucket);
@@ -531,8 +533,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
         }
 
         _parts.Loads.Tick(Now);
-        _parts.Cluster.CheckClock();
-        _parts.Cluster.Refresh();
+        _parts.Cluster.Tick(Now);
         _parts.Quorums.Tick();
         _parts.LockedKeys.Tick();
         if (!_parts.Work.IsStopping && _parts.Storage.Failure is null)

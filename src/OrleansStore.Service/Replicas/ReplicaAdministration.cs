@@ -1,6 +1,7 @@
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Health;
 using OrleansStore.Service.Replicas.Turns;
 
@@ -117,6 +118,7 @@ internal sealed class ReplicaAdministration : IBucketAdministration
                 ? (ErrorCode.BadRequest, "its replica has only the log and no records. Choose another voter")
             : !_silo.IsReachable(target) ? (ErrorCode.Unavailable, $"{NameOf(_silo.Local)} cannot reach it. Try again when its link is up")
             : !_silo.HasRoom(target) ? (ErrorCode.Unavailable, "it is short of disk space or memory. Free some, then try again")
+            : _silo.ClusterView.ConditionOf(target) is var condition && condition.Lags() ? (ErrorCode.Unavailable, $"it {condition.Describe()}")
             : status.Leader == ReplicaId.None ? (ErrorCode.Unavailable, "the bucket has no leader now. Check that a majority of the voters is running")
             : (default, null);
         if (reason is not null)

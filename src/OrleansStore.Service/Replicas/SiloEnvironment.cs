@@ -4,6 +4,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Service.Replicas;
 
@@ -63,4 +64,10 @@ public sealed record SiloEnvironment
 
     /// <summary>Whether this process never claims the leaders of the default keyspace for its callers.</summary>
     internal bool KeepsRingLeaders { get; init; }
+
+    /// <summary>The running operations on the log, the tables and the small files.</summary>
+    internal DiskActivity FolderActivity { get; init; } = new();
+
+    /// <summary>The running operations on the disks of blocks.</summary>
+    internal DiskActivity BlockActivity { get; init; } = new();
 }

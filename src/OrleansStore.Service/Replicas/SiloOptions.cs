@@ -23,6 +23,9 @@ public sealed class SiloOptions
     /// <summary>How many of the most recently used buckets stay awake without requests, if another datacenter is distant.</summary>
     internal int MaxAwakeBuckets { get; init; } = 1024;
 
+    /// <summary>The longest time for which a silo must stay healthy after repeated failures, before leadership returns to it.</summary>
+    internal TimeSpan MaxProbation { get; init; } = TimeSpan.FromMinutes(2);
+
     /// <summary>
     /// How long a hibernating bucket stays in memory, so that the next request need not reload it. It is unloaded immediately if memory is short, and after at
     /// most a minute in a datacenter of several silos. 1 hour by default.

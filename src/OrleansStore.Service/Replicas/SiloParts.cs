@@ -48,6 +48,8 @@ internal sealed class SiloParts
         Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, environment.IsMemoryShort, logger)
         {
             Recent = new RecentBuckets(options.MaxAwakeBuckets),
+            Health = new SiloHealth(environment.FolderActivity, environment.BlockActivity, logger),
+            MaxProbation = options.MaxProbation,
         };
         Messenger = new PeerMessenger(links) { Epoch = initial.Epoch };
 
@@ -105,9 +107,9 @@ internal sealed class SiloParts
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
         Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);
-        StopAdvisor = new StopAdvisor(PeerPositions, localPositions, PositionResponder, Topology, Storage, Clock);
-        Watches = new WatchHub(
-            new WatchedBuckets(Caller, PeerPositions, localPositions, Waker, Topology, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
+        StopAdvisor = new StopAdvisor(PeerPositions, localPositions, PositionResponder, Topology, Cluster, Storage, Clock);
+        Watches = new WatchHub(new WatchedBuckets(
+            Caller, PeerPositions, localPositions, Waker, Topology, Cluster, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
         Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);
         Metrics.ObserveTables(() => Storage.Current?.Tables?.Statistics ?? default, () => TableBudget.UsedBytes);
         Metrics.ObserveGrowth(SplitProgress = new ProgressGauge(Clock), MoveProgress = new ProgressGauge(Clock));

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Positions;
@@ -15,8 +16,8 @@ namespace OrleansStore.Service.Replicas;
 
 /// <summary>Gives watches the history of the local replicas, or of a remote replica if this datacenter has none. Safe for concurrent use.</summary>
 internal sealed class WatchedBuckets(
-    ReplicaCaller caller, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
-    SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, TableBudget budget, int maxWatches) : IWatchedBuckets
+    ReplicaCaller caller, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, ClusterMonitor cluster,
+    PeerFeatures peers, SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, TableBudget budget, int maxWatches) : IWatchedBuckets
 {
     private static readonly ClaimsPrincipal Anonymous = new();
 
@@ -80,7 +81,9 @@ internal sealed class WatchedBuckets(
         : new(new CallResult(CallStatus.NotSent));
 
     /// <summary>The datacenter whose replica is read; null if none is available.</summary>
-    private DatacenterId? SourceOf(BucketId bucket)
+    private DatacenterId? SourceOf(BucketId bucket) => SourceOf(bucket, acceptsLag: false) ?? SourceOf(bucket, acceptsLag: true);
+
+    private DatacenterId? SourceOf(BucketId bucket, bool acceptsLag)
     {
         var (placement, local, voters) = (topology.Placement, topology.Local, topology.VotersWhileMoving(bucket));
         if (!placement.Contains(bucket))
@@ -91,7 +94,7 @@ internal sealed class WatchedBuckets(
 
         var holders = voters is not null ? voters : placement.SilosOf(bucket);
         var witness = holders.Length > 1 ? placement.WitnessOf(bucket) : DatacenterId.None;
-        if (local != witness && (holders.Contains(local) || (voters is null && placement.LearnersOf(bucket).Contains(local))))
+        if (Suits(local) && (holders.Contains(local) || (voters is null && placement.LearnersOf(bucket).Contains(local))))
         {
             return local;
         }
@@ -99,12 +102,14 @@ internal sealed class WatchedBuckets(
         var sibling = placement.SiloOf(bucket, topology.Home);
         foreach (var holder in holders.Contains(sibling) ? [sibling, .. holders] : holders)
         {
-            if (holder != witness && peers.IsReachable(holder) && peers.SupportsHistory(holder))
+            if (Suits(holder) && peers.IsReachable(holder) && peers.SupportsHistory(holder))
             {
                 return holder;
             }
         }
 
         return null;
+
+        bool Suits(SiloId silo) => silo != witness && (acceptsLag || !cluster.View.ConditionOf(silo).Lags());
     }
 }

@@ -96,6 +96,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     /// <inheritdoc/>
     public string? Shortage => _router.Status.Shortage;
 
+    bool IStoreService.IsMemoryScarce => _router.Status.IsMemoryShort;
+
     AccessControl? IRequestExecutor.Access => _router.Access;
 
     AccessGate? IRequestExecutor.Gate => _pipeline.Gate;

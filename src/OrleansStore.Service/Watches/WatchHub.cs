@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using OrleansStore.Service.Admission;
 using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Watches;

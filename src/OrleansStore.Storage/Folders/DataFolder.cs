@@ -35,7 +35,7 @@ public sealed partial class DataFolder : IAsyncDisposable
     private bool _isIdentityEncrypted;
     private Keyring? _keyring;
 
-    private DataFolder(IFileSystem files, string path, IAsyncDisposable folderLock)
+    private DataFolder(IFileSystem files, string path, IAsyncDisposable folderLock, DiskActivity? activity)
     {
         (_files, IsLocal) = (files, files is LocalFileSystem);
         if (files is IAllocatingFileSystem allocating)
@@ -44,6 +44,7 @@ public sealed partial class DataFolder : IAsyncDisposable
             _files = new BallastFileSystem(allocating, Ballast);
         }
 
+        _files = ObservedFileSystem.Over(_files, activity);
         Path = path;
         _lock = folderLock;
     }
@@ -72,12 +73,14 @@ public sealed partial class DataFolder : IAsyncDisposable
     /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/>, or <see cref="ErrorCode.UnsupportedFormat"/>.</exception>
     /// <exception cref="CorruptionException"><c>store.json</c> is damaged, or is missing although the log has been used.</exception>
     /// <exception cref="IOException">An IO operation failed.</exception>
-    public static async ValueTask<DataFolder> OpenAsync(IFileSystem files, string path)
+    public static ValueTask<DataFolder> OpenAsync(IFileSystem files, string path) => OpenAsync(files, path, activity: null);
+
+    internal static async ValueTask<DataFolder> OpenAsync(IFileSystem files, string path, DiskActivity? activity)
     {
         ArgumentNullException.ThrowIfNull(files);
         ArgumentException.ThrowIfNullOrEmpty(path);
         await files.CreateDirectoryAsync(path);
-        var folder = new DataFolder(files, path, await files.LockAsync(FilePath.Join(path, LockName)));
+        var folder = new DataFolder(files, path, await files.LockAsync(FilePath.Join(path, LockName)), activity);
         try
         {
             await folder.FinishMovingOutdatedAsync();

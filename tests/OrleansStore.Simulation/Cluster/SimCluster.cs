@@ -239,6 +239,7 @@ internal sealed class SimCluster : IDisposable
         Links = new LinkOptions { MaxClockSkew = TimeSpan.FromSeconds(Faults.ClocksAgree ? 1 : Faults.ClocksAreDaysOff ? 3 : 60) },
         Buckets = new SiloOptions
         {
+            MaxProbation = TimeSpan.FromSeconds(4),
             Raft = new RaftOptions
             {
                 Id = new ReplicaId(1),

@@ -165,7 +165,7 @@ internal sealed class SimDatacenter
                 _cluster.Checks.Memory.Watch(this, hasAppliedAll: false);
             }
 
-            return new ValueTask(world.Delay(DrawDiskTime(), process));
+            return new ValueTask(Hang ?? world.Delay(DrawDiskTime(), process));
         };
         _cluster.Checks.Supervise(process.Start(FollowStartAsync));
     }
@@ -319,6 +319,9 @@ internal sealed class SimDatacenter
     }
 
     public void SlowDisk(TimeSpan duration) => _slowUntil = _cluster.World.Time + duration;
+
+    /// <summary>While this is set, each new disk operation waits for it.</summary>
+    public Task? Hang { get; set; }
 
     public void StallDisk(TimeSpan duration) => _stalledUntil = _cluster.World.Time + duration;
 

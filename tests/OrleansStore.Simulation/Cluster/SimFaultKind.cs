@@ -87,4 +87,13 @@ internal enum SimFaultKind
 
     /// <summary>A table is missing or has a flipped bit, and the process is restarted.</summary>
     TableDamage,
+
+    /// <summary>A disk answers nothing for so long that its silo reports it.</summary>
+    HungDisk,
+
+    /// <summary>The lines of a datacenter fail for two seconds in every five.</summary>
+    Flap,
+
+    /// <summary>One direction between two datacenters is lost for many seconds.</summary>
+    LastingCut,
 }

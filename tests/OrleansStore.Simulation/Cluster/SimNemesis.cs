@@ -244,6 +244,16 @@ internal sealed class SimNemesis(SimCluster cluster)
             case SimFaultKind.OneWayCut:
                 CutFor(datacenter, other, duration);
                 return true;
+            case SimFaultKind.LastingCut when datacenter != other:
+                CutFor(datacenter, other, 6 * duration);
+                return true;
+            case SimFaultKind.Flap:
+                foreach (var (each, round) in from each in Datacenters where each != datacenter from round in Enumerable.Range(0, 3) select (each, round))
+                {
+                    World.After(TimeSpan.FromSeconds(5 * round), () => CutFor(datacenter, each, TimeSpan.FromSeconds(2)));
+                }
+
+                return true;
             case SimFaultKind.Swizzle:
                 foreach (var (from, to) in from a in Datacenters from b in Datacenters where a != b && World.Random.Next(3) > 0 select (a, b))
                 {
@@ -262,6 +272,9 @@ internal sealed class SimNemesis(SimCluster cluster)
         {
             case SimFaultKind.SlowDisk:
                 datacenter.SlowDisk(duration);
+                return true;
+            case SimFaultKind.HungDisk:
+                datacenter.StallDisk(TimeSpan.FromSeconds(5) + duration);
                 return true;
             case SimFaultKind.DiskStall:
                 datacenter.StallDisk(duration);

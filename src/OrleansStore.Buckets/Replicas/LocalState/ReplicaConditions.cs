@@ -5,6 +5,9 @@ internal sealed class ReplicaConditions
 {
     public IReadOnlyCollection<ReplicaId> Unreachable { get; set; } = [];
 
+    /// <summary>The members that have a low election priority for another reason than a lack of disk space or memory.</summary>
+    public ReplicaId[] SparedWithRoom { get; set; } = [];
+
     public bool CampaignsFirst { get; set; }
 
     public bool IsChangingMembers { get; set; }

@@ -102,7 +102,7 @@ internal sealed class LogCompactor(
             : Math.Max(LaggingLogIntervals * options.MinSnapshotLogBytes, LaggingLogStates * applied.State.RecordBytes);
 
         // A member without free space accepts no entries, and their data may have been deleted since. A snapshot frees its space.
-        var trailingLogBytes = conditions.IsSpaceShort || core.Spared.Count > 0 ? 0 : options.TrailingLogBytes;
+        var trailingLogBytes = conditions.IsSpaceShort || core.Spared.Count > conditions.SparedWithRoom.Length ? 0 : options.TrailingLogBytes;
         var bytes = 0L;
         var entries = core.Entries(core.FirstIndex, covered).Span;
         var dropped = entries.Length;

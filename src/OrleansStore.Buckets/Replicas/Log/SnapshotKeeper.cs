@@ -231,7 +231,8 @@ internal sealed class SnapshotKeeper(
 
         // Snapshot early if memory is short, because the log uses memory. Also do so if a member is short of resources: it accepts no entries, so the leader
         // retains them until the next snapshot.
-        var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
+        var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > conditions.SparedWithRoom.Length
+            || core.Hibernation == HibernationPhase.Asleep;
         var allowed = isDueEarly
             ? state.ResidentRecordBytes / SleepingLogDivisor
             : Math.Max(state.ResidentRecordBytes, state.HasTables ? 0 : state.HistoryBytes / HistoryLogDivisor);

@@ -44,7 +44,7 @@ internal sealed class Leadership(
     }
 
     /// <summary>Whether no entry can commit without a voter that is short of disk space or memory.</summary>
-    public bool NeedsSparedVoter => 2 * core.Spared.Count(core.Config.IsVoter) >= core.Config.Voters.Length;
+    public bool NeedsSparedVoter => 2 * core.Spared.Except(conditions.SparedWithRoom).Count(core.Config.IsVoter) >= core.Config.Voters.Length;
 
     /// <summary>Returns whether a replica that accepts writes is about to take over from this leader, which lacks the capacity for them.</summary>
     public bool ExpectsSuccessor()

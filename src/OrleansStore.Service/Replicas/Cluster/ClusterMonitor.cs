@@ -21,7 +21,10 @@ internal sealed class ClusterMonitor
 
     // Both ticks and link changes measure. The lock ensures that the later measurement wins.
     private readonly Lock _gate = new();
+    private readonly Dictionary<SiloId, Probation> _probations = [];
+    private readonly Func<SiloId, bool, bool> _observe;
     private volatile ClusterView _view;
+    private MonotonicTime _lastTick;
     private long _roundTripTicks;
     private bool _hasResigned;
 
@@ -29,7 +32,7 @@ internal sealed class ClusterMonitor
         SiloTopology topology, IPeerLinks links, SiloStorage storage, MemoryMonitor memory, TableBudget tables, Func<bool> isMachineMemoryShort, ILogger logger)
     {
         (_topology, _links, _storage, _memory, _isMachineMemoryShort, _logger) = (topology, links, storage, memory, isMachineMemoryShort, logger);
-        (_tables, Distances) = (tables, new Distances(links.Status));
+        (_tables, Distances, _observe) = (tables, new Distances(links.Status), Observe);
         _view = ClusterView.Refresh(null, topology, links, MayLead, refusesWritesWith: null, DatacenterCondition.None, isMachineMemoryShort());
     }
 
@@ -46,6 +49,11 @@ internal sealed class ClusterMonitor
 
     public required RecentBuckets Recent { get; init; }
 
+    public required SiloHealth Health { get; init; }
+
+    /// <inheritdoc cref="SiloOptions.MaxProbation"/>
+    public required TimeSpan MaxProbation { get; init; }
+
     /// <summary>Whether the <see cref="Recent"/> buckets stay awake.</summary>
     public bool KeepsBucketsAwake => Distances.IsAnyDistant && !_view.IsMemoryShort;
 
@@ -61,7 +69,15 @@ internal sealed class ClusterMonitor
         && View.IsAwaited(config, _topology.LocalReplica, isLeaving: !map.IsHeldBy(bucket, _topology.Local), _topology.Silent);
 
     /// <summary>Whether a datacenter had free capacity for writes at the last refresh.</summary>
-    public bool HasRoom(DatacenterId datacenter) => _view.ConditionOf(datacenter) == DatacenterCondition.None;
+    public bool HasRoom(DatacenterId datacenter) => !_view.ConditionOf(datacenter).IsShort();
+
+    public void Tick(MonotonicTime now)
+    {
+        _lastTick = now;
+        Health.Tick(now, _view, _topology.Local);
+        CheckClock();
+        Refresh();
+    }
 
     /// <summary>Measures memory, disk and links, and publishes the result to the peers and to the buckets of this process.</summary>
     public void Refresh()
@@ -70,6 +86,12 @@ internal sealed class ClusterMonitor
         var condition = (_storage.Space != DiskSpaceState.Ample ? DatacenterCondition.DiskFull : DatacenterCondition.None)
             | (_storage.IsNearlyExhausted ? DatacenterCondition.DiskNearlyExhausted : DatacenterCondition.None)
             | (_memory.State >= MemoryState.Full ? DatacenterCondition.MemoryFull : DatacenterCondition.None);
+        if (_view.SharesHealth)
+        {
+            condition |= Health.Condition | (_view.CountUnreachable() > 0 ? DatacenterCondition.LinkDown : DatacenterCondition.None)
+                | (!condition.IsShort() && _storage.Current?.Impediment is not null ? DatacenterCondition.StorageStalled : DatacenterCondition.None);
+        }
+
         _links.ReportCondition(condition);
         bool hasJoinerReturned;
         lock (_gate)
@@ -78,7 +100,7 @@ internal sealed class ClusterMonitor
             var refusal = space != DiskSpaceState.Ample ? WriteStatus.DiskFull : _memory.Reading.RefusesWritesWith;
             refusal ??= _tables.IsOverrun ? WriteStatus.Throttled : null;
             var isMemoryShort = _memory.State >= MemoryState.Scarce || _isMachineMemoryShort();
-            var next = _view = ClusterView.Refresh(last, _topology, _links, MayLead, refusal, condition, isMemoryShort, space);
+            var next = _view = ClusterView.Refresh(last, _topology, _links, MayLead, refusal, condition, isMemoryShort, space, _observe);
             MeasureRoundTrip(next);
             hasJoinerReturned = !ReferenceEquals(last, next) && _topology.Placement.Topology.Silos.Any(
                 datacenter => _topology.Members.IsJoining(datacenter.Id) && next.IsReachable(datacenter.Id) && !last.IsReachable(datacenter.Id));
@@ -120,7 +142,7 @@ internal sealed class ClusterMonitor
     }
 
     /// <summary>
-    /// The first other datacenter in ring order that is reachable and votes in a bucket's group, preferring one with free capacity. Null if there is none.
+    /// The first other datacenter in ring order that is reachable and votes in a bucket's group, preferring a healthy one. Null if there is none.
     /// </summary>
     public ReplicaId? FindSuccessor(BucketId bucket, GroupConfig? config)
     {
@@ -132,7 +154,7 @@ internal sealed class ClusterMonitor
                 continue;
             }
 
-            if (HasRoom(datacenter))
+            if (_view.IsFitToLead(datacenter))
             {
                 return _topology.Members.Current(datacenter);
             }
@@ -141,6 +163,16 @@ internal sealed class ClusterMonitor
         }
 
         return found;
+    }
+
+    private bool Observe(SiloId peer, bool isHealthy)
+    {
+        if (!_probations.TryGetValue(peer, out var probation))
+        {
+            _probations[peer] = probation = new Probation(MaxProbation);
+        }
+
+        return probation.Observe(_lastTick, isHealthy, !isHealthy && 2 * _view.CountUnreachable() >= _topology.Placement.Topology.Silos.Length);
     }
 
     private void MeasureRoundTrip(ClusterView view)

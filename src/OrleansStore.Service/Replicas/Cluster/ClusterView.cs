@@ -40,6 +40,9 @@ internal sealed class ClusterView
     /// <summary>As <see cref="Engine.IMemberDirectory.FeatureFloor"/>.</summary>
     public ushort FeatureFloor { get; }
 
+    /// <summary>Whether the conditions of silos include more than their shortages.</summary>
+    public bool SharesHealth => FeatureFloor >= FeatureLevels.Hardening;
+
     /// <summary>Whether the replicas here may lead.</summary>
     public bool MayLead { get; }
 
@@ -61,10 +64,11 @@ internal sealed class ClusterView
     /// <param name="condition">The resources that this process lacks.</param>
     /// <param name="isMemoryShort">Whether sleeping buckets should be unloaded immediately.</param>
     /// <param name="space">The state of the local disk space.</param>
+    /// <param name="observe">Is given each peer and whether it is healthy, and returns whether it is on probation.</param>
     /// <returns><paramref name="last"/> itself if nothing is different.</returns>
     public static ClusterView Refresh(
         ClusterView? last, SiloTopology topology, IPeerLinks links, bool mayLead, WriteStatus? refusesWritesWith, DatacenterCondition condition,
-        bool isMemoryShort, DiskSpaceState space = DiskSpaceState.Ample)
+        bool isMemoryShort, DiskSpaceState space = DiskSpaceState.Ample, Func<SiloId, bool, bool>? observe = null)
     {
         var current = topology.Placement.Topology;
         var (epoch, members) = (current.Epoch, current.Silos);
@@ -74,7 +78,9 @@ internal sealed class ClusterView
             var id = members[i].Id;
             var isLocal = id == topology.Local;
             var isReachable = isLocal || links.StateOf(id) == LinkState.Up;
-            seen[i] = new DatacenterView(id, members[i].Datacenter, isReachable, topology.Members.Current(id), isLocal ? condition : links.ConditionOf(id));
+            var reported = isLocal ? condition : links.ConditionOf(id);
+            var isOnProbation = !isLocal && observe?.Invoke(id, isReachable && !reported.Lags()) == true;
+            seen[i] = new DatacenterView(id, members[i].Datacenter, isReachable, topology.Members.Current(id), reported, isOnProbation);
         }
 
         var (floor, claimants) = (topology.Members.FeatureFloor, topology.Claimants);
@@ -98,57 +104,61 @@ internal sealed class ClusterView
     /// <summary>The condition that a datacenter, including the local one, last reported.</summary>
     public DatacenterCondition ConditionOf(DatacenterId datacenter) => Find(datacenter).Condition;
 
+    /// <summary>Whether a peer has failed repeatedly, and has not stayed healthy for long enough since.</summary>
+    public bool IsOnProbation(SiloId silo) => Find(silo).IsOnProbation;
+
+    /// <summary>Whether a silo has no fault that speaks against its leadership.</summary>
+    public bool IsFitToLead(SiloId silo) => Find(silo) is { IsOnProbation: false } view && view.Condition.LeaderRank() == 0;
+
+    public int CountUnreachable() => _datacenters.Length - CountPeersWithout(DatacenterCondition.None, SiloId.None);
+
+    /// <summary>Counts the reachable silos, other than the local one, that report none of some flags.</summary>
+    public int CountPeersWithout(DatacenterCondition flags, SiloId local)
+    {
+        var count = 0;
+        foreach (var view in _datacenters)
+        {
+            count += view.Id != local && view.IsReachable && (view.Condition & flags) == 0 ? 1 : 0;
+        }
+
+        return count;
+    }
+
     public bool HasExhaustedDisk(ReplicaId member) => ConditionOf(new SiloId(member.Datacenter)).HasFlag(DatacenterCondition.DiskNearlyExhausted);
 
     /// <summary>
-    /// The datacenter that should campaign first for a leaderless bucket: the first reachable one in ring order with free capacity, or else the first reachable
-    /// one. <see cref="DatacenterId.None"/> if none is reachable.
+    /// The datacenter that should campaign first for a leaderless bucket: the healthiest reachable one, and among equals the first in ring order.
+    /// <see cref="DatacenterId.None"/> if none is reachable.
     /// </summary>
     /// <param name="ring">The datacenters of the bucket, in ring order.</param>
     public DatacenterId FirstToLead(ReadOnlySpan<DatacenterId> ring)
     {
-        var first = DatacenterId.None;
+        var (first, best) = (DatacenterId.None, int.MaxValue);
         foreach (var datacenter in ring)
         {
-            var view = Find(datacenter);
-            if (!view.IsReachable)
+            if (Find(datacenter) is { IsReachable: true } view && (2 * view.Condition.LeaderRank()) + (view.IsOnProbation ? 1 : 0) is var rank && rank < best)
             {
-                continue;
+                (first, best) = (datacenter, rank);
             }
-
-            if (view.Condition == DatacenterCondition.None)
-            {
-                return datacenter;
-            }
-
-            first = first == DatacenterId.None ? datacenter : first;
         }
 
         return first;
     }
 
-    /// <summary>
-    /// The members that get a low election priority, because their datacenters lack resources. Empty unless a reachable voter with free capacity can lead
-    /// instead.
-    /// </summary>
+    /// <summary>The members that get a low election priority, because a healthier voter can be reached and can lead instead.</summary>
     public IReadOnlyCollection<ReplicaId> FindSpared(GroupConfig config, StatelessMembers? stateless = null)
     {
-        List<ReplicaId> spared = [];
-        var hasOther = false;
+        var best = int.MaxValue;
         foreach (var member in config.Members)
         {
             var view = Find(new DatacenterId(member.Datacenter));
-            if (view.Condition != DatacenterCondition.None)
+            if (view.IsReachable && view.Current == member && config.IsVoter(member) && stateless?.Contains(member) != true)
             {
-                spared.Add(member);
-            }
-            else
-            {
-                hasOther |= view.IsReachable && view.Current == member && config.IsVoter(member) && stateless?.Contains(member) != true;
+                best = Math.Min(best, view.Condition.LeaderRank());
             }
         }
 
-        return hasOther ? spared : [];
+        return [.. config.Members.Where(member => ConditionOf(new SiloId(member.Datacenter)).LeaderRank() > best)];
     }
 
     /// <summary>The members whose datacenter is unreachable, or has a new incarnation. A former incarnation never responds again.</summary>
@@ -242,5 +252,6 @@ internal sealed class ClusterView
         return default;
     }
 
-    private readonly record struct DatacenterView(SiloId Id, DatacenterId Home, bool IsReachable, ReplicaId Current, DatacenterCondition Condition);
+    private readonly record struct DatacenterView(
+        SiloId Id, DatacenterId Home, bool IsReachable, ReplicaId Current, DatacenterCondition Condition, bool IsOnProbation);
 }

@@ -55,6 +55,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.PreferredLeader = FindPreferredLeader(view, config, logOnly);
         replica.CampaignsFirst = view.FirstToLead(topology.LeadersOf(bucket)) == topology.Local && replica.Repair.WantedIndex is null;
         replica.Spared = view.FindSpared(config, logOnly);
+        replica.Conditions.SparedWithRoom = [.. replica.Spared.Where(member => !view.ConditionOf(new SiloId(member.Datacenter)).IsShort())];
         replica.Unreachable = view.FindUnreachable(config);
         return true;
     }
@@ -91,7 +92,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         var ring = topology.LeadersOf(bucket);
         if (view.Claimants.TryGetValue(bucket.Keyspace, out var claimant) && topology.Placement.SiloOf(bucket, claimant) is var near && ring.Contains(near))
         {
-            if (IsEligible(near) && cluster.HasRoom(near))
+            if (IsEligible(near) && view.IsFitToLead(near))
             {
                 return view.Current(near);
             }
@@ -106,7 +107,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         // During a move to a sibling, the leader stays until it has sent the copy, which then does not cross between datacenters.
         if (!ring.Contains(topology.Placement.SiloOf(bucket, topology.Home)))
         {
-            foreach (var datacenter in ring.ToArray().OrderBy(each => view.ConditionOf(each) != DatacenterCondition.None))
+            foreach (var datacenter in ring.ToArray().OrderBy(each => (view.ConditionOf(each).LeaderRank(), view.IsOnProbation(each))))
             {
                 if (IsEligible(datacenter))
                 {
@@ -115,7 +116,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
             }
         }
 
-        return view.Current(ring[0]);
+        return view.IsOnProbation(ring[0]) ? ReplicaId.None : view.Current(ring[0]);
 
         bool IsEligible(DatacenterId datacenter) =>
             view.IsReachable(datacenter) && config.IsVoter(view.Current(datacenter)) && !logOnly.Contains(view.Current(datacenter));

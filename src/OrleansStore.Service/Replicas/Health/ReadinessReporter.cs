@@ -25,6 +25,8 @@ internal sealed class ReadinessReporter(
         LockedKeys = lockedKeys.Found,
         CatchUp = catchUp.State,
         OlderReleases = [.. topology.Placement.Topology.Silos.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
+        Health = cluster.Health.Reasons,
+        Unstable = [.. topology.Placement.Topology.Silos.Where(each => cluster.View.IsOnProbation(each.Id)).Select(static each => each.Name)],
         TableDamage = failures.TableDamage,
         FailedReplicas = failures.FailedReplicas,
         Unreachable =

@@ -1,4 +1,6 @@
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
@@ -7,7 +9,8 @@ namespace OrleansStore.Service.Replicas.Health;
 
 /// <summary>Finds out whether the store can do without a silo, by comparing the positions of all silos. Safe for concurrent use.</summary>
 internal sealed class StopAdvisor(
-    PeerPositions peerPositions, LocalPositions localPositions, PositionResponder responder, SiloTopology topology, SiloStorage storage, SiloClock clock)
+    PeerPositions peerPositions, LocalPositions localPositions, PositionResponder responder, SiloTopology topology, ClusterMonitor cluster, SiloStorage storage,
+    SiloClock clock)
 {
     // Followers learn the commit index with the next heartbeat, and seem to be behind until then.
     private static readonly TimeSpan MaxLagWait = TimeSpan.FromSeconds(1);
@@ -45,6 +48,19 @@ internal sealed class StopAdvisor(
         }
     }
 
+    private static bool MayPass(StopObstacle obstacle) =>
+        obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology or StopObstacle.Unhealthy;
+
+    // Another silo is checked before it is declared lost. Only the copies matter then, because the writes already do without it.
+    private StopDecider CreateDecider(PlacementMap placement, SiloId subject)
+    {
+        var view = cluster.View;
+        return new(placement, subject)
+        {
+            FindIllness = voter => subject == topology.Local ? view.ConditionOf(voter).FindStopObstacle(view.ConditionOf(subject)) : null,
+        };
+    }
+
     /// <summary>Queries the peers. The local replicas count for another silo as they would if that silo had asked.</summary>
     private async Task<IReadOnlyDictionary<SiloId, PositionAnswer>> QueryAsync(SiloId subject, MonotonicTime notBefore)
     {
@@ -58,7 +74,6 @@ internal sealed class StopAdvisor(
     private async Task<StopAdvice> CompareAsync(SiloId subject, MonotonicTime deadline)
     {
         var placement = topology.Placement;
-        var decider = new StopDecider(placement, subject);
 
         // A refusal may use recent positions, which limits the cost of tight polling. An approval needs fresh ones, because another datacenter may have begun
         // to stop.
@@ -73,7 +88,7 @@ internal sealed class StopAdvisor(
                 return clock.Now < deadline ? await CompareAsync(subject, deadline) : StopAdvice.Unknown("The topology is changing.");
             }
 
-            var advice = decider.Decide(committed, others, subject == topology.Local ? own : null);
+            var advice = CreateDecider(placement, subject).Decide(committed, others, subject == topology.Local ? own : null);
             if (advice.IsSafe && !isFresh)
             {
                 (others, isFresh) = (await QueryAsync(subject, clock.Now), true);
@@ -81,8 +96,7 @@ internal sealed class StopAdvisor(
             }
 
             // The buckets of a dead silo may be changing their voters, which report no vote for a moment.
-            if (advice.IsSafe || clock.Now >= deadline || (subject == topology.Local
-                && !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology)))
+            if (advice.IsSafe || clock.Now >= deadline || (subject == topology.Local && !advice.Obstacles.Any(MayPass)))
             {
                 return advice;
             }

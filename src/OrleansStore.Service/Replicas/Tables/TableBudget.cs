@@ -57,8 +57,6 @@ internal sealed class TableBudget(BudgetOptions options, MemoryMonitor memory, S
     /// <summary>The plan of this silo.</summary>
     public MemoryPlan Plan => new MemoryPlan(Math.Max(memory.Reading.Usage.LimitBytes, SiloOptions.MinMemoryLimitBytes)).SharedBy(options.SilosInProcess);
 
-    public bool IsScarce => Scarcity > 1;
-
     private int Scarcity => memory.State >= MemoryState.Full ? 8 : memory.State == MemoryState.Scarce ? 2 : 1;
 
     public void Add(long bytes) => Interlocked.Add(ref _usedBytes, bytes);

@@ -179,25 +179,26 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 
     private SiloId FindNearby(SiloId leader) =>
         client.FeatureFloor >= FeatureLevels.Trimming && map.SiloOf(bucket, client.Home) is var silo && silo != leader && silo != map.WitnessOf(bucket)
-        && map.IsHeldBy(bucket, silo) && client.IsReachable(silo) ? silo : SiloId.None;
+        && map.IsHeldBy(bucket, silo) && client.IsReachable(silo) && !client.Lags(silo) ? silo : SiloId.None;
 
     private bool TryProbe(out RouteHop hop)
     {
-        // A datacenter without free capacity rarely leads, so it is tried last in the first round. One that has just refused or timed out is retried
+        // An unhealthy datacenter rarely leads and may lag, so it is tried last in the first round. One that has just refused or timed out is retried
         // immediately only if there is no other.
-        return (!anyReplica && _pauses == 0 && TryProbe(_refused, needsFreeSpace: true, out hop))
-            || TryProbe(_refused, needsFreeSpace: false, out hop)
-            || TryProbe(DatacenterId.None, needsFreeSpace: false, out hop);
+        return (_pauses == 0 && TryProbe(_refused, needsHealth: true, out hop))
+            || TryProbe(_refused, needsHealth: false, out hop)
+            || TryProbe(DatacenterId.None, needsHealth: false, out hop);
     }
 
-    private bool TryProbe(DatacenterId except, bool needsFreeSpace, out RouteHop hop)
+    private bool TryProbe(DatacenterId except, bool needsHealth, out RouteHop hop)
     {
         var ring = map.SearchOrderOf(bucket);
         for (var i = 0; i < ring.Length; i++)
         {
             var place = (_next + i) % ring.Length;
             var candidate = ring[anyReplica ? LocalFirst(ring, place) : place];
-            if (candidate != except && client.IsReachable(candidate) && (!needsFreeSpace || client.HasRoom(candidate)))
+            if (candidate != except && client.IsReachable(candidate)
+                && (!needsHealth || (anyReplica ? !client.Lags(candidate) : client.IsFitToLead(candidate))))
             {
                 _next = (place + 1) % ring.Length;
                 hop = new RouteHop(candidate, DatacenterId.None, IsKnownLeader: anyReplica);

@@ -1,4 +1,4 @@
-namespace OrleansStore.Service.Watches;
+namespace OrleansStore.Service.Admission;
 
 /// <summary>Admits the watches of a silo, and the requests that wait for locks. Both hold memory and often a connection. Safe for concurrent use.</summary>
 /// <remarks>A keyspace may take the whole limit, and an eighth more for its lock waiters. The silo has a quarter more, which is left for the others.</remarks>
