@@ -49,7 +49,9 @@ internal static class Answers
     /// <summary>Sends an answer that holds records, and counts them against the memory for answers until the client has read them.</summary>
     public static Task HoldAsync(this ConsulCall call, IEnumerable<StoreRecord> records, Func<Task> send)
     {
-        call.Exchange.Answer.Cover(BudgetedReads.SizeOf(records), mayRefuse: !call.Exchange.IsProposed);
+        // The serializer writes each value as one text in base64.
+        var textBytes = records.Select(static record => record.Value.Length).DefaultIfEmpty().Max() / 3 * 4;
+        call.Exchange.Answer.Cover(BudgetedReads.SizeOf(records) + textBytes, mayRefuse: !call.Exchange.IsProposed);
         return send();
     }
 
