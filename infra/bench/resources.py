@@ -51,6 +51,7 @@ class Row:
     keyspace: str | None = "tenant"  # None if the resource belongs to the store, so that no quota protects other callers.
     buckets: int = 1
     quota: int = 64 * MIB
+    callers: int = 48  # How many create or release at the same time. Users and credentials change one at a time.
     prepare: Callable[[Fronts], Awaitable[object]] = nothing
     wake: Callable[[Fronts, int], Awaitable[object]] = nothing  # Makes a change that concerns all held things.
 
@@ -202,9 +203,10 @@ async def consul_session(fronts: Fronts, _: int) -> Held:
 
 
 async def consul_service(fronts: Fronts, number: int) -> Held:
-    body = {"ID": f"c{number}", "Name": f"c{number % 100}", "Check": {"TTL": "10m"}, "Meta": {f"m{key}": "v" * 500 for key in range(8)}}
-    await fronts.consul("PUT", "/v1/agent/service/register", body)
-    return Held(lambda: fronts.consul("GET", f"/v1/health/service/c{number % 100}"), lambda: fronts.consul("PUT", f"/v1/agent/service/deregister/c{number}"))
+    instance = {"Service": f"c{number % 100}", "Meta": {f"m{key}": "v" * 500 for key in range(8)}}
+    await fronts.consul("PUT", "/v1/catalog/register", {"Node": f"n{number}", "Address": "127.0.0.1", "Service": instance})
+    return Held(
+        lambda: fronts.consul("GET", f"/v1/health/service/c{number % 100}"), lambda: fronts.consul("PUT", "/v1/catalog/deregister", {"Node": f"n{number}"}))
 
 
 async def consul_query(fronts: Fronts, path: str) -> Held:
@@ -222,8 +224,8 @@ def change_watched(fronts: Fronts, number: int) -> Awaitable[object]:
 ROWS = {
     "records": Row(lambda f, n: stored(f.http, f"{TENANT}/kv/r{n}", LARGE), "quota", buckets=64, quota=300 * MIB),
     "keyspaces": Row(keyspace, "keyspaces|buckets", None),
-    "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "users", None),
-    "tokens": Row(user_with_tokens, "credentials", None),
+    "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "^4.*users", None, callers=1),
+    "tokens": Row(user_with_tokens, "credentials", None, callers=1),
     "sessions": Row(session, "session", buckets=256),
     "idempotency-keys": Row(idempotency_key, "idempotency keys"),
     "locks": Row(lock, "locks", buckets=64),
@@ -240,13 +242,13 @@ ROWS = {
     "s3-uploads": Row(s3_upload, "quota", buckets=64, quota=MIB, prepare=s3_buckets),
     "s3-versions": Row(s3_version, "quota", buckets=64, quota=16 * MIB, prepare=s3_buckets),
     "etcd-keys": Row(etcd_key, "database space", "etcd"),
-    "etcd-leases": Row(etcd_lease, "leases", "etcd"),
+    "etcd-leases": Row(etcd_lease, "leases", "etcd", quota=4 * MIB),
     "etcd-waiters": Row(etcd_waiter, "watches", "etcd"),
     "etcd-watches": Row(
         lambda f, _: streaming(f.etcd, "POST", "/v3/watch", {"create_request": {"key": text("watched")}}), "watches", "etcd",
         wake=lambda f, n: f.etcd("POST", "/v3/kv/put", {"key": text("watched"), "value": text(LARGE if n % 8 == 7 else SMALL)})),
     "consul-keys": Row(lambda f, n: stored(f.consul, f"/v1/kv/k{n}", LARGE), "quota", "consul"),
-    "consul-sessions": Row(consul_session, "sessions|leases", "consul"),
+    "consul-sessions": Row(consul_session, "sessions|leases", "consul", quota=4 * MIB),
     "consul-services": Row(consul_service, "registry", "consul"),
     "consul-key-queries": Row(
         lambda f, _: consul_query(f, "/v1/kv/watched"), "watches|wait", "consul",

@@ -12,7 +12,7 @@ from callers import DEADLINE, OVERLOAD, Caller, Refused, Step, optional, repeate
 from resources import MIB, ROWS, Fronts, Held, Row, numbers
 from servers import Store, workspace
 
-HEAP_BYTES, CREATORS, USERS = 256 * MIB, 48, 2000
+HEAP_BYTES, USERS = 256 * MIB, 2000
 
 
 class Failed(Exception):
@@ -50,7 +50,7 @@ async def exhaust(row: Row, fronts: Fronts) -> list[Held]:
                 note(refusal)
                 await asyncio.sleep(0.1)
 
-    await run_all([create] * CREATORS, CREATORS)
+    await run_all([create] * row.callers, row.callers)
     if not re.search(row.refusal, str(final[0])):
         raise Failed(f"After {len(held)}, the refusal does not say '{row.refusal}': {final[0]}")
     return held
@@ -84,7 +84,7 @@ async def cycle(row: Row, port: int) -> int:
             await optional(lambda: row.wake(fronts, number))()
             await asyncio.sleep(0.1)
         fronts.close()
-        await run_all((repeated(each.release) for each in held), CREATORS)
+        await run_all((repeated(each.release) for each in held), row.callers)
         await repeated(lambda: fronts.http("DELETE", keyspace))()
         return len(held)
 

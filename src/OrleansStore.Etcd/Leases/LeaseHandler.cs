@@ -23,6 +23,7 @@ internal static class LeaseHandler
         {
             CoordinationStatus.Ok => new LeaseGrantResponse { Header = call.Header(reply.Revision), ID = id, TTL = seconds },
             CoordinationStatus.Busy => throw EtcdErrors.LeaseExists(),
+            _ when reply.Write?.Status == WriteStatus.QuotaExceeded => throw EtcdErrors.Of(WriteStatus.LeaseLimit),
             _ => throw ErrorOf(reply),
         };
     }
