@@ -21,9 +21,11 @@ public sealed class RemoteKeyspaceTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
+    [Fact, Trait("Category", "Long")]
+    public void Deletion_ReachesAllWatches_WhenItHasVeryManyKeys() => Deletion_ReachesAllWatches_WhenItExceedsOneMessage(66_000, 8);
+
     [Theory]
     [InlineData(5_000, 1000)]
-    [InlineData(66_000, 8)]
     public void Deletion_ReachesAllWatches_WhenItExceedsOneMessage(int count, int keyBytes)
     {
         var keys = Enumerable.Range(0, count).Select(i => StoreKey.FromText($"k{i:00000}".PadRight(keyBytes, 'x'))).ToList();
