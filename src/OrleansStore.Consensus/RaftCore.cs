@@ -582,6 +582,9 @@ public sealed class RaftCore
         _parts.Heartbeats.AdaptTo(roundTrip);
     }
 
+    /// <inheritdoc cref="Roles.Leader.SuspectFollowers"/>
+    internal void SuspectFollowers() => _parts.Leader.SuspectFollowers();
+
     /// <summary>Sets the role and nothing else, for tests of single transitions.</summary>
     internal void SetRole(RaftRole role) => _parts.Self.Role = role;
 }

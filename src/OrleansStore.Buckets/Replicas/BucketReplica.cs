@@ -358,6 +358,7 @@ public sealed class BucketReplica : ISnapshotSource
         _parts.Sleep.Tick();
         _core.Tick(time.Now);
         _parts.Replay.Tick();
+        _parts.Leadership.CheckLinks();
         _parts.Leadership.HandOverIfUnfit();
 
         _parts.ExpireRequests();

@@ -188,6 +188,15 @@ internal sealed class Leader(
         }
     }
 
+    /// <summary>Sends heartbeats, and steps down unless a majority answers them soon.</summary>
+    /// <remarks>A leader that can send but not receive would otherwise keep its followers from an election for up to two election timeouts.</remarks>
+    public void SuspectFollowers()
+    {
+        tracker.ForgetActivity(self.Id);
+        electionTimer.ShortenBaseTimeout();
+        heartbeats.Broadcast();
+    }
+
     private void CheckQuorum()
     {
         // Raft thesis, section 6.2: a leader that does not hear from a majority steps down, so that clients try another replica.

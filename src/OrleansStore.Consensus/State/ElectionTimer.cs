@@ -46,6 +46,9 @@ internal sealed class ElectionTimer(RaftOptions options, IRandomSource random)
     /// <summary>Skips the rest of the base timeout, so that only the priority delay and the jitter remain.</summary>
     public void SkipBaseTimeout() => _elapsedTicks = Math.Max(_elapsedTicks, BaseTicks);
 
+    /// <summary>Ends the base timeout after one heartbeat interval and the extension.</summary>
+    public void ShortenBaseTimeout() => _elapsedTicks = options.ElectionTimeoutTicks - options.HeartbeatTicks;
+
     /// <summary>Keeps the priority delay and the jitter from starting.</summary>
     public void HoldAtBaseTimeout() => _elapsedTicks = Math.Min(_elapsedTicks, BaseTicks);
 

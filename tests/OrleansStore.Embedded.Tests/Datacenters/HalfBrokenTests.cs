@@ -101,6 +101,21 @@ public sealed class HalfBrokenTests : IDisposable
         Assert.Equal((1, ""), (Leader, CodesOf(2)));
     }
 
+    // The leader checks its quorum once a second, so the fault begins at several moments.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(250)]
+    [InlineData(500)]
+    [InlineData(750)]
+    public void LeaderThatReceivesNothing_IsReplacedSoon(int delayMs)
+    {
+        _store.World.RunFor(TimeSpan.FromMilliseconds(delayMs));
+        _store.Network.Cut(VirtualCluster.IdOf(2), VirtualCluster.IdOf(1));
+        _store.Network.Cut(VirtualCluster.IdOf(3), VirtualCluster.IdOf(1));
+
+        Assert.InRange(WriteFor(5).Max(), 0, 2.4);
+    }
+
     [Fact]
     public void BrokenLink_KeepsWatchesRunning_AndTheThirdDatacenterFromStopping()
     {

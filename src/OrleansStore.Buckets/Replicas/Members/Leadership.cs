@@ -9,6 +9,7 @@ internal sealed class Leadership(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, TimeSpan stallTimeout)
 {
     private MonotonicTime _lastHandOverAt;
+    private bool _wasCutOff;
 
     // Since when this leader has had neither records nor a successor.
     private (Term Term, MonotonicTime Since) _stuck;
@@ -41,6 +42,23 @@ internal sealed class Leadership(
         {
             core.SuspectLeader(clock.Now);
         }
+    }
+
+    /// <summary>Acts on links that have failed in one direction, over which the heartbeats of the leader still arrive.</summary>
+    public void CheckLinks()
+    {
+        var isCutOff = conditions.Unreachable.Count > 1 && core is { Role: RaftRole.Leader, Hibernation: HibernationPhase.Awake }
+            && conditions.Unreachable.Count(core.Config.IsVoter) > core.Config.Voters.Length / 2;
+        if (isCutOff && !_wasCutOff)
+        {
+            core.SuspectFollowers();
+        }
+        else if (conditions.Unreachable.Count > 0 && conditions.CampaignsFirst && conditions.Unreachable.Contains(core.Leader))
+        {
+            OnLinkLost(core.Leader);
+        }
+
+        _wasCutOff = isCutOff;
     }
 
     /// <summary>Whether no entry can commit without a voter that is short of disk space or memory.</summary>
