@@ -98,13 +98,12 @@ async def keyspace(fronts: Fronts, number: int) -> Held:
     return Held(lambda: fronts.http("POST", f"{path}/batch/put", {"puts": [{"key": f"{key}", "text": "x"} for key in range(200)]}), held.release)
 
 
-async def user_with_tokens(fronts: Fronts, number: int) -> Held:
-    user = await stored(fronts.root, f"/v1/access/users/t{number}", {})
-    async with contextlib.AsyncExitStack() as on_failure:
-        on_failure.push_async_callback(user.release)
-        tokens = [(await fronts.root("POST", "/v1/access/credentials", {"user": f"t{number}"}))["token"] for _ in range(10)]
-        on_failure.pop_all()
-    return Held(lambda: fronts.http("GET", "/v1/access/whoami", headers={"Authorization": f"Bearer {tokens[0]}"}), user.release)
+async def token(fronts: Fronts, _: int) -> Held:
+    """This reaches the limit of one user. Each change reloads all credentials, so the limit of the store would take hours."""
+    created = await fronts.root("POST", "/v1/access/credentials", {"user": "holder"})
+    return Held(
+        lambda: fronts.http("GET", "/v1/access/whoami", headers={"Authorization": f"Bearer {created['token']}"}),
+        lambda: fronts.root("DELETE", f"/v1/access/credentials/{created['id']}"))
 
 
 async def session(fronts: Fronts, number: int) -> Held:
@@ -121,8 +120,8 @@ async def idempotency_key(fronts: Fronts, number: int) -> Held:
 
 async def lock(fronts: Fronts, number: int) -> Held:
     path = f"{TENANT}/locks/l{number}"
-    token = (await fronts.http("POST", path, {"ttl": "10m", "value": text(SMALL)}))["lock"]
-    return Held(lambda: fronts.http("POST", f"{path}/keep-alive?lock={token}"), lambda: fronts.http("DELETE", f"{path}?lock={token}"))
+    held = (await fronts.http("POST", path, {"ttl": "10m", "value": text(SMALL)}))["lock"]
+    return Held(lambda: fronts.http("POST", f"{path}/keep-alive?lock={held}"), lambda: fronts.http("DELETE", f"{path}?lock={held}"))
 
 
 async def lease(fronts: Fronts, _: int) -> Held:
@@ -225,7 +224,7 @@ ROWS = {
     "records": Row(lambda f, n: stored(f.http, f"{TENANT}/kv/r{n}", LARGE), "quota", buckets=64, quota=300 * MIB),
     "keyspaces": Row(keyspace, "keyspaces|buckets", None),
     "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "^4.*users", None, callers=1),
-    "tokens": Row(user_with_tokens, "credentials", None, callers=1),
+    "tokens": Row(token, "credentials", None, callers=1, prepare=lambda f: f.root("PUT", "/v1/access/users/holder", {})),
     "sessions": Row(session, "session", buckets=256),
     "idempotency-keys": Row(idempotency_key, "idempotency keys"),
     "locks": Row(lock, "locks", buckets=64),
