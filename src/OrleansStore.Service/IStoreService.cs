@@ -29,9 +29,6 @@ public interface IStoreService
     /// </summary>
     string? Shortage => null;
 
-    /// <summary>Whether writes will soon be refused unless memory is freed.</summary>
-    internal bool IsMemoryScarce => false;
-
     /// <summary>Performs a transaction. If it is applied, it is durable on a majority of the voters of each bucket.</summary>
     /// <remarks>The answer has no revision if the transaction changes several buckets, because each bucket counts its own.</remarks>
     /// <param name="transaction">The transaction.</param>

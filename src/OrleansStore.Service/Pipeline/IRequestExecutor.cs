@@ -7,6 +7,9 @@ namespace OrleansStore.Service.Pipeline;
 /// <summary>The entrance of a keyspace for all fronts.</summary>
 internal interface IRequestExecutor
 {
+    /// <summary>Whether writes will soon be refused unless memory is freed.</summary>
+    bool IsMemoryScarce => false;
+
     /// <summary>The access control of this process, with which fronts authenticate their callers; null if the executor has none.</summary>
     AccessControl? Access => null;
 

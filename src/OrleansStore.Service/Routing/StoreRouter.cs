@@ -96,7 +96,7 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     /// <inheritdoc/>
     public string? Shortage => _router.Status.Shortage;
 
-    bool IStoreService.IsMemoryScarce => _router.Status.IsMemoryShort;
+    bool IRequestExecutor.IsMemoryScarce => _router.Status.IsMemoryShort;
 
     AccessControl? IRequestExecutor.Access => _router.Access;
 
