@@ -172,7 +172,9 @@ internal sealed class ClusterMonitor
             _probations[peer] = probation = new Probation(MaxProbation);
         }
 
-        return probation.Observe(_lastTick, isHealthy, !isHealthy && 2 * _view.CountUnreachable() >= _topology.Placement.Topology.Silos.Length);
+        // Silos are restarted on purpose until an upgrade is finalized. A silo that reaches no majority may itself be at fault.
+        var isExcused = !isHealthy && (!_view.SharesHealth || 2 * _view.CountUnreachable() >= _topology.Placement.Topology.Silos.Length);
+        return probation.Observe(_lastTick, isHealthy, isExcused);
     }
 
     private void MeasureRoundTrip(ClusterView view)

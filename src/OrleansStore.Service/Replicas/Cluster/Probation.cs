@@ -17,14 +17,14 @@ internal sealed class Probation(TimeSpan longest)
     /// <summary>Returns whether the peer is healthy, but has not been so for long enough.</summary>
     /// <param name="now">The time.</param>
     /// <param name="isHealthy">Whether the peer is reachable and keeps up.</param>
-    /// <param name="isObserverCutOff">Whether the fault may be the observer's own.</param>
-    public bool Observe(MonotonicTime now, bool isHealthy, bool isObserverCutOff)
+    /// <param name="isExcused">Whether the current failure must not count against the peer.</param>
+    public bool Observe(MonotonicTime now, bool isHealthy, bool isExcused)
     {
         if (!isHealthy)
         {
             _next = now - _healthySince > 2 * longest ? TimeSpan.Zero : _next;
             _length = now - _healthySince >= _length ? TimeSpan.Zero : _length;
-            (_healthySince, _isExcused) = (null, _isExcused || isObserverCutOff);
+            (_healthySince, _isExcused) = (null, _isExcused || isExcused);
             return false;
         }
 
