@@ -197,7 +197,7 @@ public sealed class BenchTests(StoreFixture real) : IClassFixture<StoreFixture>
             .Ends(ExitCode.Failed);
 
         Assert.True(result.Json.GetProperty("stoppedEarly").GetBoolean());
-        Assert.InRange(result.Json.GetProperty("operations").GetInt64(), 30, 300);
+        Assert.InRange(result.Json.GetProperty("operations").GetInt64(), 30, server.Requests.Count);
         Assert.Equal(JsonValueKind.Object, result.Json.GetProperty("latencyMs").ValueKind);
     }
 
