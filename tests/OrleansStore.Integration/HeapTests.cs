@@ -5,7 +5,7 @@ namespace OrleansStore.Integration;
 public sealed class HeapTests
 {
     [ProgramFact("python3")]
-    public Task WaitersAndWatches_AreLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(10), "waiters", "watches");
+    public Task LocksAndWaitingQueries_AreLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(10), "locks", "consul-service-queries");
 
     [ProgramFact("python3"), Trait("Category", "Long")]
     public Task EveryResource_IsLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(90));
