@@ -19,6 +19,9 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The changes that watches have not delivered yet.</summary>
     public long EventBytes => LimitBytes / 4;
 
+    /// <summary>The request lines and headers that are unusually large. The number of connections covers the others.</summary>
+    public long HeaderBytes => LimitBytes / 16;
+
     public long BodyBytes => LimitBytes / 8;
 
     public long ResponseBytes => LimitBytes / 6;
@@ -38,6 +41,9 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The nodes, instances and checks of the service registry.</summary>
     public long RegistryBytes => LimitBytes / 4;
 
+    /// <summary>The users, roles, credentials and logins.</summary>
+    public long AccessBytes => LimitBytes / 8;
+
     /// <summary>The replicas up to which callers may add buckets. Each takes memory while it is in use, even if it is empty.</summary>
     public long Replicas => LimitBytes / (56 << 10);
 
@@ -45,9 +51,12 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     public long Watches => LimitBytes / (96 << 10);
 
     /// <summary>Also limits the open requests of a front, because one connection can carry thousands.</summary>
-    public long Connections => 2 * Watches;
+    public long Connections => Math.Min(Watches * 3 / 2, LimitBytes / 4 / InputBufferBytes);
 
-    /// <summary>The bytes that a connection buffers for a caller who does not read. It reads twice as many ahead of a request.</summary>
+    /// <summary>The bytes that a connection reads ahead of a request.</summary>
+    public long InputBufferBytes => Math.Clamp(LimitBytes >> 17, 4 << 10, 128 << 10);
+
+    /// <summary>The bytes that a connection buffers for a caller who does not read.</summary>
     public long OutputBufferBytes => Math.Clamp(LimitBytes >> 16, 4 << 10, 64 << 10);
 
     /// <summary>Returns the plan of this process. Its limit is the configured one, or that of the heap, the container or the machine if that is less.</summary>

@@ -9,7 +9,8 @@ public sealed class MemoryPlanTests
     public void Manual_HasEveryShare()
     {
         var plan = new MemoryPlan(1 << 30);
-        var shares = typeof(MemoryPlan).GetProperties().Where(static share => share.Name is not (nameof(plan.LimitBytes) or nameof(plan.OutputBufferBytes)))
+        var shares = typeof(MemoryPlan).GetProperties()
+            .Where(static share => share.Name is not (nameof(plan.LimitBytes) or nameof(plan.InputBufferBytes) or nameof(plan.OutputBufferBytes)))
             .Select(share => (long)share.GetValue(plan)!)
             .Select(static value => value >= 1 << 20 ? $"{value >> 20} MiB" : value.ToString("N0", CultureInfo.InvariantCulture));
 

@@ -36,7 +36,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
 
         // No budget covers what the server reads ahead of a waiting request. By default that is a megabyte for each connection.
         builder.WebHost.UseKestrelCore()
-            .UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (2 * memory.OutputBufferBytes, memory.OutputBufferBytes));
+            .UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (memory.InputBufferBytes, memory.OutputBufferBytes));
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new ConnectionBuffers(maxFreeBytes: 256 * memory.OutputBufferBytes));
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
