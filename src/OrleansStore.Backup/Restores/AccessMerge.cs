@@ -19,9 +19,9 @@ internal sealed class AccessMerge(AccessTable saved, bool withCredentials)
     public TableChange<bool> PlanNext(AccessTable present, WallTime now)
     {
         var (roles, users, credentials) = (MissingRoles(present), MissingUsers(present), MissingCredentials(present, now));
-        AccessValidation.CheckCount(present.Roles.Count + roles.Count, AccessLimits.MaxRoles, "roles");
-        AccessValidation.CheckCount(present.Users.Count + users.Count(static user => user.Id != 0), AccessLimits.MaxUsers, "users");
-        AccessValidation.CheckCount(present.Credentials.Count(static each => !each.IsLogin) + credentials.Count, AccessLimits.MaxCredentials, "credentials");
+        AccessValidation.CheckCount(present.RoleCount + roles.Count, AccessLimits.MaxRoles, "roles");
+        AccessValidation.CheckCount(present.UserCount + users.Count(static user => user.Id != 0), AccessLimits.MaxUsers, "users");
+        AccessValidation.CheckCount(present.CredentialCount + credentials.Count, AccessLimits.MaxCredentials, "credentials");
         var bytes = 0;
         var writes = roles.Select(AccessRecords.Put).Concat(users.Select(AccessRecords.Put)).Concat(credentials.Select(AccessRecords.Put))
             .TakeWhile((write, index) => index < MaxWrites && (bytes += write.Value.Length) - write.Value.Length < MaxWriteBytes)

@@ -51,6 +51,8 @@ internal sealed class AccessControl : IDisposable
 
     public Func<WallTime> Wall { get; }
 
+    public Func<MemoryPlan> ReadMemory { get; init; } = static () => new(long.MaxValue);
+
     /// <summary>The mode that this process obeys: the stricter of its own setting and the mode of the store.</summary>
     public AccessMode Mode => _mode;
 
@@ -84,6 +86,9 @@ internal sealed class AccessControl : IDisposable
 
         Changed?.Invoke();
     }
+
+    /// <inheritdoc cref="TableFollower.Offer"/>
+    public void Offer(AccessTable written) => _follower.Offer(written);
 
     /// <inheritdoc cref="TableFollower.RefreshAsync"/>
     /// <remarks>Only a request that is already authorized may be urgent.</remarks>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Claims;
 using OrleansStore.Service.Access.Tables;
 
@@ -172,15 +173,22 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     /// <summary>The callers of one table, so that a request with a known token allocates none.</summary>
     private sealed class CallerCache(AccessTable table)
     {
-        private readonly Dictionary<string, Lazy<Caller>> _byCredential = table.Credentials.ToDictionary(
-            static each => each.Info.Id,
-            each => new Lazy<Caller>(() => Caller.Of(table, table.FindUser(each.UserId)!, each.Info, each.Info.ExpiresAt)),
-            StringComparer.Ordinal);
+        private ImmutableSortedDictionary<string, Caller> _byCredential = ImmutableSortedDictionary.Create<string, Caller>(StringComparer.Ordinal);
 
         public AccessTable Table => table;
 
         public Caller Anonymous { get; } = Caller.Anonymous(table);
 
-        public Caller Of(StoredCredential credential) => _byCredential[credential.Info.Id].Value;
+        public Caller Of(StoredCredential credential)
+        {
+            var info = credential.Info;
+            if (!Volatile.Read(ref _byCredential).TryGetValue(info.Id, out var caller))
+            {
+                caller = Caller.Of(table, table.FindUser(credential.UserId)!, info, info.ExpiresAt);
+                ImmutableInterlocked.Update(ref _byCredential, static (all, added) => all.SetItem(added.Credential!.Id, added), caller);
+            }
+
+            return caller;
+        }
     }
 }

@@ -73,7 +73,10 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
         var environment = new RouterEnvironment(datacenter, client, status, time, random, options);
         var directory = new KeyspaceDirectory(environment, first, router => router.IsDefault ? this : new StoreRouter(router, policy));
         (_router, _pipeline) = (directory.Default, new RequestPipeline(directory.Default, policy));
-        environment.Access = new AccessControl(options.Access, new RoutedAccessRecords(_router), time, () => client.Now, () => client.Wall);
+        environment.Access = new AccessControl(options.Access, new RoutedAccessRecords(_router), time, () => client.Now, () => client.Wall)
+        {
+            ReadMemory = () => client.Memory,
+        };
         _subscription = topology.Subscribe(directory);
         client.UseCarrier(Carrier);
 

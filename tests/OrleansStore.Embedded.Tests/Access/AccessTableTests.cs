@@ -64,6 +64,20 @@ public sealed class AccessTableTests : IDisposable
         Assert.Equal(12, Execute(2, _admin, new GetRoleRequest("shared")).Rules.Length);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void NewVersionOfTheTable_SharesTheUnchangedRecords(int number)
+    {
+        var before = _store.Run(number, (_, _) => AccessOf(number).GetCurrentTableAsync(default));
+
+        Commit(1, table => UserChanges.Put(table, "bob", [], mustBeNew: true));
+
+        var after = _store.Run(number, (_, _) => AccessOf(number).GetCurrentTableAsync(default));
+        Assert.Equal((2, 3), (before.UserCount, after.UserCount));
+        Assert.Same(before.Credentials.Single(), after.Credentials.Single());
+    }
+
     [Fact]
     public void TableOfSeveralPages_IsLoadedWhole_WhileItKeepsChanging()
     {
@@ -86,7 +100,7 @@ public sealed class AccessTableTests : IDisposable
         isLoaded = true;
 
         Assert.False(changes.IsCompleted);
-        Assert.Equal(1102, table.Users.Count);
+        Assert.Equal(1102, table.UserCount);
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class RequestScopeTests : IDisposable
     public void ManyUsersAtOnce_OpenFewSessions_AndAllOfThemWrite()
     {
         var stored = Enumerable.Range(1, 1100).Select(static id => new AccessUser($"u{id}") { Id = (ulong)id }).ToList();
-        var table = new AccessTable(Revision.None, stored, [], []);
+        var table = AccessRecords.Preview(AccessTable.Empty, stored.Select(AccessRecords.Put));
         var users = stored.ConvertAll(user => Caller.Of(table, user, null, null));
 
         var replies = users.ConvertAll(user => _store.Start(user, Put("k"))).ConvertAll(_store.Finish);

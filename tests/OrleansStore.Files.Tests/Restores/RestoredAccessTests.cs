@@ -41,7 +41,7 @@ public sealed class RestoredAccessTests : IDisposable
         var done = store.Await(store.Run(1, async () => await store[1].Store.ExecuteAsync(new RestoreRequest(spec), context, CancellationToken.None)));
 
         var table = store.Run(1, async () => await store.RouterOf(1).Access.GetCurrentTableAsync(CancellationToken.None));
-        Assert.Equal(133, table.Users.Count);
+        Assert.Equal(133, table.UserCount);
         Assert.Equal(["reader"], table.FindUser("app")!.Roles.ToArray());
         Assert.Single(table.FindRole("reader")!.Rules);
         Assert.Equal((withCredentials, withCredentials), (table.FindCredential(app) is not null, !table.Anonymous.Roles.IsEmpty));

@@ -18,7 +18,7 @@ public sealed class GrantsTests
         {
             var random = new SplitMix64(seed);
             var prefixes = Enumerable.Range(0, random.Next(8)).Select(_ => bounds[random.Next(bounds.Count)]).ToList();
-            var set = new KeyRangeSet(prefixes.Select(static prefix => (ReadOnlyMemory<byte>)prefix));
+            var set = new KeyRangeSet(prefixes.Select(static prefix => ((ReadOnlyMemory<byte>)prefix, KeyRange.Of(NamespaceId.Default, prefix).End)));
             Assert.All(universe, key => Assert.Equal(HasPrefix(key), set.Contains(key)));
             for (var i = 0; i < 20; i++)
             {
@@ -74,7 +74,8 @@ public sealed class GrantsTests
         Assert.Equal(writesAll, grants.Has(StoreRights.Impersonate));
     }
 
-    private static Grants GrantsOf(StoreRights rights, params AccessRule[] rules) => new([new AccessRole("role") { Rights = rights, Rules = [.. rules] }]);
+    private static Grants GrantsOf(StoreRights rights, params AccessRule[] rules) =>
+        new([.. rules.Select(rule => new RoleGrants(new AccessRole("role") { Rights = rights, Rules = [rule] }))]);
 
     private static int Compare(byte[] left, byte[] right) => left.AsSpan().SequenceCompareTo(right);
 

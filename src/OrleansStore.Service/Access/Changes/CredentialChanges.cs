@@ -12,7 +12,7 @@ internal static class CredentialChanges
     {
         Check(spec);
         var user = UserChanges.Find(table, spec.User);
-        var expired = table.Credentials.Where(each => each.UserId == user.Id && each.IsExpired(now)).ToList();
+        var expired = table.CredentialsOf(user.Id).Where(each => each.IsExpired(now)).ToList();
         var issuer = spec.Issuer is null ? null : IssuerUrl.Normalize(spec.Issuer);
         if (spec.Subject is { } subject && table.FindSubject(spec.Kind, subject, issuer) is { } other && !expired.Contains(other))
         {
@@ -47,7 +47,7 @@ internal static class CredentialChanges
     public static TableChange<IssuedCredential> Login(AccessTable table, Caller caller, WallTime now)
     {
         var parent = Find(table, caller.Credential!.Id);
-        var logins = table.Credentials.Where(each => each.UserId == parent.UserId && each.IsLogin).ToList();
+        var logins = table.CredentialsOf(parent.UserId).Where(static each => each.IsLogin).ToList();
         var kept = logins.Where(each => !each.IsExpired(now)).OrderBy(static each => each.Info.CreatedAt).TakeLast(AccessLimits.MaxLoginsPerUser - 1);
         var end = now + AccessLimits.LoginDuration;
         var info = new AccessCredential(RandomIds.NewCredentialId(), parent.Info.User, CredentialKind.Token)
@@ -60,8 +60,11 @@ internal static class CredentialChanges
     }
 
     /// <summary>Deletes a credential and the logins that were made with it.</summary>
-    public static TableChange<bool> Delete(AccessTable table, string id) =>
-        new(true, [AccessRecords.Delete(Find(table, id)), .. table.Credentials.Where(each => each.Info.ParentId == id).Select(AccessRecords.Delete)]);
+    public static TableChange<bool> Delete(AccessTable table, string id)
+    {
+        var ended = table.CredentialsOf(Find(table, id).UserId).Where(each => each.Info.Id == id || each.Info.ParentId == id);
+        return new(true, [.. ended.Select(AccessRecords.Delete)]);
+    }
 
     // The messages do not repeat a malformed id, because an administrator may have passed the token itself.
     public static StoredCredential Find(AccessTable table, string id) => !IsId(id)
@@ -85,9 +88,9 @@ internal static class CredentialChanges
             throw Invalid($"The user '{user.Name}' stands for callers without a credential, so it cannot have one.");
         }
 
-        var kept = table.Credentials.Where(static each => !each.IsLogin).Except(ended).ToList();
-        CheckCount(kept.Count + 1, AccessLimits.MaxCredentials, "credentials");
-        CheckCount(kept.Count(each => each.UserId == user.Id) + 1, AccessLimits.MaxCredentialsPerUser, "credentials of a user");
+        var added = 1 - ended.Count(static each => !each.IsLogin);
+        CheckCount(table.CredentialCount + added, AccessLimits.MaxCredentials, "credentials");
+        CheckCount(table.CredentialsOf(user.Id).Count(static each => !each.IsLogin) + added, AccessLimits.MaxCredentialsPerUser, "credentials of a user");
     }
 
     private static void Check(CredentialSpec spec)

@@ -18,7 +18,7 @@ internal static class RoleChanges
             throw new StoreException(ErrorCode.PreconditionFailed, $"The role '{role.Name}' already exists. Nothing changed.");
         }
 
-        CheckCount(table.Roles.Count + (isNew ? 1 : 0), AccessLimits.MaxRoles, "roles");
+        CheckCount(table.RoleCount + (isNew ? 1 : 0), AccessLimits.MaxRoles, "roles");
         var stored = role with { Rules = Merge(role.Rules) };
         return new((stored, isNew), [AccessRecords.Put(stored)]);
     }

@@ -24,7 +24,7 @@ internal static class UserChanges
 
         roles = [.. roles.Distinct().Order(StringComparer.Ordinal)];
         CheckCount(roles.Length, AccessLimits.MaxRolesPerUser, "roles of a user");
-        CheckCount(table.Users.Count + (existing is null ? 1 : 0), AccessLimits.MaxUsers, "users");
+        CheckCount(table.UserCount + (existing is null ? 1 : 0), AccessLimits.MaxUsers, "users");
         foreach (var role in roles)
         {
             RoleChanges.Find(table, role);
@@ -57,7 +57,7 @@ internal static class UserChanges
             throw Invalid($"The user '{name}' is built in, and cannot be deleted. Remove its roles instead.");
         }
 
-        return new(true, [AccessRecords.Delete(user), .. table.Credentials.Where(each => each.UserId == user.Id).Select(AccessRecords.Delete)]);
+        return new(true, [AccessRecords.Delete(user), .. table.CredentialsOf(user.Id).Select(AccessRecords.Delete)]);
     }
 
     public static AccessUser Find(AccessTable table, string name)

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -63,41 +64,23 @@ internal static partial class AccessRecords
     /// <remarks>A record that cannot be read is counted and left out. No record denies anything, so that can only take rights away.</remarks>
     public static AccessTable ToTable(IEnumerable<StoreRecord> records)
     {
-        var version = Revision.None;
-        List<object?> items = [];
-        foreach (var record in records)
-        {
-            if (record.Key == VersionKey)
-            {
-                version = record.ModifyRevision;
-            }
-            else
-            {
-                items.Add(TryDecode(SuffixOf(record.Key), record.Value.Span));
-            }
-        }
-
-        return new AccessTable(version, items.OfType<AccessUser>(), items.OfType<AccessRole>(), items.OfType<StoredCredential>())
-        {
-            UnreadableRecords = items.Count(static item => item is null),
-        };
+        var load = new TableLoad(AccessTable.Empty);
+        load.Add(records);
+        return load.Finish();
     }
 
     /// <summary>Returns the table that the puts and deletes of this class would leave. It keeps the version.</summary>
-    public static AccessTable Preview(AccessTable table, IEnumerable<Operation> writes)
-    {
-        var items = table.Users.Select(static user => ("u/" + user.Name, (object?)user))
-            .Concat(table.Roles.Select(static role => ("r/" + role.Name, (object?)role)))
-            .Concat(table.Credentials.Select(static credential => ("c/" + credential.Info.Id, (object?)credential)))
-            .ToDictionary(StringComparer.Ordinal);
-        foreach (var write in writes)
-        {
-            var key = SuffixOf(write.Key);
-            items[key] = write.Kind == OperationKind.Put ? TryDecode(key, write.Value.Span) : null;
-        }
+    public static AccessTable Preview(AccessTable table, IEnumerable<Operation> writes) => writes.Aggregate(table, static (next, write) =>
+        write.Kind == OperationKind.Put ? Apply(next, SuffixOf(write.Key), write.Value.Span) : next.With(SuffixOf(write.Key), entry: null));
 
-        return new AccessTable(table.Version, items.Values.OfType<AccessUser>(), items.Values.OfType<AccessRole>(), items.Values.OfType<StoredCredential>());
+    /// <summary>Returns the table with a record. It decodes the record only if it has changed.</summary>
+    public static AccessTable Apply(AccessTable table, string key, ReadOnlySpan<byte> value)
+    {
+        var digest = XxHash128.HashToUInt128(value);
+        return table.Entries.GetValueOrDefault(key)?.Digest == digest ? table : table.With(key, new(TryDecode(key, value), digest, key.Length + value.Length));
     }
+
+    public static string SuffixOf(StoreKey key) => Encoding.ASCII.GetString(key.Bytes.Span[Prefix.Length..]);
 
     private static object? TryDecode(string key, ReadOnlySpan<byte> value)
     {
@@ -163,8 +146,6 @@ internal static partial class AccessRecords
     }
 
     private static StoreKey KeyOf(string suffix) => new(NamespaceId.System, Encoding.ASCII.GetBytes(PrefixText + suffix));
-
-    private static string SuffixOf(StoreKey key) => Encoding.ASCII.GetString(key.Bytes.Span[Prefix.Length..]);
 
     private sealed record UserJson(ulong Id, string[] Roles);
 

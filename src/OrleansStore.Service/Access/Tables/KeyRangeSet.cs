@@ -1,20 +1,19 @@
 namespace OrleansStore.Service.Access.Tables;
 
-/// <summary>The keys that a set of prefixes covers, as sorted ranges that neither overlap nor touch. Immutable.</summary>
+/// <summary>A set of keys, as sorted ranges that neither overlap nor touch. Immutable.</summary>
 internal sealed class KeyRangeSet
 {
     // An empty end means that the range has no upper bound.
     private readonly List<(ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End)> _ranges = [];
 
-    public KeyRangeSet(IEnumerable<ReadOnlyMemory<byte>> prefixes)
+    public KeyRangeSet(IEnumerable<(ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End)> ranges)
     {
         var byBytes = Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
-        foreach (var prefix in prefixes.Order(byBytes))
+        foreach (var (start, end) in ranges.OrderBy(static range => range.Start, byBytes))
         {
-            var end = KeyRange.Of(NamespaceId.Default, prefix).End;
-            if (_ranges.Count == 0 || !Reaches(_ranges[^1].End.Span, prefix.Span))
+            if (_ranges.Count == 0 || !Reaches(_ranges[^1].End.Span, start.Span))
             {
-                _ranges.Add((prefix, end));
+                _ranges.Add((start, end));
             }
             else if (end.IsEmpty || !Reaches(_ranges[^1].End.Span, end.Span))
             {
@@ -23,7 +22,11 @@ internal sealed class KeyRangeSet
         }
     }
 
+    public static KeyRangeSet Empty { get; } = new([]);
+
     public bool IsEmpty => _ranges.Count == 0;
+
+    public static KeyRangeSet Union(IEnumerable<KeyRangeSet> sets) => new(sets.SelectMany(static set => set._ranges));
 
     public bool Contains(ReadOnlySpan<byte> key) => IndexOf(key) >= 0;
 

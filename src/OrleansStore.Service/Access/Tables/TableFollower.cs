@@ -21,6 +21,7 @@ internal sealed class TableFollower(
     private readonly Lock _lock = new();
     private volatile TableSnapshot _current = new(AccessTable.Empty, ConfirmedAt: null);
     private volatile bool _hasFailed;
+    private AccessTable? _written;
     private ITimer? _timer;
     private TaskCompletionSource<bool>? _next;
     private MonotonicTime? _lastStart;
@@ -42,6 +43,9 @@ internal sealed class TableFollower(
             Schedule();
         }
     }
+
+    /// <summary>Offers the table that this process has just written. A refresh that finds its version need not load it.</summary>
+    public void Offer(AccessTable written) => Volatile.Write(ref _written, written);
 
     /// <summary>Waits for a refresh that starts after this call.</summary>
     /// <param name="isUrgent">Whether to start without regard to <see cref="MinInterval"/>.</param>
@@ -175,13 +179,15 @@ internal sealed class TableFollower(
             return null;
         }
 
-        return (version.Record?.ModifyRevision ?? Revision.None) == known.Version ? known : await LoadAsync();
+        var stored = version.Record?.ModifyRevision ?? Revision.None;
+        return stored == known.Version ? known
+            : Interlocked.Exchange(ref _written, null) is { } written && written.Version == stored ? written
+            : await LoadAsync(new TableLoad(known));
     }
 
     // All pages are read at the revision of the first, so a table that keeps changing can still be loaded.
-    private async ValueTask<AccessTable?> LoadAsync()
+    private async ValueTask<AccessTable?> LoadAsync(TableLoad load)
     {
-        List<StoreRecord> all = [];
         ReadMoment moment = default;
         for (ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty; start is { } from;)
         {
@@ -192,11 +198,11 @@ internal sealed class TableFollower(
                 return null;
             }
 
-            all.AddRange(page.Records);
+            load.Add(page.Records);
             start = page.Next;
             moment = moment.IsNow && start is not null ? ReadMoment.At(page.Revision) : moment;
         }
 
-        return AccessRecords.ToTable(all);
+        return load.Finish();
     }
 }

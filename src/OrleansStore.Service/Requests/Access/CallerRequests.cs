@@ -28,7 +28,7 @@ internal sealed class WhoAmIRequest : StoreRequest<CallerInfo>
             Credential = caller.Credential,
             Roles = caller.Table?.FindUser(caller.Name!)?.Roles ?? [],
             Rights = caller.Grants.Rights,
-            Rules = caller.Grants.Rules,
+            Rules = [.. caller.Grants.Rules.Distinct()],
         };
     }
 }

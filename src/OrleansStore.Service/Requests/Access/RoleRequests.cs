@@ -10,7 +10,7 @@ internal sealed class ListRolesRequest : TableRequest<ImmutableArray<AccessRole>
     public override string OperationName => "list-roles";
 
     protected override TableChange<ImmutableArray<AccessRole>> Plan(AccessTable table, WallTime now) =>
-        new([.. table.Roles.OrderBy(static role => role.Name, StringComparer.Ordinal)], []);
+        new([.. table.Roles], []);
 }
 
 /// <summary>Returns one role.</summary>

@@ -10,7 +10,7 @@ internal sealed class ListUsersRequest : TableRequest<ImmutableArray<AccessUser>
     public override string OperationName => "list-users";
 
     protected override TableChange<ImmutableArray<AccessUser>> Plan(AccessTable table, WallTime now) =>
-        new([.. table.Users.OrderBy(static user => user.Name, StringComparer.Ordinal)], []);
+        new([.. table.Users], []);
 }
 
 /// <summary>Returns one user.</summary>

@@ -305,7 +305,7 @@ internal readonly ref struct AccessCheck
                 InUnopened(keyspace).Deny($"the right read, write or lock on some prefix in keyspace '{AccessTexts.OfKeyspace(keyspace)}'", "read");
             }
         }
-        else if (caller.Kind is not (CallerKind.User or CallerKind.Root) && caller.Grants is { Rights: StoreRights.None, Rules.IsEmpty: true })
+        else if (caller.Kind is not (CallerKind.User or CallerKind.Root) && caller.Grants is { Rights: StoreRights.None, HasRules: false })
         {
             _decision.Deny(_decision.Lacks("the right for this request"));
         }
