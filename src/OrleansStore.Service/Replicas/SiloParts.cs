@@ -45,7 +45,8 @@ internal sealed class SiloParts
         Topology = new SiloTopology(local, environment.Members, environment.Placement);
         Peers = new PeerFeatures(local, links);
         TableBudget = new TableBudget(options.Tables, Memory, Storage);
-        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, environment.IsMemoryShort, logger)
+        var replicaBudget = new ReplicaBudget(() => TableBudget.Plan, logger);
+        Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, () => replicaBudget.IsExceeded || environment.IsMemoryShort(), logger)
         {
             Recent = new RecentBuckets(options.MaxAwakeBuckets),
             Health = new SiloHealth(environment.FolderActivity, environment.BlockActivity, logger),
@@ -54,7 +55,7 @@ internal sealed class SiloParts
         Messenger = new PeerMessenger(links) { Epoch = initial.Epoch };
 
         // The buckets.
-        Loaded = new LoadedHosts(Messenger);
+        Loaded = new LoadedHosts(Messenger, replicaBudget);
         DueTimes = new DueTimes(Clock);
         HistoryTimer = new HistoryPollTimer(Topology, Clock);
         Outbox = new OutboxCourier(Work);
@@ -64,7 +65,7 @@ internal sealed class SiloParts
         SnapshotLoader = new SnapshotLoader(Storage, TableBudget, TableThreads);
         var copyRate = options.CopyBytesPerSecond is { } rate ? RateLimiter.ForPacing(rate) : null;
         SnapshotSender = new SnapshotSender(Storage, Messenger, Topology, copyRate, Clock, Work, failures, logger, lastTransferId: seed >> 1);
-        var hostServices = CreateHostServices(environment, options, failures);
+        var hostServices = CreateHostServices(environment, options, failures, replicaBudget);
         Hosts = new HostTable(Topology, Storage, hostServices);
 
         // The traffic with callers and peers.
@@ -224,7 +225,7 @@ internal sealed class SiloParts
 
     public SiloScanner? Scans { get; }
 
-    private HostServices CreateHostServices(SiloEnvironment environment, SiloOptions options, FailureReporter failures) => new()
+    private HostServices CreateHostServices(SiloEnvironment environment, SiloOptions options, FailureReporter failures, ReplicaBudget replicaBudget) => new()
     {
         Options = options,
         SupportedLevel = environment.SupportedLevel,
@@ -240,6 +241,7 @@ internal sealed class SiloParts
         Cluster = Cluster,
         Scheduler = Scheduler,
         Loaded = Loaded,
+        ReplicaBudget = replicaBudget,
         Activations = new LoadHolds(new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations)),
         OnSplitOrder = (bucket, order) => Divisions.Run(bucket, order),
         OnSplitStage = (bucket, stage) => Divisions.OnStageChanged(bucket, stage),

@@ -1,5 +1,9 @@
+using System.Security.Claims;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Access;
+using OrleansStore.Service.Access.Changes;
+using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
@@ -86,6 +90,60 @@ public sealed class HeldResourceTests
         Assert.Equal(ErrorCode.QuotaExceeded, Assert.Throws<StoreException>(() => store.PutKeyspace(new KeyspaceWish("wider") { Buckets = 256 })).Code);
         Assert.Equal(
             ErrorCode.QuotaExceeded, Assert.Throws<StoreException>(() => store.Run(1, () => store[1].Splits.SplitAsync("jobs", 256, false, default))).Code);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void StoreWithTooManyBuckets_LoadsOnlyWhatFits_AndServesTheOthersLater(int datacenters)
+    {
+        const int buckets = 2048;
+        var memory = new MemoryReading(MemoryState.Ample, IsCollecting: false, new MemoryUsage(0, LittleMemory));
+        using var store = new VirtualCluster(
+            new() { Datacenters = datacenters, BucketCount = buckets, AdaptEnvironment = own => own with { ReadMemory = () => memory } });
+        var planned = new MemoryPlan(LittleMemory).Replicas;
+
+        var refused = WriteAll(Enumerable.Range(0, 3000));
+
+        Assert.NotEmpty(refused);
+        Assert.InRange(Enumerable.Range(0, buckets).Count(number => store[1].Buckets.ViewOf(new((uint)number)) is not null), planned / 2, planned * 4 / 3);
+        for (var round = 0; round < 3 && refused.Count > 0; round++)
+        {
+            store.World.RunFor(TimeSpan.FromSeconds(30));
+            refused = WriteAll(refused);
+        }
+
+        Assert.Empty(refused);
+
+        List<int> WriteAll(IEnumerable<int> keys) =>
+            [.. keys.Chunk(1000).SelectMany(chunk => store.Run(1, () => Task.WhenAll(chunk.Select(WriteAsync)))).OfType<int>()];
+
+        async Task<int?> WriteAsync(int key)
+        {
+            var request = new CommitRequest(Transaction.Of(Operation.Put(StoreKey.FromText($"k{key}"), default)), default);
+            var reply = await store[1].Store.ExecuteAsync(request, new(TimeSpan.FromSeconds(2), new ClaimsPrincipal()), default);
+            return reply.Result.Status == WriteStatus.Applied ? null : key;
+        }
+    }
+
+    [Fact]
+    public void Roles_EndAtTheirShareOfTheMemory_UntilOneIsDeleted()
+    {
+        using var store = StartWithLittleMemory();
+        var access = store[1].Store.FindAccessControl()!;
+        var rules = Enumerable.Range(0, 100).Select(static number => AccessRule.Of(new string('p', 1000), KeyRights.Write, $"k{number}")).ToList();
+
+        var refusal = Assert.Throws<StoreException>(() => Enumerable.Range(0, 100).ToList().ForEach(AddRole));
+
+        Assert.Equal(ErrorCode.QuotaExceeded, refusal.Code);
+        Assert.InRange(access.Table.RoleCount, 20, 30);
+        Commit(table => RoleChanges.Delete(table, "r0"));
+        AddRole(0);
+
+        void AddRole(int number) => Commit(table => RoleChanges.Put(table, new($"r{number}") { Rules = [.. rules] }, mustBeNew: true));
+
+        void Commit<T>(Func<AccessTable, TableChange<T>> plan) =>
+            store.Run(1, (_, _) => TableWriter.CommitAsync(access, plan, TimeSpan.FromSeconds(5), default));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ namespace OrleansStore.Service.Replicas.Activation;
 /// <remarks>The result is consumed in a turn, so that only turns change the state of the host.</remarks>
 internal sealed class ReplicaLoader(
     BucketId bucket, Mailbox mailbox, IActivationGate gate, SiloTopology topology, SiloStorage storage, SnapshotLoader snapshots, LogReplayer replayer,
-    WorkGroup work, BucketLimits limits)
+    WorkGroup work, BucketLimits limits, ReplicaBudget budget)
 {
     private volatile Task<StoredReplica?>? _finished;
 
@@ -24,6 +24,9 @@ internal sealed class ReplicaLoader(
 
     /// <summary>Whether the next load leaves out the tables, and so gives a log-only replica. Set it before the load is queued.</summary>
     public bool SkipsTables { get; set; }
+
+    /// <summary>Whether a message of another member causes the next load. Set it before the load is queued.</summary>
+    public bool IsForPeer { get; set; }
 
     /// <summary>Whether a load has ended and its result has not been taken.</summary>
     public bool HasResult => _finished is not null;
@@ -45,7 +48,7 @@ internal sealed class ReplicaLoader(
         mailbox.Schedule();
     }
 
-    /// <summary>Takes the result of a load that has ended. Both values are null if the load was cancelled, or the engine refused the bucket.</summary>
+    /// <summary>Takes the result of a load that has ended. Both values are null if the load was cancelled, or refused by the engine or the budget.</summary>
     public (StoredReplica? Replica, Exception? Error) TakeResult()
     {
         var loading = _finished!;
@@ -64,7 +67,7 @@ internal sealed class ReplicaLoader(
     private async Task<StoredReplica?> LoadAsync()
     {
         _permission = await gate.EnterAsync(bucket);
-        if (_permission is null || !topology.Placement.Contains(bucket))
+        if (_permission is null || !topology.Placement.Contains(bucket) || !budget.MayLoad(IsForPeer))
         {
             return null;
         }

@@ -28,7 +28,7 @@ internal sealed class RequestPoster(
 
     private bool TryPost(DatacenterId link, BucketId bucket, ulong id, BucketRequest request, in ActivityContext? caller)
     {
-        if (hosts.GetOrAddUnlessDeparted(bucket) is not { State: not HostState.Failed } host)
+        if (hosts.GetOrAddForRequest(bucket) is not { State: not HostState.Failed } host)
         {
             return false;
         }

@@ -223,7 +223,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             {
                 // The input stays in the mailbox until the replica is loaded.
                 _cuts.OnLoading(input);
-                _lifecycle.BeginLoading();
+                _lifecycle.BeginLoading(isForPeer: input is HostInput.Message);
             }
             else
             {
@@ -576,7 +576,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         }
         else if (State == HostState.Inactive)
         {
-            // Storage is unreachable, or the engine refused the bucket. The queued inputs are refused or dropped, and the next input tries again.
+            // Storage is unreachable, or the load was refused. The queued inputs are refused or dropped, and the next input tries again.
             for (var i = Mailbox.Count; i > 0 && Mailbox.TryPeek(out var input); i--)
             {
                 Mailbox.Drop();

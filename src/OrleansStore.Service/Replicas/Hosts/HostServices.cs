@@ -52,6 +52,8 @@ internal sealed class HostServices
 
     public required LoadedHosts Loaded { get; init; }
 
+    public required ReplicaBudget ReplicaBudget { get; init; }
+
     public required LoadHolds Activations { get; init; }
 
     public required ReplicaFactory Replicas { get; init; }

@@ -26,6 +26,10 @@ internal sealed class HostTable(SiloTopology topology, SiloStorage storage, Host
     /// <summary>As <see cref="GetOrAdd"/>, but null also for a bucket that is known to have moved away.</summary>
     public BucketHost? GetOrAddUnlessDeparted(BucketId bucket) => topology.HasDeparted(bucket) ? null : GetOrAdd(bucket);
 
+    /// <summary>As <see cref="GetOrAddUnlessDeparted"/>, but null also if there is no memory for another host.</summary>
+    public BucketHost? GetOrAddForRequest(BucketId bucket) =>
+        topology.HasDeparted(bucket) ? null : Find(bucket) ?? (MayHold(bucket) && services.ReplicaBudget.MayAddHost() ? Add(bucket) : null);
+
     /// <summary>Returns the host for a message from a leader, which may have added this datacenter under a topology that is not known here yet.</summary>
     public BucketHost? GetOrAddAsMember(BucketId bucket) => GetOrAdd(bucket) ?? (Exists(bucket) ? Add(bucket) : null);
 
@@ -37,7 +41,7 @@ internal sealed class HostTable(SiloTopology topology, SiloStorage storage, Host
     {
         foreach (var (bucket, host) in _hosts)
         {
-            if (!placement.Contains(bucket) && _hosts.TryRemove(bucket, out _))
+            if (!placement.Contains(bucket) && Remove(bucket))
             {
                 onRemoved(host);
             }
@@ -61,14 +65,23 @@ internal sealed class HostTable(SiloTopology topology, SiloStorage storage, Host
 
     private BucketHost? Add(BucketId bucket)
     {
-        var host = _hosts.GetOrAdd(bucket, static (id, services) => new BucketHost(id, services), services);
+        var created = new BucketHost(bucket, services);
+        var host = _hosts.GetOrAdd(bucket, created);
+        services.ReplicaBudget.CountHosts(host == created ? 1 : 0);
         if (Exists(bucket))
         {
             return host;
         }
 
         // The keyspace was deleted concurrently. Either this check sees the deletion, or RemoveDeleted sees the host.
-        _hosts.TryRemove(bucket, out _);
+        Remove(bucket);
         return null;
+    }
+
+    private bool Remove(BucketId bucket)
+    {
+        var isRemoved = _hosts.TryRemove(bucket, out _);
+        services.ReplicaBudget.CountHosts(isRemoved ? -1 : 0);
+        return isRemoved;
     }
 }

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Messaging;
+using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
 
 namespace OrleansStore.Service.Replicas.Hosts;
 
 /// <summary>The hosts whose replica is in memory. Only these get ticks. Safe for concurrent use.</summary>
-internal sealed class LoadedHosts(PeerMessenger messenger)
+internal sealed class LoadedHosts(PeerMessenger messenger, ReplicaBudget budget)
 {
     private readonly ConcurrentDictionary<BucketId, BucketHost> _hosts = new();
     private readonly ConcurrentDictionary<BucketId, BucketHost> _monitored = new();
@@ -30,6 +31,7 @@ internal sealed class LoadedHosts(PeerMessenger messenger)
 
     public void Add(BucketHost host)
     {
+        budget.CountLoaded(Contains(host.Bucket) ? 0 : 1);
         _hosts[host.Bucket] = host;
         _isTickOrderStale = true;
     }
@@ -40,7 +42,7 @@ internal sealed class LoadedHosts(PeerMessenger messenger)
     public void Remove(BucketId bucket)
     {
         _monitored.TryRemove(bucket, out _);
-        _hosts.TryRemove(bucket, out _);
+        budget.CountLoaded(_hosts.TryRemove(bucket, out _) ? -1 : 0);
         _isTickOrderStale = true;
     }
 

@@ -28,7 +28,7 @@ internal sealed class ReplicaLifecycle(
 {
     private readonly ReplicaLoader _loader = new(
         bucket, mailbox, services.Gate, services.Topology, services.Storage, services.SnapshotLoader, services.Replayer, services.Work,
-        services.Options.Limits);
+        services.Options.Limits, services.ReplicaBudget);
 
     // The lease promise of the last activation, which the next one must keep (invariant "lease safety").
     private MonotonicTime _promisedUntil;
@@ -51,10 +51,10 @@ internal sealed class ReplicaLifecycle(
     public bool HasFinishedLoading => _loader.HasResult;
 
     /// <summary>Queues the load of the replica. A turn is scheduled when it has finished.</summary>
-    public void BeginLoading()
+    public void BeginLoading(bool isForPeer)
     {
         State = HostState.Activating;
-        _loader.SkipsTables = Repair.IsPending;
+        (_loader.SkipsTables, _loader.IsForPeer) = (Repair.IsPending, isForPeer);
         services.Activations.Enqueue(_loader);
     }
 

@@ -53,6 +53,12 @@ internal static partial class SiloLog
         + "Reads and deletes still work")]
     public static partial void LogMemoryFull(this ILogger logger, long used, long limit);
 
+    [LoggerMessage(
+        6604,
+        LogLevel.Warning,
+        "Too many buckets are in use: {Limit} MiB of memory are enough for {Buckets}. Requests for further buckets are refused. Add memory or silos")]
+    public static partial void LogTooManyBuckets(this ILogger logger, long limit, long buckets);
+
     [LoggerMessage(16, LogLevel.Information, "Memory is available again: {Used} of {Limit} MiB are in use. All writes are accepted")]
     public static partial void LogMemoryFree(this ILogger logger, long used, long limit);
 
