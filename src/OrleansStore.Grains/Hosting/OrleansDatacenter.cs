@@ -183,8 +183,9 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
             Cluster(silo, options);
             silo.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (store.Datacenter, store.ServiceId));
 
-            // The default cache is for a million grains, and takes 18 MB while it is empty.
-            silo.Configure<GrainDirectoryOptions>(static directory => directory.CacheSize = ushort.MaxValue);
+            // The default cache is for a million grains, and takes 18 MB while it is empty. The entries of deleted buckets stay until it is full.
+            var replicas = MemoryPlan.OfProcess(store.Buckets.MemoryLimitBytes).Replicas;
+            silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = (int)Math.Clamp(replicas, 1024, ushort.MaxValue));
             silo.Configure<EndpointOptions>(endpoint =>
                 (endpoint.AdvertisedIPAddress, endpoint.SiloPort, endpoint.GatewayPort) = (options.Address, options.SiloPort, options.GatewayPort));
             if (options.GatewayConnections is { } connections)

@@ -9,12 +9,16 @@ internal static class Pool<T>
     private const int Capacity = 1024;
 
     private static readonly Lock Gate = new();
-    private static readonly Stack<T> Free = new();
+    private static readonly Stack<T> Free = Trimmer.Start();
+
+    // How many of the free objects have not been needed since the last full collection.
+    private static int _unused;
 
     public static T Rent()
     {
         lock (Gate)
         {
+            _unused = Math.Min(_unused, Free.Count - 1);
             return Free.TryPop(out var item) ? item : new T();
         }
     }
@@ -28,6 +32,31 @@ internal static class Pool<T>
             {
                 Free.Push(item);
             }
+        }
+    }
+
+    /// <summary>Drops what a burst of requests has left in the pool. The finalizer of an old object runs after each full collection.</summary>
+    private sealed class Trimmer
+    {
+        ~Trimmer()
+        {
+            lock (Gate)
+            {
+                for (; _unused > 0; _unused--)
+                {
+                    Free.Pop();
+                }
+
+                _unused = Free.Count;
+            }
+
+            GC.ReRegisterForFinalize(this);
+        }
+
+        public static Stack<T> Start()
+        {
+            _ = new Trimmer();
+            return new();
         }
     }
 }
