@@ -26,7 +26,12 @@ internal sealed class CallerLimits : IDisposable
     {
         Memory = MemoryPlan.OfProcess(settings.MemoryLimitBytes);
         var (http, gateways, highest) = Share(descriptors);
-        Http = new ConnectionLimit("http", (int)Math.Min(http, Memory.Connections), time, loggers) { HighestDescriptor = highest };
+        Http = new ConnectionLimit("http", (int)Math.Min(http, Memory.Connections), time, loggers)
+        {
+            HighestDescriptor = highest,
+            MemoryCapacity = Memory.Connections,
+            Headers = new HeaderBudget(Memory.HeaderBytes),
+        };
         Gateways = new ConnectionLimit("gateway", gateways, time, loggers);
         Accepted = new AcceptBound(highest + ((descriptors - highest) / 4));
         Facade = HttpFacadeOptions.ForMemory(Memory.LimitBytes, settings.Datacenters.Count) with

@@ -93,7 +93,7 @@ internal class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoi
         _requestId ??= Identity.Id.Form != RequestIdForm.None ? Identity.Id.ToString() : Http.TraceIdentifier;
 
     /// <summary>Whether the caller went away, so that no answer can reach it.</summary>
-    public bool IsAbandoned => Http.RequestAborted.IsCancellationRequested;
+    public bool IsAbandoned => Body.IsBroken || Http.RequestAborted.IsCancellationRequested;
 
     /// <summary>Whether the connection may be upgraded. The application's own authentication could not be repeated for the requests in frames.</summary>
     public bool MayMultiplex => Facade.Options.AllowsMultiplexing

@@ -87,7 +87,7 @@ internal static class UnreadBody
         using var reader = new TimedReader(exchange.Http.Request.BodyReader, exchange.Body, facade.Options.DrainTimeout, facade.Time) { IsDraining = true };
         try
         {
-            while (exchange.Body.BytesRead - first <= maxBytes && reader.Remaining > TimeSpan.Zero)
+            while (!exchange.Body.IsBroken && exchange.Body.BytesRead - first <= maxBytes && reader.Remaining > TimeSpan.Zero)
             {
                 if (await reader.ReadAsync() is not { } result)
                 {

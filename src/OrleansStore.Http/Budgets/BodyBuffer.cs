@@ -39,7 +39,8 @@ internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
     // The largest possible buffer is allocated with the exact size instead of rented, so that it can be returned without a copy.
     private bool TryGrow(int needed)
     {
-        var capacity = (int)Math.Min((long)Growth * needed, maxBytes);
+        // The pool would round another size up to a power of two, which is more than was reserved.
+        var capacity = (long)Growth * needed >= maxBytes ? maxBytes : 1 << int.Log2(Growth * needed);
         if (!lease.TryTake(capacity - _capacity))
         {
             return false;

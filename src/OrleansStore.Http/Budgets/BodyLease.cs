@@ -24,6 +24,9 @@ internal sealed class BodyLease(BodyBudget budget, IOverflowUser? user = null)
     /// <summary>Whether the facade has decided to drain an unneeded body or to close the connection.</summary>
     public bool IsSettled { get; set; }
 
+    /// <summary>Whether the connection broke during a read. The server reports that only later, and its reader must not be used again.</summary>
+    public bool IsBroken { get; set; }
+
     /// <summary>Whether the connection closes after the response.</summary>
     public bool EndsConnection { get; set; }
 

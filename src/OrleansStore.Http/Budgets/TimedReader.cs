@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Connections;
 using PipeRead = System.IO.Pipelines.ReadResult;
 
 namespace OrleansStore.Http.Budgets;
@@ -56,7 +57,16 @@ internal sealed class TimedReader(PipeReader reader, BodyLease body, TimeSpan li
 
             Arm(left);
             body.Await(reader, time.GetTimestamp());
-            result = await reader.ReadAsync(CancellationToken.None);
+            try
+            {
+                result = await reader.ReadAsync(CancellationToken.None);
+            }
+            catch (ConnectionResetException)
+            {
+                body.IsBroken = true;
+                throw;
+            }
+
             if (!result.IsCanceled)
             {
                 return result;

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Listening;
@@ -18,6 +19,7 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
     protected const int AbandonedStatus = 499;
 
     private const string TooManyOpen = "This server has no memory for further connections, requests or streams. Nothing was changed. Use another server.";
+    private const string LargeHeaders = "This server has no memory for further requests with large headers. Nothing was changed. Use another server.";
 
     private long _inFlight;
 
@@ -26,19 +28,27 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
     protected async Task ServeAsync(TExchange exchange)
     {
         var connection = exchange.Http.Features.Get<ConnectionEntry>();
+        var (meter, headerBytes) = (exchange.Http.Features.Get<HeaderMeter>(), 0L);
         var open = Interlocked.Increment(ref _inFlight);
         connection?.Begin();
         try
         {
             try
             {
+                var headersFit = meter?.TryBeginRequest(exchange.Http, ref headerBytes) ?? true;
+                if (!headersFit && !HttpProtocol.IsHttp2(exchange.Http.Request.Protocol))
+                {
+                    // An idle connection would keep the headers.
+                    connection?.CloseWhenIdle();
+                }
+
                 FindRoute(exchange);
                 BeginTrace(exchange);
-                if (open > exchange.Facade.Options.MaxOpenRequests)
+                if (!headersFit || open > exchange.Facade.Options.MaxOpenRequests || connection?.TryAdmitBody(exchange.Http.Request) == false)
                 {
                     // The brake would keep this request open too.
                     exchange.Facade.Requests.CountRefused();
-                    await FailAsync(exchange, new StoreException(ErrorCode.Unavailable, TooManyOpen, isTransient: true));
+                    await FailAsync(exchange, new StoreException(ErrorCode.Unavailable, headersFit ? TooManyOpen : LargeHeaders, isTransient: true));
                 }
                 else if (await EnterAsync(exchange))
                 {
@@ -62,7 +72,14 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
         }
         finally
         {
+            if (exchange.Body.IsBroken)
+            {
+                // The server would try to skip the rest of the body, and log an error.
+                exchange.Http.Abort();
+            }
+
             exchange.Release();
+            meter?.EndRequest(exchange.Http, headerBytes);
             connection?.End();
             Count(exchange, exchange is { IsAbandoned: true, Response.HasStarted: false } ? AbandonedStatus : exchange.Response.StatusCode);
             EndTrace(exchange);

@@ -1,13 +1,17 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
 
 namespace OrleansStore.Http.Listening;
 
 /// <summary>Tracks whether a client connection is in use, and closes it. It is a feature of the connection, so its requests can access it.</summary>
 /// <param name="connection">The connection.</param>
+/// <param name="limit">The limit that counts it.</param>
 /// <param name="time">Measures how long the connection is idle.</param>
-internal sealed class ConnectionEntry(ConnectionContext connection, TimeProvider time)
+internal sealed class ConnectionEntry(ConnectionContext connection, ConnectionLimit limit, TimeProvider time)
 {
+    private const int SmallBodyBytes = 4096;
+
     private long _idleSince = time.GetTimestamp();
     private int _requests;
     private volatile bool _hasServed;
@@ -31,6 +35,15 @@ internal sealed class ConnectionEntry(ConnectionContext connection, TimeProvider
     /// </summary>
     public long Descriptor => !OperatingSystem.IsWindows() && connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket } ? socket.Handle : 0;
 
+    /// <summary>Whether it counts as three. Only <see cref="ConnectionLimit"/> sets this.</summary>
+    public bool IsTlsUploader { get; set; }
+
+    /// <summary>Checks that there is memory to decrypt the body of a request. If there is none, the connection is ended.</summary>
+    /// <remarks>Only HTTP/1 stops reading in the middle of a TLS record while a request waits.</remarks>
+    public bool TryAdmitBody(HttpRequest request) =>
+        !request.IsHttps || IsTlsUploader || HttpProtocol.IsHttp2(request.Protocol)
+        || !(request.ContentLength > SmallBodyBytes || request.Headers.TransferEncoding.Count > 0) || limit.TryAddTlsUploader(this);
+
     /// <summary>Records the start of a request.</summary>
     public void Begin()
     {
@@ -52,7 +65,7 @@ internal sealed class ConnectionEntry(ConnectionContext connection, TimeProvider
     public void CloseWhenIdle() => connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
 
     /// <summary>Ends the connection at once.</summary>
-    public void Abort() => connection.Abort(new ConnectionAbortedException("The idle connection was closed because the server reached its connection limit."));
+    public void Abort() => connection.Abort(new ConnectionAbortedException("The connection was closed because the server reached its connection limit."));
 
     /// <summary>
     /// Closes the connection gracefully after all written data. Otherwise the server would wait several seconds for the rest of a body and then reset the

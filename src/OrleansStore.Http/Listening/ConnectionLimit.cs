@@ -41,6 +41,7 @@ public sealed partial class ConnectionLimit : IDisposable
     private readonly Lock _lock = new();
     private readonly HashSet<ConnectionEntry> _entries = [];
     private int _leaving;
+    private int _tlsUploaders;
 
     // How many connections may still be admitted despite a high descriptor number, because others were closed for them.
     private int _vacated;
@@ -90,6 +91,12 @@ public sealed partial class ConnectionLimit : IDisposable
     /// </summary>
     public int HighestDescriptor { get; init; } = int.MaxValue;
 
+    /// <summary>The connections for which there is memory. One that has uploaded over TLS counts as three, for the buffers of TLS records.</summary>
+    internal long MemoryCapacity { get; init; } = long.MaxValue;
+
+    /// <summary>The memory for large request headers; null for no limit.</summary>
+    internal HeaderBudget? Headers { get; init; }
+
     /// <summary>The number of open connections.</summary>
     public int Count
     {
@@ -107,6 +114,8 @@ public sealed partial class ConnectionLimit : IDisposable
 
     /// <summary>The total number of idle connections that were evicted.</summary>
     public long ClosedIdle => Volatile.Read(ref _closedIdle);
+
+    private bool HasMemory => _entries.Count - _leaving + (2L * _tlsUploaders) < MemoryCapacity;
 
     /// <inheritdoc/>
     public void Dispose() => _meter?.Dispose();
@@ -131,7 +140,7 @@ public sealed partial class ConnectionLimit : IDisposable
         ArgumentNullException.ThrowIfNull(listener);
         listener.Use(next => async connection =>
         {
-            var entry = new ConnectionEntry(connection, _time);
+            var entry = new ConnectionEntry(connection, this, _time);
             entry.Begin();
             if (TryAdd(entry))
             {
@@ -152,12 +161,15 @@ public sealed partial class ConnectionLimit : IDisposable
     /// <param name="next">The delegate that serves it.</param>
     internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var entry = new ConnectionEntry(connection, _time);
+        var entry = new ConnectionEntry(connection, this, _time);
         if (!TryAdd(entry))
         {
             return;
         }
 
+        using var meter = Headers is null ? null : new HeaderMeter(connection.Transport, Headers, () => Refuse(entry));
+        connection.Transport = meter ?? connection.Transport;
+        connection.Features.Set(meter);
         connection.Features.Set(entry);
         try
         {
@@ -167,6 +179,33 @@ public sealed partial class ConnectionLimit : IDisposable
         {
             Remove(entry);
         }
+    }
+
+    /// <summary>Counts a connection as three from now on, or ends it if there is no memory for that.</summary>
+    internal bool TryAddTlsUploader(ConnectionEntry entry)
+    {
+        List<ConnectionEntry> idle = [], stuck = [];
+        lock (_lock)
+        {
+            if (!HasMemory && !HasJustLooked())
+            {
+                (idle, stuck) = TakeIdle();
+            }
+
+            if (HasMemory && !entry.IsTlsUploader)
+            {
+                entry.IsTlsUploader = true;
+                _tlsUploaders++;
+            }
+        }
+
+        Close(idle, stuck);
+        if (!entry.IsTlsUploader)
+        {
+            Refuse(entry);
+        }
+
+        return entry.IsTlsUploader;
     }
 
     private bool TryAdd(ConnectionEntry entry)
@@ -200,10 +239,25 @@ public sealed partial class ConnectionLimit : IDisposable
         return refusedNow is null;
     }
 
+    private void Refuse(ConnectionEntry entry)
+    {
+        long refusedNow;
+        lock (_lock)
+        {
+            refusedNow = CountRefused();
+        }
+
+        entry.Abort();
+        if (refusedNow > 0)
+        {
+            LogRefused(_logger, refusedNow, _listener, Count);
+        }
+    }
+
     private bool HasRoom(bool needsVacancy)
     {
         var staying = _entries.Count - _leaving;
-        return staying < Capacity && (!needsVacancy || _vacated > 0 || staying < AlwaysServed);
+        return staying < Capacity && HasMemory && (!needsVacancy || _vacated > 0 || staying < AlwaysServed);
     }
 
     private void Remove(ConnectionEntry entry)
@@ -211,6 +265,7 @@ public sealed partial class ConnectionLimit : IDisposable
         lock (_lock)
         {
             _entries.Remove(entry);
+            _tlsUploaders -= entry.IsTlsUploader ? 1 : 0;
             _leaving -= entry.Leaving is null ? 0 : 1;
         }
     }
@@ -271,6 +326,6 @@ public sealed partial class ConnectionLimit : IDisposable
         EventId = 5002,
         Level = LogLevel.Warning,
         Message = "Refused {Count} new connections ({Listener}): {Open} are open, and more would leave too few file descriptors or too little memory. "
-            + "Look for clients that leak connections, or raise the limit of open files (ulimit -n) or the memory limit.")]
+            + "Look for clients that leak connections or send large headers, or raise the limit of open files (ulimit -n) or the memory limit.")]
     private static partial void LogRefused(ILogger logger, long count, string listener, int open);
 }
