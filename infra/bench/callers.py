@@ -1,5 +1,5 @@
 """A small HTTP client for loads that need thousands of connections, or connections that stop reading or writing."""
-import asyncio, dataclasses, hashlib, hmac, itertools, json, re, socket, time
+import asyncio, dataclasses, hashlib, hmac, itertools, json, re, socket, ssl, time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
@@ -7,6 +7,7 @@ S3_KEY, S3_SECRET = "bench", "bench-secret-0123456789"
 FAILURES = (OSError, asyncio.IncompleteReadError)
 OVERLOAD, DEADLINE = (429, 503, 504), 120
 Step = Callable[[], Awaitable[object]]
+trust: ssl.SSLContext | None = None  # If it is set, all callers use TLS.
 
 
 class Refused(Exception):
@@ -73,10 +74,10 @@ class Caller:
             client.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1400)
         try:
             await asyncio.get_running_loop().sock_connect(client, ("127.0.0.1", self.port))
+            connection = Connection(*await asyncio.open_connection(sock=client, limit=4096, ssl=trust, server_hostname="127.0.0.1" if trust else None))
         except OSError as error:
             client.close()
             raise Refused(0, f"The server refused the connection: {error!r}") from error
-        connection = Connection(*await asyncio.open_connection(sock=client, limit=4096))
         connection.writer.write(request)
         return connection
 

@@ -1,13 +1,15 @@
 """Measures the live heap and the open files of a server on Linux."""
 import os, pathlib, socket, struct, tempfile, urllib.request
 
+import callers
+
 
 def descriptors(pid: int) -> int:
     return len(os.listdir(f"/proc/{pid}/fd"))
 
 
 def metric(address: str, name: str) -> float:
-    with urllib.request.urlopen(f"{address}/metrics", timeout=60) as lines:
+    with urllib.request.urlopen(f"{address}/metrics", timeout=60, context=callers.trust) as lines:
         return sum(float(line.split()[-1]) for line in lines if line.startswith((f"{name} ".encode(), f"{name}{{".encode())))
 
 

@@ -9,6 +9,8 @@ from servers import run
 TENANT = "/v1/keyspaces/tenant"
 SMALL, LARGE = os.urandom(2_000), os.urandom(100_000)
 MIB = 1 << 20
+HOLDERS = 201  # With so many users, the limit of all credentials comes before that of one user.
+PADDING = {"Padding": 30_000 * "p"}
 numbers = itertools.count(1)
 
 
@@ -85,7 +87,11 @@ async def streaming(caller: Caller, verb: str, path: str, body: object = b"", us
 
 
 async def waiting(caller: Caller, verb: str, path: str, body: object = b"") -> Held:
-    connection = await caller.open(caller.encode(verb, path, body))
+    return await unanswered(caller, caller.encode(verb, path, body))
+
+
+async def unanswered(caller: Caller, request: bytes) -> Held:
+    connection = await caller.open(request)
     response = asyncio.create_task(connection.receive())
     response.add_done_callback(lambda task: task.cancelled() or task.exception())  # Closing the connection makes it fail.
     await asyncio.wait([response], timeout=0.05)
@@ -98,12 +104,21 @@ async def keyspace(fronts: Fronts, number: int) -> Held:
     return Held(lambda: fronts.http("POST", f"{path}/batch/put", {"puts": [{"key": f"{key}", "text": "x"} for key in range(200)]}), held.release)
 
 
-async def token(fronts: Fronts, _: int) -> Held:
-    """This reaches the limit of one user. Each change reloads all credentials, so the limit of the store would take hours."""
-    created = await fronts.root("POST", "/v1/access/credentials", {"user": "holder"})
+async def token_holders(fronts: Fronts) -> None:
+    for number in range(HOLDERS):
+        await fronts.root("PUT", f"/v1/access/users/holder{number}", {})
+
+
+async def token(fronts: Fronts, number: int) -> Held:
+    created = await fronts.root("POST", "/v1/access/credentials", {"user": f"holder{number % HOLDERS}", "description": 256 * "d"})
     return Held(
         lambda: fronts.http("GET", "/v1/access/whoami", headers={"Authorization": f"Bearer {created['token']}"}),
         lambda: fronts.root("DELETE", f"/v1/access/credentials/{created['id']}"))
+
+
+async def role(fronts: Fronts, number: int) -> Held:
+    rules = [{"keyspace": f"k{rule}", "prefix": 1000 * "p", "rights": ["write", "lock"]} for rule in range(100)]
+    return await stored(fronts.root, f"/v1/access/roles/r{number}", {"rules": rules})
 
 
 async def session(fronts: Fronts, number: int) -> Held:
@@ -224,7 +239,8 @@ ROWS = {
     "records": Row(lambda f, n: stored(f.http, f"{TENANT}/kv/r{n}", LARGE), "quota", buckets=64, quota=300 * MIB),
     "keyspaces": Row(keyspace, "keyspaces|buckets", None),
     "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "^4.*users", None, callers=1),
-    "tokens": Row(token, "credentials", None, callers=1, prepare=lambda f: f.root("PUT", "/v1/access/users/holder", {})),
+    "tokens": Row(token, "20000 credentials", None, callers=1, prepare=token_holders),
+    "roles": Row(role, "^4.*roles", None, callers=1),
     "sessions": Row(session, "session", buckets=256),
     "idempotency-keys": Row(idempotency_key, "idempotency keys"),
     "locks": Row(lock, "locks", buckets=64),
@@ -236,6 +252,8 @@ ROWS = {
     "versions": Row(version, "quota", buckets=64, quota=16 * MIB, prepare=lambda f: f.http("PUT", f"{TENANT}/file-versioning/versioned", {"state": "enabled"})),
     "services": Row(service, "registry", "consul"),
     "connections": Row(connection, "connection", None),
+    "headers": Row(lambda f, _: unanswered(f.http, f.http.encode("GET", f"{TENANT}/kv", headers=PADDING)), "headers|connection"),
+    "unfinished-headers": Row(lambda f, _: unanswered(f.http, f.http.encode("GET", f"{TENANT}/kv", headers=PADDING)[:-2]), "connection"),
     "s3-buckets": Row(lambda f, n: stored(f.s3, f"/bucket{n}", b""), "quota", buckets=64, quota=MIB // 4),
     "s3-objects": Row(lambda f, n: stored(f.s3, f"/objects/o{n}", LARGE), "quota", buckets=64, prepare=s3_buckets),
     "s3-uploads": Row(s3_upload, "quota", buckets=64, quota=MIB, prepare=s3_buckets),

@@ -5,13 +5,16 @@ namespace OrleansStore.Integration;
 public sealed class HeapTests
 {
     [ProgramFact("python3")]
-    public Task LocksAndWaitingQueries_AreLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(10), "locks", "consul-service-queries");
+    public Task LocksQueriesAndHeaders_AreLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(10), "locks", "consul-service-queries", "headers");
 
     [ProgramFact("python3"), Trait("Category", "Long")]
     public Task EveryResource_IsLimitedAndReleased() => CheckAsync(TimeSpan.FromMinutes(90));
 
     [ProgramFact("python3"), Trait("Category", "Long")]
     public Task Resources_AreLimitedAndReleased_OnTheEmbeddedEngine() => CheckAsync(TimeSpan.FromMinutes(20), "--embedded", "keyspaces", "waiters", "watches");
+
+    [ProgramFact("python3"), Trait("Category", "Long")]
+    public Task Connections_AreLimitedAndReleased_WithTls() => CheckAsync(TimeSpan.FromMinutes(20), "--tls", "connections", "watches", "unfinished-headers");
 
     private static Task CheckAsync(TimeSpan timeout, params string[] arguments)
     {

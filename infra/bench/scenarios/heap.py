@@ -1,16 +1,16 @@
 """Exhausts everything that a caller can create or hold, on a server with a heap of 256 MiB. Exits with 1 if a row fails.
 
 Each row of resources.py gets a new server and two cycles. A cycle creates things until the store refuses, uses them at once, and releases them.
-The process must live, the refusal must name the resource, and another keyspace must be served throughout. After the second cycle, the live heap and
-the open files must return to within 10 % of their level after the first.
+The process must live and log no error, the refusal must name the resource, and another keyspace must be served throughout. After the second cycle,
+the live heap and the open files must return to within 10 % of their level after the first.
 """
-import argparse, asyncio, contextlib, pathlib, re, resource, shutil, sys, time
+import argparse, asyncio, contextlib, pathlib, re, resource, shutil, ssl, sys, time
 from collections.abc import Iterable
 
-import gauges
+import callers, gauges
 from callers import DEADLINE, OVERLOAD, Caller, Refused, Step, optional, repeated
 from resources import MIB, ROWS, Fronts, Held, Row, numbers
-from servers import Store, workspace
+from servers import Store, run, workspace
 
 HEAP_BYTES, USERS = 256 * MIB, 2000
 
@@ -104,7 +104,7 @@ def measure(store: Store) -> tuple[int, int]:
 
 def check(row: Row, store: Store) -> str:
     count = asyncio.run(cycle_beside_neighbour(row, store.port))
-    earlier, first = measure(store), measure(store)
+    _, earlier, first = (measure(store) for _ in range(3))  # The third collection frees what the pools did not need between the first two.
     while any(now < 0.98 * before for before, now in zip(earlier, first)):
         earlier, first = first, measure(store)
     asyncio.run(cycle_beside_neighbour(row, store.port))
@@ -113,6 +113,8 @@ def check(row: Row, store: Store) -> str:
         second = measure(store)
         report = f"refused after {count}; heap {first[0] / MIB:.1f} then {second[0] / MIB:.1f} MiB; open files {first[1]} then {second[1]}"
         if all(now <= 1.1 * before for before, now in zip(first, second)):
+            if errors := re.findall(".* fail: .*", pathlib.Path(f"{store.name}1.log").read_text()):
+                raise Failed(f"The server logged {len(errors)} errors. The first is: {errors[0]}")
             return report
         if time.monotonic() > end:
             raise Failed(report)
@@ -123,6 +125,7 @@ def main() -> None:
     parser.add_argument("rows", nargs="*", help=f"some of: {', '.join(ROWS)}")
     parser.add_argument("--first-port", type=int, default=16800, help="a multiple of 10; the next 60 ports are used")
     parser.add_argument("--embedded", action="store_true", help="use the embedded engine")
+    parser.add_argument("--tls", action="store_true", help="connect with TLS")
     args = parser.parse_args()
     if unknown := set(args.rows) - set(ROWS):
         parser.error(f"There is no row {unknown.pop()}.")
@@ -130,11 +133,15 @@ def main() -> None:
     failures = 0
     with workspace() as programs:
         flags = Fronts.flags(programs, args.first_port)
+        if args.tls:
+            run(programs / "cli/ostore", "certificates", "tls")
+            flags += ["--http-certificate", "tls/http.pem", "--http-key", "tls/http.key"]
+            callers.trust = ssl.create_default_context(cafile="tls/ca.pem")
         for name in args.rows or ROWS:
             store = Store(name, programs / "silo/OrleansStore.Silo", args.first_port, flags, datacenters=1, embedded=args.embedded,
-                          environment={"DOTNET_GCHeapHardLimit": f"{HEAP_BYTES:x}"})
+                          scheme="https" if args.tls else "http", environment={"DOTNET_GCHeapHardLimit": f"{HEAP_BYTES:x}"})
             with contextlib.closing(store):
-                store.wait_until_ready()
+                store.wait_until_ready(callers.trust)
                 began = time.monotonic()
                 try:
                     report = check(ROWS[name], store)
