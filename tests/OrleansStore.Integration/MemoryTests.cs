@@ -13,7 +13,7 @@ public sealed class MemoryTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [LinuxFact, Trait("Category", "Long")]
+    [LinuxFact]
     public async Task Records_OutgrowTheHeap_AndSurviveARestart()
     {
         // The three copies take twice the heap.

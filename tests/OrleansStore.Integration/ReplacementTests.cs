@@ -10,7 +10,7 @@ namespace OrleansStore.Integration;
 [Trait("Category", "Slow")]
 public sealed class ReplacementTests(ITestOutputHelper output)
 {
-    [LinuxFact, Trait("Category", "Long")]
+    [LinuxFact]
     public Task AllDatacenters_AreReplaced_WhenEachMayStop() => ReplaceAllAsync("/health/ok-to-stop");
 
     [LinuxFact, Trait("Category", "Long")]

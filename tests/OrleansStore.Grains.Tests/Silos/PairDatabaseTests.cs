@@ -62,7 +62,7 @@ public sealed class PairDatabaseTests
             pairs.Engine(1, silo).Store.Readiness.Reasons, static reason => reason.Text.Contains("is damaged", StringComparison.Ordinal)));
     }
 
-    [PostgresFact, Trait("Category", "Long")]
+    [PostgresFact]
     public async Task Split_DividesTheTables_InBothSilosOfEveryDatacenter()
     {
         const string children = "SELECT count(DISTINCT bucket) FROM orleansstore.sorted_table WHERE bucket BETWEEN 16 AND 31 AND size_bytes > 0";
