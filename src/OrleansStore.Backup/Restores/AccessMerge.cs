@@ -18,16 +18,17 @@ internal sealed class AccessMerge(AccessTable saved, bool withCredentials)
     /// <exception cref="StoreException">The store would exceed a limit.</exception>
     public TableChange<bool> PlanNext(AccessTable present, WallTime now)
     {
-        var (roles, users, credentials) = (MissingRoles(present), MissingUsers(present), MissingCredentials(present, now));
-        AccessValidation.CheckCount(present.RoleCount + roles.Count, AccessLimits.MaxRoles, "roles");
-        AccessValidation.CheckCount(present.UserCount + users.Count(static user => user.Id != 0), AccessLimits.MaxUsers, "users");
-        AccessValidation.CheckCount(present.CredentialCount + credentials.Count, AccessLimits.MaxCredentials, "credentials");
         var bytes = 0;
-        var writes = roles.Select(AccessRecords.Put).Concat(users.Select(AccessRecords.Put)).Concat(credentials.Select(AccessRecords.Put))
+        var writes = PlanAll(present, now)
             .TakeWhile((write, index) => index < MaxWrites && (bytes += write.Value.Length) - write.Value.Length < MaxWriteBytes)
             .ToImmutableArray();
         return new TableChange<bool>(!writes.IsEmpty, writes);
     }
+
+    /// <summary>Checks that the whole merge fits, before a restore changes anything.</summary>
+    /// <exception cref="StoreException">The table would exceed a limit.</exception>
+    public void Check(AccessTable present, WallTime now, MemoryPlan memory) =>
+        AccessValidation.CheckMemory(present, AccessRecords.Preview(present, PlanAll(present, now)), memory);
 
     /// <summary>Describes for the operator what the merge adds to a table, and what it leaves as it is.</summary>
     public IEnumerable<string> Describe(AccessTable present, WallTime now)
@@ -63,6 +64,15 @@ internal sealed class AccessMerge(AccessTable saved, bool withCredentials)
     private static string? List(IEnumerable<string> names) => names.Order(StringComparer.Ordinal).ToList() is { Count: > 0 } all
         ? string.Join(", ", all.Take(MaxNamesInNote)) + (all.Count > MaxNamesInNote ? $" and {all.Count - MaxNamesInNote} more" : string.Empty)
         : null;
+
+    private IEnumerable<Operation> PlanAll(AccessTable present, WallTime now)
+    {
+        var (roles, users, credentials) = (MissingRoles(present), MissingUsers(present), MissingCredentials(present, now));
+        AccessValidation.CheckCount(present.RoleCount + roles.Count, AccessLimits.MaxRoles, "roles");
+        AccessValidation.CheckCount(present.UserCount + users.Count(static user => user.Id != 0), AccessLimits.MaxUsers, "users");
+        AccessValidation.CheckCount(present.CredentialCount + credentials.Count, AccessLimits.MaxCredentials, "credentials");
+        return roles.Select(AccessRecords.Put).Concat(users.Select(AccessRecords.Put)).Concat(credentials.Select(AccessRecords.Put));
+    }
 
     private List<AccessRole> MissingRoles(AccessTable present) =>
         [.. saved.Roles.Where(role => present.FindRole(role.Name) is null).OrderBy(static role => role.Name, StringComparer.Ordinal)];

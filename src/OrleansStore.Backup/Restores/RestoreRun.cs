@@ -59,7 +59,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         var access = spec.Keyspace is null
             ? new AccessMerge(AccessRecords.ToTable(contents.Values.SelectMany(static each => each.SystemRecords).Where(IsAccessRecord)), spec.WithCredentials)
             : null;
-        _ = access?.PlanNext(await router.Access.GetCurrentTableAsync(cancellationToken), router.Wall);
+        access?.Check(await router.Access.GetCurrentTableAsync(cancellationToken), router.Wall, router.Access.ReadMemory());
 
         // The store may have changed during the verification.
         var plans = await PlanAndCheckDefaultAsync(cancellationToken);

@@ -53,6 +53,17 @@ public sealed class RestoredAccessTests : IDisposable
     }
 
     [Fact]
+    public void Check_RefusesAMergeThatExceedsTheMemory_ThoughItsFirstChangeFits()
+    {
+        var users = Enumerable.Range(1, 1000).Select(static id => AccessRecords.Put(new AccessUser($"u{id}") { Id = (ulong)id }));
+        var merge = new AccessMerge(AccessRecords.Preview(AccessTable.Empty, users), withCredentials: false);
+
+        merge.Check(AccessTable.Empty, WallTime.Zero, new MemoryPlan(8 << 20));
+
+        Assert.Equal(ErrorCode.QuotaExceeded, Assert.Throws<StoreException>(() => merge.Check(AccessTable.Empty, WallTime.Zero, new MemoryPlan(4 << 20))).Code);
+    }
+
+    [Fact]
     public void Credentials_NeedAnAdministratorsToken_EvenWithTheModeOff()
     {
         var store = _scene.Start(datacenters: 1);

@@ -3,7 +3,7 @@ using OrleansStore.Service.Access.Tables;
 
 namespace OrleansStore.Service.Access.Changes;
 
-/// <summary>Checks the arguments of changes. Each method throws <see cref="ErrorCode.BadRequest"/>.</summary>
+/// <summary>Checks the arguments of changes. Unless it says otherwise, a method throws <see cref="ErrorCode.BadRequest"/>.</summary>
 internal static class AccessValidation
 {
     public static void CheckName(string noun, string? name)
@@ -55,6 +55,18 @@ internal static class AccessValidation
         if (count > limit)
         {
             throw Invalid($"There can be at most {limit} {what}, but there would be {count}. Nothing changed.");
+        }
+    }
+
+    /// <summary>Refuses a table that grows beyond its share of the memory, with <see cref="ErrorCode.QuotaExceeded"/>.</summary>
+    public static void CheckMemory(AccessTable present, AccessTable next, MemoryPlan memory)
+    {
+        if (next.MemoryBytes > Math.Max(present.MemoryBytes, memory.AccessBytes))
+        {
+            throw new StoreException(
+                ErrorCode.QuotaExceeded,
+                $"The users, roles, credentials and logins would take more than their {memory.AccessBytes >> 20} MiB of memory. Nothing changed. "
+                    + "Delete some of them, or give the silos more memory.");
         }
     }
 

@@ -26,7 +26,7 @@ internal static class TableWriter
             }
 
             var next = AccessRecords.Preview(table, writes);
-            CheckMemory(table, next, access.ReadMemory());
+            AccessValidation.CheckMemory(table, next, access.ReadMemory());
             var key = AccessRecords.VersionKey;
             var isUnchanged = table.Version == Revision.None ? Guard.NotExists(key) : Guard.RevisionIn(key, table.Version);
             var written = await access.Records.WriteAsync(new([isUnchanged], [.. writes, Operation.Put(key, default)]), timeout, cancellationToken);
@@ -44,17 +44,6 @@ internal static class TableWriter
         }
 
         throw new StoreException(ErrorCode.Throttled, "Too many changes of users and roles are in progress. Nothing changed; try again.", isTransient: true);
-    }
-
-    private static void CheckMemory(AccessTable present, AccessTable next, MemoryPlan memory)
-    {
-        if (next.MemoryBytes > Math.Max(present.MemoryBytes, memory.AccessBytes))
-        {
-            throw new StoreException(
-                ErrorCode.QuotaExceeded,
-                $"The users, roles, credentials and logins would take more than their {memory.AccessBytes >> 20} MiB of memory. Nothing changed. "
-                    + "Delete some of them, or give the silos more memory.");
-        }
     }
 
     private static StoreException Failure(WriteStatus status) => status switch
