@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
 
@@ -22,6 +23,9 @@ internal sealed class FileRecords(KeyspaceRouter router, RequestContext context)
     public KeyspaceRouter Router => router;
 
     public RequestContext Context => _context;
+
+    /// <summary>Whether its scans are <see cref="ScanPageRequest.IsPaced"/>.</summary>
+    public bool PacesScans { get; init; }
 
     public KeyspaceId Keyspace => router.Map.Keyspace;
 
@@ -45,7 +49,7 @@ internal sealed class FileRecords(KeyspaceRouter router, RequestContext context)
 
     public async ValueTask<ScanReply> ScanPageAsync(ScanRequest scan, CancellationToken cancellationToken)
     {
-        var page = await router.Service.ScanAsync(scan, _context, cancellationToken);
+        var page = await router.Service.ExecuteAsync(new ScanPageRequest(scan) { IsPaced = PacesScans }, _context, cancellationToken);
         return page.Status == ReadStatus.Found ? page : throw RecordFailures.Of(page.Status);
     }
 

@@ -12,11 +12,14 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
     /// <summary>Reserves memory once the request has its turn, and returns the same scan with the page size that fits. A waiting one thus holds none.</summary>
     public Func<ScanRequest>? Reserve { get; init; }
 
+    /// <summary>Whether the store sends this scan to one bucket, and limits the number of such scans itself. It then takes no scan slot.</summary>
+    public bool IsPaced { get; init; }
+
     public override string OperationName => "scan";
 
     // The blocks of one file are in one bucket.
     protected override (WorkKind Kind, int Cost) Work => (
-        scan.Namespace == NamespaceId.Contents && KeyHash.IsFixedBy(scan.Namespace, scan.Prefix.Span) ? WorkKind.FileStep : WorkKind.Scan, 1);
+        IsPaced || (scan.Namespace == NamespaceId.Contents && KeyHash.IsFixedBy(scan.Namespace, scan.Prefix.Span)) ? WorkKind.FileStep : WorkKind.Scan, 1);
 
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {

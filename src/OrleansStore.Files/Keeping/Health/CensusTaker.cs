@@ -1,6 +1,7 @@
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Keepers;
 using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Files.Records;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Routing.Keyspaces;
 
@@ -9,7 +10,6 @@ namespace OrleansStore.Files.Keeping.Health;
 /// <summary>Counts the blocks of the whole store by the places of their copies. Safe for concurrent use.</summary>
 internal sealed class CensusTaker(KeyspaceRouter router, IDiskControl disks, KeepingOptions options)
 {
-    // Half of the scans that a router admits. With all of them, one scan of a user would fail the count, and the count would fail the scans of users.
     private const int ParallelScans = 8;
 
     /// <summary>Adds up the counts of the keepers that answer. It wakes no bucket.</summary>
@@ -41,7 +41,9 @@ internal sealed class CensusTaker(KeyspaceRouter router, IDiskControl disks, Kee
 
     private async Task<IEnumerable<BlockGroup>> ScanAsync(BucketId bucket, HashRange range, CancellationToken cancellationToken)
     {
-        var records = await router.OpenRecordsAsync(bucket.Keyspace, options.RequestTimeout, cancellationToken);
+        // Admission would take the time that a sleeping bucket needs to wake for overload, and these scans would time out behind each other.
+        var opened = await router.OpenRecordsAsync(bucket.Keyspace, options.RequestTimeout, cancellationToken);
+        var records = new FileRecords(opened.Router, options.RequestTimeout) { PacesScans = true };
         var groups = new Dictionary<CopySet, BlockGroup>();
         await foreach (var record in records.ScanBucketAsync(ContentKind.Block, range, cancellationToken))
         {
