@@ -10,7 +10,7 @@ namespace OrleansStore.Datacenters;
 internal sealed class HeapCompaction
 {
     // A compaction pauses the process for a time that grows with the live bytes. With more of them, the pause could cause elections.
-    private const long MaxLiveBytes = 256L << 20;
+    public const long MaxLiveBytes = 256L << 20;
     private const double MinGapShare = 0.3;
     private static readonly TimeSpan MinRest = TimeSpan.FromSeconds(10);
 

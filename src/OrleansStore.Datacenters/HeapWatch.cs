@@ -15,6 +15,8 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
     private readonly Lock _gate = new();
     private readonly MemoryGauge _gauge = new();
     private readonly HeapCompaction _compaction = new();
+    private readonly HeapRecount _recount = new();
+    private MemoryState _state = MemoryState.Ample;
     private MemoryPlan _plan = MemoryPlan.OfProcess(limitBytes);
 
     // The number of full collections started, whether the last one is still running, and the GC index of the last one that finished.
@@ -22,15 +24,23 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
     private bool _isUnderWay;
     private long _ended;
 
+    private MonotonicTime Now => new(time.GetElapsedTime(0).Ticks);
+
     /// <summary>Measures the heap. Safe for concurrent use.</summary>
     public MemoryReading Read()
     {
         lock (_gate)
         {
-            var now = new MonotonicTime(time.GetElapsedTime(0).Ticks);
-            var collection = TakeEndedCollection();
-            var isCollected = collection is not null;
-            var reading = _gauge.Look(now, GC.GetTotalMemory(forceFullCollection: false), _plan.LimitBytes, isCollected);
+            var (now, collection, heapBytes) = (Now, TakeEndedCollection(), GC.GetTotalMemory(forceFullCollection: false));
+            if (collection is not null && _recount.IsDue(now, _state, new MemoryUsage(heapBytes, _plan.LimitBytes)))
+            {
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true, compacting: false);
+                (heapBytes, collection) = (GC.GetTotalMemory(forceFullCollection: false), TakeEndedCollection() ?? collection);
+                _recount.OnCollected(now, Now);
+            }
+
+            var reading = _gauge.Look(now, heapBytes, _plan.LimitBytes, isCollected: collection is not null);
+            _state = reading.State;
             if (collection is { } ended
                 && _compaction.TryStart(now, reading.Usage, ended.HeapSizeBytes, ended.GenerationInfo[GC.MaxGeneration].FragmentationAfterBytes))
             {
