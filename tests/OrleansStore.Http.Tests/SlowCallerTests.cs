@@ -36,8 +36,8 @@ public sealed class SlowCallerTests
                 $"PUT /v1/kv/slow{i} HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 100)}");
         }
 
-        // Each holds four times what has come.
-        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 20000");
+        // Each holds four times what has come, rounded down to a power of two.
+        await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 12800");
         Assert.Equal(201, (await host.PutAsync("a", new string('x', 30_000))).Status);
         slow.ForEach(each => each.Dispose());
     }
