@@ -41,7 +41,7 @@ internal sealed class CensusTaker(KeyspaceRouter router, IDiskControl disks, Kee
 
     private async Task<IEnumerable<BlockGroup>> ScanAsync(BucketId bucket, HashRange range, CancellationToken cancellationToken)
     {
-        // Admission would take the time that a sleeping bucket needs to wake for overload, and these scans would time out behind each other.
+        // A sleeping bucket answers slowly. Admission would treat that as overload and run one scan at a time, so the others would time out.
         var opened = await router.OpenRecordsAsync(bucket.Keyspace, options.RequestTimeout, cancellationToken);
         var records = new FileRecords(opened.Router, options.RequestTimeout) { PacesScans = true };
         var groups = new Dictionary<CopySet, BlockGroup>();
