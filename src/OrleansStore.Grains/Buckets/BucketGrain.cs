@@ -128,7 +128,23 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
         }
     }
 
-    void IBucketActivation.Leave()
+    /// <summary>Deactivates the grain if it has no replica. Callable from any thread.</summary>
+    public void LeaveUnlessOwner()
+    {
+        lock (_gate)
+        {
+            if (_ownsReplica || _isDeactivating)
+            {
+                return;
+            }
+
+            _isDeactivating = true;
+        }
+
+        Leave();
+    }
+
+    public void Leave()
     {
         lock (_gate)
         {

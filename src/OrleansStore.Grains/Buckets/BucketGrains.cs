@@ -99,6 +99,8 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
         : throw new StoreException(
             ErrorCode.NotUpgraded, "A silo of this datacenter runs an older release, or has only just joined. Try again when all its silos are upgraded.");
 
+    public void Dismiss(BucketId bucket) => _active.GetValueOrDefault(bucket)?.LeaveUnlessOwner();
+
     public void Register(BucketId bucket, BucketGrain grain) => _active[bucket] = grain;
 
     public void Unregister(BucketId bucket, BucketGrain grain) => _active.TryRemove(KeyValuePair.Create(bucket, grain));

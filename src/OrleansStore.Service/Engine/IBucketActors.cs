@@ -21,6 +21,9 @@ internal interface IBucketActors
     /// <returns>An encoded <c>ForwardedReply</c>, or null if the call failed. The request may then have been executed.</returns>
     ValueTask<byte[]?> ExecuteAsync(StoreSilo? sibling, BucketId bucket, byte[] request);
 
+    /// <summary>Ends the actor of a bucket in this process, unless it owns a replica.</summary>
+    void Dismiss(BucketId bucket);
+
     /// <summary>Returns the administration operations of a bucket's actor.</summary>
     /// <param name="sibling">The silo of the replica, or null for this silo or its shared database.</param>
     /// <param name="bucket">A bucket that has a replica in this datacenter.</param>

@@ -45,6 +45,27 @@ public sealed class BucketGrainTests
     }
 
     [Fact]
+    public async Task DismissedGrain_Deactivates_OnlyIfItHasNoReplica()
+    {
+        await using var clusters = await ThreeClusters.StartAsync();
+        var (activations, owner, empty) = (clusters.Activations(0), new BucketId(1000), new BucketId(1001));
+        var management = clusters.Service<IGrainFactory>(0).GetGrain<IManagementGrain>(0);
+        var permission = await activations.EnterAsync(owner);
+        Assert.NotNull(permission);
+        await activations.LocateAsync(empty);
+        Assert.Equal(1, await CountEmptyAsync());
+
+        activations.Dismiss(owner);
+        activations.Dismiss(empty);
+
+        await Until.TrueAsync("the empty grain is gone", async () => await CountEmptyAsync() == 0);
+        Assert.Same(permission, await activations.EnterAsync(owner));
+
+        Task<int> CountEmptyAsync() =>
+            management.GetGrainActivationCount((GrainReference)clusters.Service<IGrainFactory>(0).GetGrain<IBucketGrain>((long)empty.Packed));
+    }
+
+    [Fact]
     public async Task Grain_ClosesItsReplica_WhenItIsSentAway_AndNothingAcknowledgedIsLost()
     {
         await using var clusters = await ThreeClusters.StartAsync();

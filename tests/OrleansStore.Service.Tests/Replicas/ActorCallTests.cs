@@ -3,6 +3,7 @@ using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Tests.Routing;
@@ -81,6 +82,31 @@ public sealed class ActorCallTests
         Assert.Equal((7UL, expected), (reply.CorrelationId, reply.Result.Status));
     });
 
+    [Fact]
+    public void Actor_IsDismissed_WhenThereIsNoMemoryForAnotherBucket() => _time.Run(async () =>
+    {
+        var wide = new TopologyDraft { Datacenters = LoneSilo.Placement.Topology.Datacenters, ReplicationFactor = 3, BucketCount = 8192 };
+        var lone = await LoneSilo.StartAsync(_time, gate: _actors, placement: PlacementMap.Create(Topology.Create(wide)));
+        lone.Memory = new MemoryReading(MemoryState.Ample, IsCollecting: false, new MemoryUsage(0, SiloOptions.MinMemoryLimitBytes));
+        await Task.Delay(TimeSpan.FromSeconds(1), _time);
+        var limit = 4 * (uint)new MemoryPlan(SiloOptions.MinMemoryLimitBytes).Replicas;
+        for (var number = 0u; number < limit - 1; number++)
+        {
+            Assert.NotNull(lone.Silo.HostOf(new BucketId(number)));
+        }
+
+        await ExecuteAsync(new BucketId(limit - 1));
+        Assert.Equal(CallStatus.NotSent, await ExecuteAsync(new BucketId(limit)));
+        await ExecuteAsync(LoneSilo.Bucket);
+        Assert.Equal([new BucketId(limit)], _actors.Dismissed);
+
+        async Task<CallStatus> ExecuteAsync(BucketId bucket)
+        {
+            var envelope = lone.Silo.Messenger.EncodeRequest(7, bucket, Read(lone, 1), Context, lone.Silo.Now)!;
+            return ForwardedReplyCodec.Decode(await lone.Silo.ExecuteAsync(bucket, envelope, CancellationToken.None)).Result.Status;
+        }
+    });
+
     private static RequestContext Context => new(TimeSpan.FromSeconds(5), new ClaimsPrincipal());
 
     private static ReadRequest Read(LoneSilo lone, int seconds) =>
@@ -102,6 +128,8 @@ public sealed class ActorCallTests
     {
         public List<TaskCompletionSource<byte[]?>> Calls { get; } = [];
 
+        public List<BucketId> Dismissed { get; } = [];
+
         public bool CanExecute { get; set; } = true;
 
         public bool IsShared => true;
@@ -115,6 +143,8 @@ public sealed class ActorCallTests
         public ValueTask<bool> WakeAsync(BucketId bucket) => new(true);
 
         public IBucketAdministration AdministrationOf(StoreSilo? sibling, BucketId bucket) => throw new NotSupportedException();
+
+        public void Dismiss(BucketId bucket) => Dismissed.Add(bucket);
 
         public bool CanReach(StoreSilo sibling) => false;
 

@@ -60,9 +60,10 @@ internal sealed class LoneSilo
     /// <param name="time">Its clocks.</param>
     /// <param name="watch">Puts something in front of its storage; null for nothing.</param>
     /// <param name="gate">What lets its buckets into memory; null for a datacenter of one process.</param>
-    public static async Task<LoneSilo> StartAsync(VirtualTime time, Func<IReplicaStorage, IReplicaStorage>? watch = null, IActivationGate? gate = null)
+    public static async Task<LoneSilo> StartAsync(
+        VirtualTime time, Func<IReplicaStorage, IReplicaStorage>? watch = null, IActivationGate? gate = null, PlacementMap? placement = null)
     {
-        var lone = Create(time, gate);
+        var lone = Create(time, gate, placement);
         var folder = await DataFolder.OpenAsync(new MemoryDisk(1), "/data");
         await folder.InitializeAsync(new StoreIdentity(new StoreId(1), IdOf(Here).Incarnation, "dc1"));
         var storage = await FileReplicaStorage.OpenAsync(folder, new StorageOptions(), TaskScheduler.FromCurrentSynchronizationContext(), time, lone.Silo);
@@ -71,14 +72,14 @@ internal sealed class LoneSilo
     }
 
     /// <summary>Creates it as it is while its storage is being opened; within <see cref="VirtualTime.Run"/>.</summary>
-    public static LoneSilo Create(VirtualTime time, IActivationGate? gate = null)
+    public static LoneSilo Create(VirtualTime time, IActivationGate? gate = null, PlacementMap? placement = null)
     {
         var scheduler = TaskScheduler.FromCurrentSynchronizationContext();
         var lone = new LoneSilo(time);
         lone.Environment = new SiloEnvironment
         {
             Local = Here,
-            Placement = Placement,
+            Placement = placement ?? Placement,
             Members = new Founders(),
             Links = lone._links,
             Gate = gate ?? new OpenGate(),

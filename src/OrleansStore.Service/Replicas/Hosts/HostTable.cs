@@ -28,7 +28,7 @@ internal sealed class HostTable(SiloTopology topology, SiloStorage storage, Host
 
     /// <summary>As <see cref="GetOrAddUnlessDeparted"/>, but null also if there is no memory for another host.</summary>
     public BucketHost? GetOrAddForRequest(BucketId bucket) =>
-        topology.HasDeparted(bucket) ? null : Find(bucket) ?? (MayHold(bucket) && services.ReplicaBudget.MayAddHost() ? Add(bucket) : null);
+        topology.HasDeparted(bucket) ? null : Find(bucket) ?? (MayHold(bucket) ? AddWithinBudget(bucket) : null);
 
     /// <summary>Returns the host for a message from a leader, which may have added this datacenter under a topology that is not known here yet.</summary>
     public BucketHost? GetOrAddAsMember(BucketId bucket) => GetOrAdd(bucket) ?? (Exists(bucket) ? Add(bucket) : null);
@@ -61,6 +61,18 @@ internal sealed class HostTable(SiloTopology topology, SiloStorage storage, Host
         var placement = topology.Placement;
         return placement.IsHeldBy(bucket, topology.Local)
             || (placement.HasChanged && (placement.FoundersOf(bucket).Contains(topology.Local) || storage.FoundAtStart.ContainsKey(bucket)));
+    }
+
+    private BucketHost? AddWithinBudget(BucketId bucket)
+    {
+        if (services.ReplicaBudget.MayAddHost())
+        {
+            return Add(bucket);
+        }
+
+        // A request from another process has activated the bucket's actor, which otherwise ends only when its replica is unloaded.
+        services.Gate.Actors?.Dismiss(bucket);
+        return null;
     }
 
     private BucketHost? Add(BucketId bucket)
