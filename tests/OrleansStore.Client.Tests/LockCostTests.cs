@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json;
 using Xunit.Abstractions;
 
@@ -7,8 +7,6 @@ namespace OrleansStore.Client.Tests;
 /// <summary>What a lock that nobody else wants costs, beside a put: both against three datacenters in memory.</summary>
 public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper output) : IClassFixture<ReplicatedStoreFixture>
 {
-    private const int WarmUp = 100;
-
     [Fact]
     public async Task Lock_IsTwoCommands_WhenNobodyElseWantsIt()
     {
@@ -25,45 +23,43 @@ public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper
         Assert.InRange(await CountCommandsAsync() - before, 2 * Locks, (2 * Locks) + (Locks / 2));
     }
 
-    /// <remarks>Each caller puts and locks in turn, and medians are compared: so whatever else the machine does slows down both.</remarks>
+    // A third request or a third write would show. The margin is for retries and for the commands of leaders.
     [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(1, 3000)]
     [InlineData(64, 300)]
-    public async Task Lock_TakesAsLongAsTwoPuts_WhenNobodyElseWantsIt(int callers, int rounds)
+    public async Task Lock_CostsAsMuchAsTwoPuts_WhenNobodyElseWantsIt(int callers, int rounds)
     {
         using var store = real.Connect();
         var id = TestKeys.Unique();
 
-        // The partition key gives the record and the lock the same leader.
-        var times = await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => MeasureAsync(store, $"{{{id}{caller}}}", rounds)));
-        var put = MedianOf(times.SelectMany(static each => each.Puts));
-        var locked = MedianOf(times.SelectMany(static each => each.Locks));
-        output.WriteLine($"{callers} callers: a put takes {put:F2} ms, a lock that is taken and released {locked:F2} ms: {locked / put:F2} puts");
+        var puts = await CountAsync(async key => (await store.PutAsync(key, "value")).ThrowIfNotApplied());
+        var locks = await CountAsync(async key => await (await store.AcquireLockAsync(key)).DisposeAsync());
 
-        // A third write would show.
-        Assert.InRange(locked / put, 1, 3);
-    }
+        output.WriteLine($"Requests and commands of {callers} callers: {puts} for puts, and {locks} for locks.");
+        Assert.InRange((double)locks.Requests / puts.Requests, 1.5, 2.5);
+        Assert.InRange((double)locks.Commands / puts.Commands, 1.5, 2.5);
 
-    private static async Task<(List<double> Puts, List<double> Locks)> MeasureAsync(HttpStore store, string key, int rounds)
-    {
-        var (puts, locks) = (new List<double>(), new List<double>());
-        for (var round = 0; round < WarmUp + rounds; round++)
+        async Task<(long Requests, long Commands)> CountAsync(Func<string, Task> operation)
         {
-            var started = Stopwatch.GetTimestamp();
-            (await store.PutAsync(key, "value")).ThrowIfNotApplied();
-            puts.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
-            started = Stopwatch.GetTimestamp();
-            await (await store.AcquireLockAsync(key)).DisposeAsync();
-            locks.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
+            var (requests, commands) = (await CountRequestsAsync(), await CountCommandsAsync());
+            await Task.WhenAll(Enumerable.Range(0, callers).Select(async caller =>
+            {
+                for (var round = 0; round < rounds; round++)
+                {
+                    await operation($"{{{id}{caller}}}");
+                }
+            }));
+            return (await CountRequestsAsync() - requests, await CountCommandsAsync() - commands);
         }
-
-        return (puts[WarmUp..], locks[WarmUp..]);
     }
 
-    private static double MedianOf(IEnumerable<double> times)
+    private async Task<long> CountRequestsAsync()
     {
-        var sorted = times.Order().ToArray();
-        return sorted[sorted.Length / 2];
+        using var http = new HttpClient();
+        var pages = await Task.WhenAll(real.Addresses.Select(address => http.GetStringAsync(new Uri(address, "metrics"))));
+        return pages.SelectMany(static page => page.Split('\n'))
+            .Where(static line => line.StartsWith("orleansstore_http_requests_total{", StringComparison.Ordinal))
+            .Sum(static line => long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
     }
 
     /// <returns>How many commands are committed in all buckets together.</returns>
