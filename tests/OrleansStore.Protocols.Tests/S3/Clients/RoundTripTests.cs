@@ -16,6 +16,8 @@ public sealed class RoundTripTests
 
     [ProgramFact("bash", "aws")]
     public Task AwsCli() => RunAsync("""
+        # Older releases of the AWS CLI ignore the variable, and would call Amazon.
+        aws() { command aws --endpoint-url "${AWS_ENDPOINT_URL:?}" "$@"; }
         aws configure set s3.addressing_style path
         aws s3 sync --quiet up s3://$BUCKET/t
         aws s3 mv --quiet s3://$BUCKET/t/large s3://$BUCKET/moved; aws s3 cp --quiet s3://$BUCKET/moved s3://$BUCKET/t/large
