@@ -29,8 +29,9 @@ internal sealed class CallerLimits : IDisposable
         Http = new ConnectionLimit("http", (int)Math.Min(http, Memory.Connections), time, loggers)
         {
             HighestDescriptor = highest,
-            MemoryCapacity = Memory.Connections,
+            MemoryCapacity = Memory.WeightedConnections,
             Headers = new HeaderBudget(Memory.HeaderBytes),
+            Http2 = new Http2Budget(Memory.ReadAheadBytes, Memory.Http2Streams),
         };
         Gateways = new ConnectionLimit("gateway", gateways, time, loggers);
         Accepted = new AcceptBound(highest + ((descriptors - highest) / 4));

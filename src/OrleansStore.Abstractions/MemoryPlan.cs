@@ -22,6 +22,9 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The request lines and headers that are unusually large. The number of connections covers the others.</summary>
     public long HeaderBytes => LimitBytes / 16;
 
+    /// <summary>What HTTP/2 connections have received for requests that have not read it yet.</summary>
+    public long ReadAheadBytes => LimitBytes / 8;
+
     public long BodyBytes => LimitBytes / 8;
 
     public long ResponseBytes => LimitBytes / 6;
@@ -52,6 +55,12 @@ internal readonly record struct MemoryPlan(long LimitBytes)
 
     /// <summary>Also limits the open requests of a front, because one connection can carry thousands.</summary>
     public long Connections => Math.Min(Watches * 3 / 2, LimitBytes / 4 / InputBufferBytes);
+
+    /// <summary>As <see cref="Connections"/>, but one that uses HTTP/2 or has uploaded over TLS counts as several.</summary>
+    public long WeightedConnections => Math.Max(Connections, LimitBytes / (128 << 10));
+
+    /// <summary>Exceeds the open requests of a front, so that most overloads end in refusals instead of closed connections.</summary>
+    public long Http2Streams => LimitBytes / (32 << 10);
 
     /// <summary>The bytes that a connection reads ahead of a request.</summary>
     public long InputBufferBytes => Math.Clamp(LimitBytes >> 17, 4 << 10, 128 << 10);

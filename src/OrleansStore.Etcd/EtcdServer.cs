@@ -21,10 +21,12 @@ internal static class EtcdServer
     private const int ConnectionWindowBytes = 4 * 1024 * 1024;
 
     /// <summary>Adds the endpoint to a server that was configured with <c>ConfigureOrleansStore</c>.</summary>
-    public static void ListenForEtcd(this KestrelServerOptions server, IPEndPoint address, ServerTls? tls)
+    public static void ListenForEtcd(this KestrelServerOptions server, IPEndPoint address, ServerTls? tls, long maxOpenRequests = MaxStreams)
     {
+        // One connection stays within the share of all streams. Its client then queues further calls instead of being disconnected.
+        var streams = (int)Math.Min(MaxStreams, 1.5 * maxOpenRequests);
         var http2 = server.Limits.Http2;
-        (http2.MaxStreamsPerConnection, http2.InitialConnectionWindowSize) = (MaxStreams, ConnectionWindowBytes);
+        (http2.MaxStreamsPerConnection, http2.InitialConnectionWindowSize) = (streams, ConnectionWindowBytes);
 
         // Pings find the clients that have vanished, whose idle watches would otherwise stay for ever.
         (http2.KeepAlivePingDelay, http2.KeepAlivePingTimeout) = (TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(30));

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using OrleansStore.Http.Listening;
 
 namespace OrleansStore.Etcd;
 
@@ -38,7 +39,7 @@ internal sealed class PlainHttp2 : ITlsConnectionFeature, ITlsApplicationProtoco
             connection.Features.Set<ITlsApplicationProtocolFeature>(features);
         }
 
-        await next(connection);
+        await Http2Input.ServeAsync(connection, next);
     }
 
     public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) => Task.FromResult(ClientCertificate);

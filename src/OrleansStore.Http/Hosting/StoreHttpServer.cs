@@ -38,6 +38,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         builder.WebHost.UseKestrelCore()
             .UseSockets(sockets => (sockets.MaxReadBufferSize, sockets.MaxWriteBufferSize) = (memory.InputBufferBytes, memory.OutputBufferBytes));
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new ConnectionBuffers(maxFreeBytes: 256 * memory.OutputBufferBytes));
+        builder.Services.AddSingleton<IStartupFilter>(new Http2RequestFilter());
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         return builder;

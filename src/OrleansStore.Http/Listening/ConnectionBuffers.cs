@@ -20,12 +20,14 @@ internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, I
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        if (!_free.TryDequeue(out var block))
+        if (_free.TryDequeue(out var block))
         {
-            return new Block(this);
+            Interlocked.Add(ref _freeBytes, -BlockBytes);
         }
 
-        Interlocked.Add(ref _freeBytes, -BlockBytes);
+        block ??= new Block(this);
+        block.Account = ReadAheadAccount.Current;
+        block.Account?.Add(BlockBytes);
         return block;
     }
 
@@ -36,6 +38,8 @@ internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, I
 
     private void Return(Block block)
     {
+        block.Account?.Add(-BlockBytes);
+        block.Account = null;
         if (Volatile.Read(ref _freeBytes) < maxFreeBytes)
         {
             Interlocked.Add(ref _freeBytes, BlockBytes);
@@ -46,6 +50,8 @@ internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, I
     private sealed class Block(ConnectionBuffers pool) : IMemoryOwner<byte>
     {
         public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(BlockBytes);
+
+        public ReadAheadAccount? Account { get; set; }
 
         public void Dispose() => pool.Return(this);
     }

@@ -11,6 +11,8 @@ namespace OrleansStore.Http.Listening;
 internal sealed class ConnectionEntry(ConnectionContext connection, ConnectionLimit limit, TimeProvider time)
 {
     private const int SmallBodyBytes = 4096;
+    private const int TlsRecordWeight = 2;
+    private const int Http2Weight = 2;
 
     private long _idleSince = time.GetTimestamp();
     private int _requests;
@@ -35,14 +37,24 @@ internal sealed class ConnectionEntry(ConnectionContext connection, ConnectionLi
     /// </summary>
     public long Descriptor => !OperatingSystem.IsWindows() && connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket } ? socket.Handle : 0;
 
-    /// <summary>Whether it counts as three. Only <see cref="ConnectionLimit"/> sets this.</summary>
-    public bool IsTlsUploader { get; set; }
+    /// <summary>The number of further connections that it counts as, for its buffers. Only <see cref="ConnectionLimit"/> sets this.</summary>
+    public int ExtraWeight { get; set; }
+
+    public TimeProvider Time => time;
+
+    /// <inheritdoc cref="ConnectionLimit.Http2"/>
+    public Http2Budget? Http2 => limit.Http2;
+
+    /// <summary>Ends the connection for lack of memory, and counts it as refused.</summary>
+    public void Refuse() => limit.Refuse(this);
 
     /// <summary>Checks that there is memory to decrypt the body of a request. If there is none, the connection is ended.</summary>
-    /// <remarks>Only HTTP/1 stops reading in the middle of a TLS record while a request waits.</remarks>
     public bool TryAdmitBody(HttpRequest request) =>
-        !request.IsHttps || IsTlsUploader || HttpProtocol.IsHttp2(request.Protocol)
-        || !(request.ContentLength > SmallBodyBytes || request.Headers.TransferEncoding.Count > 0) || limit.TryAddTlsUploader(this);
+        !request.IsHttps || !(request.ContentLength > SmallBodyBytes || request.Headers.TransferEncoding.Count > 0) || TryGrow(TlsRecordWeight);
+
+    /// <summary>Checks that there is memory to use HTTP/2. If there is none, the connection is ended.</summary>
+    /// <remarks>With TLS, it counts as uploading from the start, because gRPC does not declare the size of a body.</remarks>
+    public bool TryAdmitHttp2() => TryGrow(Http2Weight + (connection.Features.Get<ITlsHandshakeFeature>() is null ? 0 : TlsRecordWeight));
 
     /// <summary>Records the start of a request.</summary>
     public void Begin()
@@ -79,4 +91,6 @@ internal sealed class ConnectionEntry(ConnectionContext connection, ConnectionLi
             connection.Transport.Output.Complete();
         }
     }
+
+    private bool TryGrow(int extraWeight) => ExtraWeight >= extraWeight || limit.TryGrow(this, extraWeight);
 }

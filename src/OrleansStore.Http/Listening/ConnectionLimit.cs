@@ -41,7 +41,7 @@ public sealed partial class ConnectionLimit : IDisposable
     private readonly Lock _lock = new();
     private readonly HashSet<ConnectionEntry> _entries = [];
     private int _leaving;
-    private int _tlsUploaders;
+    private int _extraWeight;
 
     // How many connections may still be admitted despite a high descriptor number, because others were closed for them.
     private int _vacated;
@@ -91,11 +91,14 @@ public sealed partial class ConnectionLimit : IDisposable
     /// </summary>
     public int HighestDescriptor { get; init; } = int.MaxValue;
 
-    /// <summary>The connections for which there is memory. One that has uploaded over TLS counts as three, for the buffers of TLS records.</summary>
+    /// <summary>The connections for which there is memory. One that uses HTTP/2 or has uploaded over TLS counts as several, for its buffers.</summary>
     internal long MemoryCapacity { get; init; } = long.MaxValue;
 
     /// <summary>The memory for large request headers; null for no limit.</summary>
     internal HeaderBudget? Headers { get; init; }
+
+    /// <summary>The memory for the streams and the unread input of HTTP/2 connections; null for no limit.</summary>
+    internal Http2Budget? Http2 { get; init; }
 
     /// <summary>The number of open connections.</summary>
     public int Count
@@ -115,7 +118,7 @@ public sealed partial class ConnectionLimit : IDisposable
     /// <summary>The total number of idle connections that were evicted.</summary>
     public long ClosedIdle => Volatile.Read(ref _closedIdle);
 
-    private bool HasMemory => _entries.Count - _leaving + (2L * _tlsUploaders) < MemoryCapacity;
+    private bool HasMemory => _entries.Count - _leaving + _extraWeight < MemoryCapacity;
 
     /// <inheritdoc/>
     public void Dispose() => _meter?.Dispose();
@@ -167,7 +170,7 @@ public sealed partial class ConnectionLimit : IDisposable
             return;
         }
 
-        using var meter = Headers is null ? null : new HeaderMeter(connection.Transport, Headers, () => Refuse(entry));
+        using var meter = Headers is null ? null : new HeaderMeter(connection.Transport, Headers, entry.Refuse);
         connection.Transport = meter ?? connection.Transport;
         connection.Features.Set(meter);
         connection.Features.Set(entry);
@@ -181,8 +184,8 @@ public sealed partial class ConnectionLimit : IDisposable
         }
     }
 
-    /// <summary>Counts a connection as three from now on, or ends it if there is no memory for that.</summary>
-    internal bool TryAddTlsUploader(ConnectionEntry entry)
+    /// <summary>Counts a connection as several from now on, or ends it if there is no memory for that.</summary>
+    internal bool TryGrow(ConnectionEntry entry, int extraWeight)
     {
         List<ConnectionEntry> idle = [], stuck = [];
         lock (_lock)
@@ -192,20 +195,35 @@ public sealed partial class ConnectionLimit : IDisposable
                 (idle, stuck) = TakeIdle();
             }
 
-            if (HasMemory && !entry.IsTlsUploader)
+            if (HasMemory && entry.ExtraWeight < extraWeight)
             {
-                entry.IsTlsUploader = true;
-                _tlsUploaders++;
+                _extraWeight += extraWeight - entry.ExtraWeight;
+                entry.ExtraWeight = extraWeight;
             }
         }
 
         Close(idle, stuck);
-        if (!entry.IsTlsUploader)
+        if (entry.ExtraWeight < extraWeight)
         {
             Refuse(entry);
         }
 
-        return entry.IsTlsUploader;
+        return entry.ExtraWeight >= extraWeight;
+    }
+
+    internal void Refuse(ConnectionEntry entry)
+    {
+        long refusedNow;
+        lock (_lock)
+        {
+            refusedNow = CountRefused();
+        }
+
+        entry.Abort();
+        if (refusedNow > 0)
+        {
+            LogRefused(_logger, refusedNow, _listener, Count);
+        }
     }
 
     private bool TryAdd(ConnectionEntry entry)
@@ -239,21 +257,6 @@ public sealed partial class ConnectionLimit : IDisposable
         return refusedNow is null;
     }
 
-    private void Refuse(ConnectionEntry entry)
-    {
-        long refusedNow;
-        lock (_lock)
-        {
-            refusedNow = CountRefused();
-        }
-
-        entry.Abort();
-        if (refusedNow > 0)
-        {
-            LogRefused(_logger, refusedNow, _listener, Count);
-        }
-    }
-
     private bool HasRoom(bool needsVacancy)
     {
         var staying = _entries.Count - _leaving;
@@ -265,7 +268,7 @@ public sealed partial class ConnectionLimit : IDisposable
         lock (_lock)
         {
             _entries.Remove(entry);
-            _tlsUploaders -= entry.IsTlsUploader ? 1 : 0;
+            _extraWeight -= entry.ExtraWeight;
             _leaving -= entry.Leaving is null ? 0 : 1;
         }
     }
@@ -326,6 +329,7 @@ public sealed partial class ConnectionLimit : IDisposable
         EventId = 5002,
         Level = LogLevel.Warning,
         Message = "Refused {Count} new connections ({Listener}): {Open} are open, and more would leave too few file descriptors or too little memory. "
-            + "Look for clients that leak connections or send large headers, or raise the limit of open files (ulimit -n) or the memory limit.")]
+            + "Look for clients that leak connections, or send large headers or very many requests at once, "
+            + "or raise the limit of open files (ulimit -n) or the memory limit.")]
     private static partial void LogRefused(ILogger logger, long count, string listener, int open);
 }

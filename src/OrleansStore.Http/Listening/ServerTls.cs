@@ -65,6 +65,7 @@ internal sealed partial class ServerTls : IDisposable
             OnConnection = context => ValueTask.FromResult(CreateOptions(context.Connection)),
             HandshakeTimeout = HandshakeTimeout,
         });
+        endpoint.Use(next => connection => Http2Input.ServeAsync(connection, next));
     }
 
     public void Dispose()
