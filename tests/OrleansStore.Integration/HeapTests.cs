@@ -16,10 +16,15 @@ public sealed class HeapTests
     [ProgramFact("python3"), Trait("Category", "Long")]
     public Task Connections_AreLimitedAndReleased_WithTls() => CheckAsync(TimeSpan.FromMinutes(20), "--tls", "connections", "watches", "unfinished-headers");
 
-    private static Task CheckAsync(TimeSpan timeout, params string[] arguments)
+    [ProgramFact("python3", "h2load"), Trait("Category", "Long")]
+    public Task Server_SurvivesFloodsOfHttp2() => RunAsync("http2", TimeSpan.FromMinutes(30));
+
+    private static Task CheckAsync(TimeSpan timeout, params string[] arguments) => RunAsync("heap", timeout, arguments);
+
+    private static Task RunAsync(string scenario, TimeSpan timeout, params string[] arguments)
     {
         var port = (FreePorts.Take(70) + 9) / 10 * 10;
         return ProgramRun.SucceedAsync(
-            timeout, Repository.Root, "python3", ["-B", "infra/bench/run.py", "--built", ".", "heap", "--first-port", $"{port}", .. arguments]);
+            timeout, Repository.Root, "python3", ["-B", "infra/bench/run.py", "--built", ".", scenario, "--first-port", $"{port}", .. arguments]);
     }
 }

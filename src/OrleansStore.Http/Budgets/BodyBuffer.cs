@@ -8,6 +8,10 @@ namespace OrleansStore.Http.Budgets;
 internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
 {
     private const int Growth = 4;
+    private const int MaxSharedBytes = 16 * 1024;
+
+    // After a flood, the shared pool would keep a whole budget of free buffers for each size. This one keeps at most 8 MiB.
+    private static readonly ArrayPool<byte> LargeBuffers = ArrayPool<byte>.Create(maxArrayLength: 1 << 20, maxArraysPerBucket: 4);
 
     private byte[] _bytes = [];
     private int _capacity;
@@ -36,6 +40,8 @@ internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
 
     public void Dispose() => Replace([], isRented: false);
 
+    private static ArrayPool<byte> PoolFor(int capacity) => capacity <= MaxSharedBytes ? ArrayPool<byte>.Shared : LargeBuffers;
+
     // The largest possible buffer is allocated with the exact size instead of rented, so that it can be returned without a copy.
     private bool TryGrow(int needed)
     {
@@ -47,7 +53,7 @@ internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
         }
 
         var isRented = capacity < maxBytes;
-        var larger = isRented ? ArrayPool<byte>.Shared.Rent(capacity) : GC.AllocateUninitializedArray<byte>(capacity);
+        var larger = isRented ? PoolFor(capacity).Rent(capacity) : GC.AllocateUninitializedArray<byte>(capacity);
         _bytes.AsSpan(0, Length).CopyTo(larger);
         Replace(larger, isRented);
         _capacity = capacity;
@@ -58,7 +64,7 @@ internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
     {
         if (_isRented)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            PoolFor(_capacity).Return(_bytes);
         }
 
         (_bytes, _isRented) = (bytes, isRented);
