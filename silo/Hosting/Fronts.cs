@@ -17,7 +17,8 @@ internal static class Fronts
         if (settings.Etcd is { } etcd)
         {
             yield return new Front(
-                "etcd", SettingDefinitions.Etcd.Flag, etcd.Address, server => server.ListenForEtcd(etcd.Address, tls, limits.MaxOpenRequests), EtcdServer.MapEtcd)
+                "etcd", SettingDefinitions.Etcd.Flag, etcd.Address, server => server.ListenForEtcd(etcd.Address, tls, limits.MaxOpenRequests),
+                EtcdServer.MapEtcd)
             {
                 AddServices = services => services.AddEtcd(store, new(etcd.Keyspace, limits), time),
                 Keyspace = etcd.Keyspace,

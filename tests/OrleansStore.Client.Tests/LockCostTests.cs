@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace OrleansStore.Client.Tests;
 
 /// <summary>What a lock that nobody else wants costs, beside a put: both against three datacenters in memory.</summary>
-public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper output) : IClassFixture<ReplicatedStoreFixture>
+public sealed class LockCostTests(LockCostTests.Store real, ITestOutputHelper output) : IClassFixture<LockCostTests.Store>
 {
     [Fact]
     public async Task Lock_IsTwoCommands_WhenNobodyElseWantsIt()
@@ -78,5 +78,11 @@ public sealed class LockCostTests(ReplicatedStoreFixture real, ITestOutputHelper
         }
 
         return most.Values.Sum();
+    }
+
+    /// <summary>Its datacenters have names of their own, because those of one name in a process share their metrics.</summary>
+    public sealed class Store : StoreFixture
+    {
+        public Store() => Names = ["cost1", "cost2", "cost3"];
     }
 }
