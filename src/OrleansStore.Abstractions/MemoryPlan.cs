@@ -22,7 +22,7 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The request lines and headers that are unusually large. The number of connections covers the others.</summary>
     public long HeaderBytes => LimitBytes / 16;
 
-    /// <summary>What HTTP/2 connections have received for requests that have not read it yet.</summary>
+    /// <summary>The body bytes that HTTP/2 connections have buffered, and that their requests have not read yet.</summary>
     public long ReadAheadBytes => LimitBytes / 8;
 
     public long BodyBytes => LimitBytes / 8;

@@ -37,7 +37,8 @@ public sealed class Http2InputTests
         await Until.TrueAsync("the idle connection holds nothing", () => _budget.Bytes == 0);
     });
 
-    // The clock stands still, so only the request's own reads can resume the connection. The echo also needs the client's window updates.
+    // The fake clock is not advanced, so only the request's own reads can resume the connection.
+    // The echo also needs the client's window updates.
     [Theory, InlineData(false), InlineData(true)]
     public Task PausedConnection_Resumes_AsItsRequestReads(bool usesTls) => UploadAsync(usesTls, OtherBytes, async (response, _) =>
     {

@@ -3,7 +3,7 @@ namespace OrleansStore.Http.Listening;
 /// <summary>The memory for the streams of all HTTP/2 connections, and for the input that their requests have not read. Safe for concurrent use.</summary>
 internal sealed class Http2Budget(long maxBytes, long maxStreams)
 {
-    /// <summary>A connection may need this much to complete a frame of 16 KiB, so waiting would not free it.</summary>
+    /// <summary>The buffer space that one incomplete frame of 16 KiB can take. A connection is never paused below this size.</summary>
     public const int FrameBytes = 48 * 1024;
 
     /// <summary>The limit on the number of connections covers this much for each.</summary>
