@@ -1,10 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -102,7 +100,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         var engine = await StartEngineAsync(settings, callers, loggers, time);
         tls?.ReportTo(engine.Store);
-        var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
+        var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers);
         var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
         var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry, Shared = new(callers.Facade, time, engine.Store) };
         List<(Front Front, WebApplication Application)> fronts = [];
@@ -113,7 +111,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
             foreach (var front in Fronts.Of(settings, engine.Store, tls, facade, time))
             {
                 opening = front;
-                var server = Build(front.Listen, shutdown, callers, loggers, front.AddServices);
+                var server = Build(front.Listen, shutdown, callers, front.AddServices);
                 fronts.Add((front, server));
                 front.Map(server);
                 await server.StartAsync();
@@ -210,20 +208,11 @@ internal sealed class DatacenterHost : IAsyncDisposable
     }
 
     private static WebApplication Build(
-        Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, Action<IServiceCollection>? addServices = null)
+        Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, Action<IServiceCollection>? addServices = null)
     {
-        var builder = StoreHttpServer.CreateBuilder(loggers, callers.Memory);
+        var builder = callers.Http.CreateBuilder();
         addServices?.Invoke(builder.Services);
-        builder.WebHost.ConfigureKestrel(server =>
-        {
-            server.ConfigureOrleansStore(callers.Http);
-            listen(server);
-        });
-
-        // Kestrel tries the factory that was registered last first.
-        builder.Services.AddSingleton<IConnectionListenerFactory>(services =>
-            new BoundedListenerFactory(ActivatorUtilities.CreateInstance<SocketTransportFactory>(services), callers.Accepted));
-
+        builder.WebHost.ConfigureKestrel(listen);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = shutdown);
         return builder.Build();
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
+using OrleansStore.Http.Hosting;
 using OrleansStore.Http.Listening;
 using OrleansStore.Silo.Settings;
 using OrleansStore.Storage.Files;
@@ -11,9 +12,6 @@ namespace OrleansStore.Silo.Limits;
 /// </summary>
 internal sealed class CallerLimits : IDisposable
 {
-    // Reserved for the segments, snapshots and links that are opened after startup.
-    private const int LeastReserved = 48;
-
     // Enough for three idle datacenters, eight connections and short-lived files. With fewer, the runtime fails to open its own files or to start a thread, and
     // reports that as a missing assembly or as lack of memory.
     private const int LeastDescriptors = 256;
@@ -24,36 +22,23 @@ internal sealed class CallerLimits : IDisposable
 
     private CallerLimits(int descriptors, SiloSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
-        Memory = MemoryPlan.OfProcess(settings.MemoryLimitBytes);
-        var (http, gateways, highest) = Share(descriptors);
-        Http = new ConnectionLimit("http", (int)Math.Min(http, Memory.Connections), time, loggers)
+        var (memory, shares) = (MemoryPlan.OfProcess(settings.MemoryLimitBytes), new DescriptorShares(descriptors));
+        Http = new WebServerLimits(memory, shares, loggers, time);
+        Gateways = new ConnectionLimit("gateway", shares.GatewayConnections, time, loggers);
+        Facade = HttpFacadeOptions.ForMemory(memory.LimitBytes, settings.Datacenters.Count) with
         {
-            HighestDescriptor = highest,
-            MemoryCapacity = Memory.WeightedConnections,
-            Headers = new HeaderBudget(Memory.HeaderBytes),
-            Http2 = new Http2Budget(Memory.ReadAheadBytes, Memory.Http2Streams),
-        };
-        Gateways = new ConnectionLimit("gateway", gateways, time, loggers);
-        Accepted = new AcceptBound(highest + ((descriptors - highest) / 4));
-        Facade = HttpFacadeOptions.ForMemory(Memory.LimitBytes, settings.Datacenters.Count) with
-        {
-            LargestAnswerBytes = Math.Min(Memory.SharedBy(settings.Datacenters.Count).ResponseBytes, MaxAnswerBytes),
-            MaxOpenRequests = Memory.Connections,
+            LargestAnswerBytes = Math.Min(memory.SharedBy(settings.Datacenters.Count).ResponseBytes, MaxAnswerBytes),
+            MaxOpenRequests = memory.Connections,
             CorsOrigins = settings.CorsOrigins,
             OpenId = settings.OpenId.Default,
             OpenIdIssuers = settings.OpenId.Others,
             CheckNetworks = settings.CheckNetworks,
         };
-        Descriptors = new DescriptorWatch(descriptors, highest, DescriptorLimit.FindFree, Http.MakeRoom, time);
+        Descriptors = new DescriptorWatch(descriptors, shares.HighestServed, DescriptorLimit.FindFree, Http.Connections.MakeRoom, time);
     }
 
-    public MemoryPlan Memory { get; }
-
-    /// <summary>The bound on HTTP connections.</summary>
-    public ConnectionLimit Http { get; }
-
-    /// <summary>Decides which HTTP connections are accepted, before <see cref="Http"/> checks them.</summary>
-    public AcceptBound Accepted { get; }
+    /// <summary>The bounds on HTTP connections.</summary>
+    public WebServerLimits Http { get; }
 
     /// <summary>The bound on connections to the gateways of the Orleans engine.</summary>
     public ConnectionLimit Gateways { get; }
@@ -77,18 +62,6 @@ internal sealed class CallerLimits : IDisposable
             : throw new ArgumentException(
                 $"The limit of open files is {descriptors}, but this process needs at least {least}; 1,024 or more is recommended. " +
                 $"Raise the limit (ulimit -n).");
-    }
-
-    /// <summary>
-    /// Divides the file descriptors: at most five eighths for HTTP connections and one eighth for gateway connections. HTTP connections never use the highest
-    /// eighth, whatever else is open.
-    /// </summary>
-    /// <param name="descriptors">The file descriptor limit of the process.</param>
-    /// <returns>The maximum number of connections of each kind, and the highest descriptor that an HTTP connection may have.</returns>
-    internal static (int Http, int Gateways, int Highest) Share(int descriptors)
-    {
-        var part = Math.Max(descriptors / 8, 1);
-        return (5 * part, part, Math.Max(descriptors - Math.Max(part, LeastReserved), 1));
     }
 
     public void Dispose()

@@ -137,6 +137,19 @@ public sealed record HttpFacadeOptions
         };
     }
 
+    /// <summary>Limits the open requests, and lowers the budgets that still have their defaults. Valid options stay valid.</summary>
+    internal HttpFacadeOptions FitTo(MemoryPlan memory)
+    {
+        var (defaults, fitting) = (new HttpFacadeOptions(), ForMemory(memory.LimitBytes, facades: 1));
+        var bodyBytes = Math.Max(fitting.MaxBufferedBodyBytes, MaxJsonBodyBytes);
+        return this with
+        {
+            MaxOpenRequests = memory.Connections,
+            MaxBufferedBodyBytes = MaxBufferedBodyBytes == defaults.MaxBufferedBodyBytes ? bodyBytes : MaxBufferedBodyBytes,
+            MaxBufferedAnswerBytes = MaxBufferedAnswerBytes == defaults.MaxBufferedAnswerBytes ? fitting.MaxBufferedAnswerBytes : MaxBufferedAnswerBytes,
+        };
+    }
+
     /// <summary>Checks all options.</summary>
     /// <returns>One sentence per mistake; empty if there is none.</returns>
     public IReadOnlyList<string> FindErrors()

@@ -1,4 +1,4 @@
-using OrleansStore.Silo.Limits;
+using OrleansStore.Http.Listening;
 using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Silo.Tests;
@@ -14,9 +14,9 @@ public sealed class CallerLimitsTests
     [InlineData(int.MaxValue)]
     public void Descriptors_AreLeftForTheStore(int descriptors)
     {
-        var (http, gateways, highest) = CallerLimits.Share(descriptors);
-        Assert.InRange((long)descriptors - http - gateways, descriptors / 4, descriptors);
-        Assert.InRange(descriptors - highest, Math.Max(descriptors / 8, 48), descriptors / 4);
+        var shares = new DescriptorShares(descriptors);
+        Assert.InRange((long)descriptors - shares.HttpConnections - shares.GatewayConnections, descriptors / 4, descriptors);
+        Assert.InRange(descriptors - shares.HighestServed, Math.Max(descriptors / 8, 48), descriptors / 4);
     }
 
     [Fact]

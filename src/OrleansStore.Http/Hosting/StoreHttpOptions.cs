@@ -1,4 +1,6 @@
 using System.Net;
+using OrleansStore.Http.Listening;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Http.Hosting;
 
@@ -16,5 +18,10 @@ public sealed class StoreHttpOptions
     public Uri? PublicAddress { get; set; }
 
     /// <summary>The limits of requests and responses.</summary>
+    /// <remarks>If the process has little memory, the budgets for bodies and responses shrink, unless you have changed them.</remarks>
     public HttpFacadeOptions Facade { get; set; } = new() { Engine = "orleans", AllowsMultiplexing = true };
+
+    internal MemoryPlan Memory { get; set; } = MemoryPlan.OfProcess(configuredBytes: null);
+
+    internal DescriptorShares Descriptors { get; set; } = new(DescriptorLimit.Read());
 }

@@ -19,6 +19,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
     private WebApplication? _application;
     private IStoreService? _store;
     private ServerTls? _tls;
+    private WebServerLimits? _limits;
     private WorkGroup? _announcing;
 
     /// <summary>Returns a builder that no configuration file, environment variable or signal can reach.</summary>
@@ -51,14 +52,11 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
             ?? throw new InvalidOperationException("AddOrleansStoreHttp needs a store in this process. Call AddOrleansStore on the silo builder.");
         _tls = settings.Tls?.Load(_store.Datacenter, loggers, services.GetService<TimeProvider>() ?? TimeProvider.System);
         _tls?.ReportTo(_store);
-        var builder = CreateBuilder(loggers);
-        builder.WebHost.ConfigureKestrel(server =>
-        {
-            server.ConfigureOrleansStore();
-            server.Listen(settings.Listen, endpoint => _tls?.Protect(endpoint));
-        });
+        _limits = new WebServerLimits(settings.Memory, settings.Descriptors, loggers, TimeProvider.System);
+        var builder = _limits.CreateBuilder();
+        builder.WebHost.ConfigureKestrel(server => server.Listen(settings.Listen, endpoint => _tls?.Protect(endpoint)));
         _application = builder.Build();
-        _application.MapOrleansStore(_store, settings.Facade, TimeProvider.System);
+        _application.MapOrleansStore(_store, settings.Facade.FitTo(settings.Memory), TimeProvider.System);
         await _application.StartAsync(cancellationToken);
         var address = AddressAnnouncement.Choose(settings.PublicAddress, settings.Listen.Address, _application.Urls.First());
         _announcing = AddressAnnouncement.CreateGroup(_store, TimeProvider.System);
@@ -87,11 +85,13 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
     {
         await (_application?.DisposeAsync() ?? ValueTask.CompletedTask);
         _tls?.Dispose();
+        _limits?.Dispose();
     }
 
     public void Dispose()
     {
         ((IDisposable?)_application)?.Dispose();
         _tls?.Dispose();
+        _limits?.Dispose();
     }
 }

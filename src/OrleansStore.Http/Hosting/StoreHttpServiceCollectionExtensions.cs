@@ -8,7 +8,8 @@ public static class StoreHttpServiceCollectionExtensions
     /// <summary>Serves the HTTP API of the store on a port of its own, so that <c>ostore</c> can back up, inspect and grow it.</summary>
     /// <remarks>
     /// The port opens after the silo has started and closes before the silo stops. It is separate from the web server of the application, so the
-    /// administrative routes never appear on a public port by accident. The start fails if the silo does not call <c>AddOrleansStore</c>.
+    /// administrative routes never appear on a public port by accident. The start fails unless the silo calls <c>AddOrleansStore</c>, or the
+    /// application registers the store of an embedded datacenter as a service.
     /// </remarks>
     /// <param name="services">The services of the application.</param>
     /// <param name="configure">Sets the options. Null means the defaults.</param>

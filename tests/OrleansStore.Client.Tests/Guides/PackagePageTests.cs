@@ -11,7 +11,8 @@ public sealed class PackagePageTests
     private const string ServerPage = "silo/PACKAGE.md";
     private const string OrleansUsings = "Orleans Orleans.Hosting Orleans.Runtime";
     private const string WebUsings =
-        "Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Hosting Microsoft.Extensions.DependencyInjection Microsoft.Extensions.Logging";
+        "Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Hosting Microsoft.Extensions.DependencyInjection "
+        + "Microsoft.Extensions.Hosting Microsoft.Extensions.Logging";
 
     private static readonly string[] Samples = ["OrleansApp", "ClusterClient", "Providers"];
 

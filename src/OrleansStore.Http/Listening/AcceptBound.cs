@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
-namespace OrleansStore.Silo.Limits;
+namespace OrleansStore.Http.Listening;
 
 /// <summary>
 /// Limits how many accepted connections, over all listeners of the process, may have a file descriptor above a threshold. Safe for concurrent use.

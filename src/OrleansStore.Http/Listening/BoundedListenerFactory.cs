@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
-namespace OrleansStore.Silo.Limits;
+namespace OrleansStore.Http.Listening;
 
 /// <summary>Accepts connections only while the process has spare file descriptors. An excess connection is closed before the next one is accepted.</summary>
 /// <remarks>
