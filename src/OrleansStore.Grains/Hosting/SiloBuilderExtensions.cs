@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -6,6 +7,7 @@ using Orleans.Configuration;
 using Orleans.Metadata;
 using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.MembershipService.SiloMetadata;
+using Orleans.Serialization;
 using Orleans.Storage;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Silos;
@@ -41,6 +43,7 @@ public static class SiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var services = silo.Services;
         services.AddOptions<OrleansStoreOptions>().Configure(configure);
+        services.AddSerializer(AddAssemblies);
         services.Configure<GrainTypeOptions>(static types => types.Classes.UnionWith(StoreGrainClasses.All));
         services.TryAddSingleton<StoreEngine>();
         services.TryAddSingleton(static provider => provider.GetRequiredService<StoreEngine>().Store);
@@ -95,6 +98,16 @@ public static class SiloBuilderExtensions
 
         // Both features take a silo that a table lacks for dead. Here, it may just not have been merged yet.
         silo.Configure<ClusterMembershipOptions>(static membership => (membership.UseLivenessGossip, membership.SiloGenerationRetirementAge) = (false, null));
+    }
+
+    // Orleans may not discover these itself if the application was built without its code generator.
+    private static void AddAssemblies(ISerializerBuilder serializer)
+    {
+        var own = typeof(SiloBuilderExtensions).Assembly;
+        foreach (var part in own.GetCustomAttributes<ApplicationPartAttribute>())
+        {
+            serializer.AddAssembly(Assembly.Load(part.AssemblyName));
+        }
     }
 
     private static void AddJoining(IServiceCollection services)

@@ -41,6 +41,31 @@ public sealed class HostedHttpTests
     }
 
     [Fact]
+    public async Task Store_Serves_IfOrleansHasNotDiscoveredItsAssemblies()
+    {
+        using var folder = new TestFolder();
+        var port = FreePorts.Take(2);
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.UseOrleans(silo =>
+        {
+            var discovered = silo.Services
+                .Where(static service => service.ImplementationType?.Assembly.FullName?.StartsWith("OrleansStore.", StringComparison.Ordinal) == true).ToList();
+            Assert.NotEmpty(discovered);
+            discovered.ForEach(service => silo.Services.Remove(service));
+            silo.UseLocalhostClustering(port, port + 1).AddOrleansStore(store => (store.DataDirectory, store.BucketCount) = (folder.Path, 2));
+        });
+        builder.Services.AddOrleansStoreClient(client => client.Timeout = TimeSpan.FromMinutes(1));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var client = host.Services.GetRequiredService<IStore>();
+
+        await client.PutTextAsync("a", "stored").ThrowIfNotApplied();
+
+        Assert.Equal("stored", await client.GetTextAsync("a"));
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task Start_NamesTheMissingCall_WhenNoStoreWasAdded()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
