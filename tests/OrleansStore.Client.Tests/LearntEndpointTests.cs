@@ -35,12 +35,13 @@ public sealed class LearntEndpointTests : IAsyncLifetime, IDisposable
             async () => await staying.GetTextAsync("a", new ReadOptions { Timeout = TimeSpan.FromSeconds(1) }))).IsTransient);
     }
 
-    private HttpStore Connect(bool learns) => _real.Connect(options =>
+    private HttpStore Connect(bool learns) =>
+        new(new StoreClientOptions { Endpoints = [_real.Addresses[0]], LearnsEndpoints = learns, Timeout = StoreFixture.RequestTimeout }, new PatientTime());
+
+    /// <summary>Real time with long deadlines. Discovery would otherwise skip a datacenter that takes two seconds to respond.</summary>
+    private sealed class PatientTime : TimeProvider
     {
-        options.LearnsEndpoints = learns;
-        while (options.Endpoints.Count > 1)
-        {
-            options.Endpoints.RemoveAt(1);
-        }
-    });
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, state is CancellationTokenSource ? StoreFixture.RequestTimeout : dueTime, period);
+    }
 }

@@ -14,21 +14,21 @@ internal static class ConnectTimeouts
     private static readonly TimeSpan WithHandshake = TimeSpan.FromSeconds(10);
 
     /// <summary>Applies the handler's timeout to TCP only. A handler that already has its own way to connect is left unchanged.</summary>
-    public static void Separate(SocketsHttpHandler handler)
+    public static void Separate(SocketsHttpHandler handler, TimeProvider time)
     {
         var timeout = handler.ConnectTimeout;
         if (handler.ConnectCallback is null && timeout != Timeout.InfiniteTimeSpan && timeout < WithHandshake)
         {
             handler.ConnectTimeout = WithHandshake;
-            handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context.DnsEndPoint, timeout, cancellationToken);
+            handler.ConnectCallback = (context, cancellationToken) => ConnectAsync(context.DnsEndPoint, timeout, time, cancellationToken);
         }
     }
 
     /// <summary>Opens a TCP connection. The timeout may be infinite.</summary>
-    public static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(timeout);
+        using var deadline = new CancellationTokenSource(timeout, time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

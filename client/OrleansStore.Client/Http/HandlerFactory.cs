@@ -62,7 +62,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
             ActivityHeadersPropagator = null,
         };
         options.ConfigureHandler?.Invoke(sockets);
-        ConnectTimeouts.Separate(sockets);
+        ConnectTimeouts.Separate(sockets, time);
         if (options.ClientCertificateProvider is not null)
         {
             RenewedTls.Use(sockets, () => CreateTlsOptions(options));

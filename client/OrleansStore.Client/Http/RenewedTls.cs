@@ -12,7 +12,7 @@ internal static class RenewedTls
     public static void Use(SocketsHttpHandler handler, Func<SslClientAuthenticationOptions?> createOptions)
     {
         var connect = handler.ConnectCallback
-            ?? (static (context, cancellationToken) => ConnectTimeouts.ConnectAsync(context.DnsEndPoint, Timeout.InfiniteTimeSpan, cancellationToken));
+            ?? (static (context, token) => ConnectTimeouts.ConnectAsync(context.DnsEndPoint, Timeout.InfiniteTimeSpan, TimeProvider.System, token));
         handler.ConnectCallback = async (context, cancellationToken) =>
         {
             var request = context.InitialRequestMessage;

@@ -79,6 +79,13 @@ public sealed class HttpFileTests(ReplicatedStoreFixture real) : FileBehaviour, 
 
     public void Dispose() => _store.Dispose();
 
-    private HttpStore Connect(DyingProxy first) =>
-        new(new StoreClientOptions { Endpoints = [first.Address, real.Addresses[1]], LearnsEndpoints = false, Timeout = TimeSpan.FromSeconds(20) });
+    // Only the death of the proxy may move the client to the second endpoint.
+    private HttpStore Connect(DyingProxy first) => new(new StoreClientOptions
+    {
+        Endpoints = [first.Address, real.Addresses[1]],
+        LearnsEndpoints = false,
+        Timeout = StoreFixture.RequestTimeout,
+        AttemptTimeout = StoreFixture.RequestTimeout,
+        ConnectTimeout = StoreFixture.RequestTimeout,
+    });
 }

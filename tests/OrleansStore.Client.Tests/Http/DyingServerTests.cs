@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Http;
 
@@ -16,15 +17,8 @@ public sealed class DyingServerTests
         listener.Start();
 
         // The pause before a second attempt exceeds the timeout, so the call ends at once.
-        using var store = new HttpStore(new StoreClientOptions
-        {
-            Endpoints = [new Uri($"http://{listener.LocalEndpoint}")],
-            LearnsEndpoints = false,
-            Timeout = TimeSpan.FromSeconds(29),
-            AttemptTimeout = TimeSpan.FromSeconds(29),
-            InitialBackoff = TimeSpan.FromMinutes(1),
-            MaxBackoff = TimeSpan.FromMinutes(1),
-        });
+        using var store = Scripted.Connect(
+            [new Uri($"http://{listener.LocalEndpoint}")], static options => options.InitialBackoff = options.MaxBackoff = TimeSpan.FromMinutes(1));
         Task change = method == "DELETE" ? store.Files.DeleteAsync("a").AsTask() : store.Files.MoveAsync("a", "b").AsTask();
         using (var connection = await listener.AcceptTcpClientAsync())
         {

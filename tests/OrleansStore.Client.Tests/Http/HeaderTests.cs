@@ -12,7 +12,7 @@ public sealed class HeaderTests
         options.LearnsEndpoints = false;
         options.Headers["Authorization"] = "Bearer secret";
         options.Headers["OrleansStore-Timeout"] = "1";
-        using var store = new HttpStore(options);
+        using var store = new HttpStore(options, new SteppedTime());
 
         await store.GetAsync("k");
         await store.PutAsync("k", "v").ThrowIfNotApplied();

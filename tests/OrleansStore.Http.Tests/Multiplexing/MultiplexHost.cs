@@ -39,7 +39,10 @@ internal sealed class MultiplexHost : IAsyncDisposable
     public HttpStore Connect(Action<StoreClientOptions>? configure = null, TimeProvider? time = null)
     {
         var limit = TimeSpan.FromMinutes(1);
-        var options = new StoreClientOptions { Endpoints = [Host.Address], LearnsEndpoints = false, Timeout = limit, AttemptTimeout = limit };
+        var options = new StoreClientOptions
+        {
+            Endpoints = [Host.Address], LearnsEndpoints = false, Timeout = limit, AttemptTimeout = limit, ConnectTimeout = limit,
+        };
         configure?.Invoke(options);
         return new HttpStore(options, time);
     }

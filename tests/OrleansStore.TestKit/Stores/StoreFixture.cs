@@ -80,7 +80,7 @@ public class StoreFixture : IAsyncLifetime, IDisposable
     /// <summary>Returns a new client, which the caller disposes of.</summary>
     internal HttpStore Connect(Action<StoreClientOptions>? configure = null)
     {
-        var options = new StoreClientOptions { Endpoints = [.. Addresses], Timeout = RequestTimeout };
+        var options = new StoreClientOptions { Endpoints = [.. Addresses], Timeout = RequestTimeout, ConnectTimeout = RequestTimeout };
         configure?.Invoke(options);
         return new HttpStore(options, Clock);
     }
