@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Faults;
@@ -16,6 +17,8 @@ public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const ulong Seed = 20_261_120;
     private const string FollowerCommits = "orleansstore_router_follower_commits_total";
+
+    private readonly Stopwatch _elapsed = Stopwatch.StartNew();
 
     [LinuxFact, Trait("Category", "Slow")]
     public async Task History_IsLinearizable_WithSilosDelayTablesAndASplit()
@@ -115,7 +118,9 @@ public sealed class NemesisTests(ITestOutputHelper output)
             },
             cluster,
             TimeProvider.System);
-        var report = await run.RunAsync(CancellationToken.None);
+        var running = run.RunAsync(CancellationToken.None);
+        await LogPhasesAsync(run, running);
+        var report = await running;
         foreach (var impact in report.Impacts)
         {
             output.WriteLine(
@@ -130,6 +135,20 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
         Assert.True(report.IsPassed, await SaveAsync(report));
         return report;
+    }
+
+    /// <summary>Shows in the test's output where the time of a run went.</summary>
+    private async Task LogPhasesAsync(NemesisRun run, Task running)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        for (var logged = ""; !running.IsCompleted && await timer.WaitForNextTickAsync();)
+        {
+            if ($"{run.Status.Phase} {run.Status.Awaited}" is var phase && phase != logged)
+            {
+                logged = phase;
+                output.WriteLine($"{_elapsed.Elapsed.TotalSeconds:0} s: {phase}");
+            }
+        }
     }
 
     /// <summary>Returns whether a counter rises above zero during a run. It must be sampled meanwhile, because every kill resets it.</summary>
