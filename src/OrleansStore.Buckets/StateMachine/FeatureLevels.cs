@@ -28,6 +28,9 @@ public static class FeatureLevels
     /// <summary>The level of release 0.6. The release notes list the changes that wait for it.</summary>
     internal const ushort Hardening = 6;
 
+    /// <summary>The level of release 0.7. The release notes list the changes that wait for it.</summary>
+    internal const ushort Contention = 7;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = Hardening;
+    public const ushort Supported = Contention;
 }

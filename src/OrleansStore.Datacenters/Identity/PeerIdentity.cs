@@ -24,9 +24,10 @@ public sealed record PeerIdentity
     /// <item><term>5</term><description>Release 0.4.</description></item>
     /// <item><term>6</term><description>Release 0.5.</description></item>
     /// <item><term>7</term><description>Release 0.6.</description></item>
+    /// <item><term>8</term><description>Release 0.7.</description></item>
     /// </list>
     /// </remarks>
-    public const uint CurrentFeatureLevel = 7;
+    public const uint CurrentFeatureLevel = 8;
 
     /// <summary>The link feature level of release 0.5. Programs below it know at most feature level 4 of the data.</summary>
     internal const uint GrowthLevel = 6;

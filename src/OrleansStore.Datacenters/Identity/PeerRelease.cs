@@ -39,6 +39,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
                 : linkLevel == PeerIdentity.RestoreLevel ? FeatureLevels.Restore
                 : linkLevel < PeerIdentity.GrowthLevel ? FeatureLevels.Trimming
                 : linkLevel == PeerIdentity.GrowthLevel ? FeatureLevels.Growth
+                : linkLevel == PeerIdentity.GrowthLevel + 1 ? FeatureLevels.Hardening
                 : FeatureLevels.Supported,
             levels.Store, levels.Store, 0, string.Empty);
 
