@@ -18,7 +18,7 @@ internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadRe
 {
     /// <summary>
     /// The number of calls in flight from which further requests are sent in batches instead. A call is faster for a single request, but a batch is cheaper
-    /// for many. infra/docs/design/orleans-engine.md has the measurement.
+    /// for many. infra/docs/design/orleans-engine.md explains the choice.
     /// </summary>
     public const int MaxInFlight = 4;
 
