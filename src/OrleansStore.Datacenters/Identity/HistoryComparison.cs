@@ -5,7 +5,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// <summary>
 /// Detects restored data by comparing the local history with the restore markers that other datacenters remember. All methods are pure functions.
 /// </summary>
-/// <remarks>infra/docs/design/datacenters.md explains which cases can be detected and which cannot.</remarks>
+/// <remarks>infra/docs/design/placement.md explains which cases can be detected and which cannot.</remarks>
 internal static class HistoryComparison
 {
     /// <summary>Finds a datacenter that remembers a restore marker that the local history does not contain.</summary>

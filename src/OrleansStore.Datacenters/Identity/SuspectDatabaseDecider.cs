@@ -3,7 +3,7 @@ using OrleansStore.Placement;
 namespace OrleansStore.Datacenters.Identity;
 
 /// <summary>Decides about a database that is a copy or on a new timeline, provided that no datacenter remembers a later state of it. Pure.</summary>
-/// <remarks>infra/docs/design/datacenters.md explains the rules and what they can lose.</remarks>
+/// <remarks>infra/docs/design/placement.md explains the rules and what they can lose.</remarks>
 internal static class SuspectDatabaseDecider
 {
     /// <param name="isClosed">Whether the database has the note that a clean stop leaves.</param>
