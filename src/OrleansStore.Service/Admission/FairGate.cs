@@ -4,7 +4,7 @@ using OrleansStore.Service.Work;
 namespace OrleansStore.Service.Admission;
 
 /// <summary>Admits the requests of a silo. It queues the excess of a heavy flow, which would delay other flows in the log and the links.</summary>
-/// <remarks>infra/docs/design/admission.md gives the reasons. It does no IO. Safe for concurrent use.</remarks>
+/// <remarks>infra/docs/design/requests.md gives the reasons. It does no IO. Safe for concurrent use.</remarks>
 internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time, Func<TimeSpan> readDistance)
 {
     private const int MaxQuickRefusals = 500;

@@ -20,7 +20,7 @@ namespace OrleansStore.Service.Routing.Keyspaces;
 /// been validated, authorized and admitted.
 /// </summary>
 /// <remarks>
-/// <para>The router keeps no data, only leader hints and its sessions. infra/docs/design/routing.md describes its retry rules, and why a reported failure is
+/// <para>The router keeps no data, only leader hints and its sessions. infra/docs/design/requests.md describes its retry rules, and why a reported failure is
 /// definite.</para>
 /// <para>It does no IO of its own and starts no threads; it runs in the continuations of its ports. Safe for concurrent use.</para>
 /// </remarks>
