@@ -11,7 +11,7 @@ using OrleansStore.Service.Routing.Restores;
 namespace OrleansStore.Backup.Restores;
 
 /// <summary>One attempt to restore a backup. It keeps nothing but the marks in the topology, so another attempt in any process resumes it.</summary>
-/// <remarks>infra/docs/design/restore.md explains the order of the steps.</remarks>
+/// <remarks>infra/docs/design/files.md explains the order of the steps.</remarks>
 /// <param name="router">The router of the default keyspace.</param>
 /// <param name="reader">The backup.</param>
 /// <param name="spec">The options.</param>

@@ -5,7 +5,7 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine.Changes;
 
-/// <summary>Changes the names of files and keeps their old versions. infra/docs/design/file-versions.md explains the rules.</summary>
+/// <summary>Changes the names of files and keeps their old versions. infra/docs/design/files.md explains the rules.</summary>
 /// <remarks>
 /// Invariants: the name is the newest version of its path; without a name, the newest version is a delete marker; a path has at most one null version.
 /// No change here can fail, because a prepared transaction must commit whatever rule has arrived since its vote.

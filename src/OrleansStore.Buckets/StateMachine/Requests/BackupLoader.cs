@@ -8,7 +8,7 @@ using OrleansStore.Buckets.StateMachine.Prepared;
 
 namespace OrleansStore.Buckets.StateMachine.Requests;
 
-/// <summary>Runs the steps that load the records of a backup. infra/docs/design/restore.md describes the protocol.</summary>
+/// <summary>Runs the steps that load the records of a backup. infra/docs/design/files.md describes the protocol.</summary>
 internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journal, RecordTable records, RecordWriter writer, KeyTable keys, PartTable parts)
 {
     private const int MaxRemovalsPerAbort = 4096;

@@ -5,7 +5,7 @@ namespace OrleansStore.Service.Replicas.Cuts;
 
 /// <summary>The cuts of the running backups in one process: the writes that they postpone and the states that they retain. Safe for concurrent use.</summary>
 /// <remarks>
-/// Nothing here is needed for the consistency of a backup, which the runner proves from log positions (infra/docs/design/backup.md). If a message is lost or a
+/// Nothing here is needed for the consistency of a backup, which the runner proves from log positions (infra/docs/design/files.md). If a message is lost or a
 /// cut ends early, the runner only has to try again.
 /// </remarks>
 /// <param name="tickInterval">The interval at which <see cref="Tick"/> is called.</param>
