@@ -3,7 +3,7 @@
 #
 #   infra/debian/check.sh RELEASE ROOT
 #
-# RELEASE is the output of infra/release.sh. For ROOT, see infra/docs/design/testing.md. Run it as root. The container has no network but loopback.
+# RELEASE is the output of infra/release.sh. For ROOT, see infra/docs/design/contributing.md. Run it as root. The container has no network but loopback.
 set -euo pipefail
 
 boot() { # release, root

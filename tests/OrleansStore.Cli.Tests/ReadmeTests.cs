@@ -80,7 +80,7 @@ public sealed partial class ReadmeTests(ReplicatedStoreFixture real) : IClassFix
         using var folder = new TestFolder();
         var page = Path.Combine(folder.Path, "verify.html");
         var local = string.Join(',', Enumerable.Range(5101, 3).Select(port => $"http://127.0.0.1:{port}"));
-        var text = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "infra", "docs", "design", "testing.md"));
+        var text = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "infra", "docs", "design", "contributing.md"));
         var lines = text.Replace("\\\n  ", "", StringComparison.Ordinal).Split('\n')
             .Where(line => line.StartsWith(tool + "verify ", StringComparison.Ordinal))
             .Select(line => line[tool.Length..].Replace("verify.html", page, StringComparison.Ordinal)
