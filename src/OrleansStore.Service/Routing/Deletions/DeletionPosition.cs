@@ -17,8 +17,11 @@ namespace OrleansStore.Service.Routing.Deletions;
 /// </remarks>
 internal sealed class DeletionPosition
 {
-    /// <summary>How many buckets are emptied at a time.</summary>
-    public const int GroupSize = 16;
+    /// <summary>The largest group whose token release 0.6 can read.</summary>
+    public const int NarrowGroup = 16;
+
+    /// <summary>The largest group. Its token has 1,415 characters, which fit into a URL.</summary>
+    public const int WideGroup = 256;
 
     private const int CheckOffset = 25;
     private const int HeaderBytes = 37;
@@ -43,10 +46,11 @@ internal sealed class DeletionPosition
     /// <summary>Begins a run.</summary>
     /// <param name="id">The id of the request.</param>
     /// <param name="buckets">How many buckets the prefix lay in before any split.</param>
-    public static DeletionPosition Begin(string id, int buckets) =>
-        new(BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(Encoding.ASCII.GetBytes(id))), 0, new int[GroupSize])
+    /// <param name="groupSize">How many buckets are emptied at a time.</param>
+    public static DeletionPosition Begin(string id, int buckets, int groupSize) =>
+        new(BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(Encoding.ASCII.GetBytes(id))), 0, new int[groupSize])
         {
-            Count = Math.Min(GroupSize, buckets)
+            Count = Math.Min(groupSize, buckets)
         };
 
     /// <summary>Reads a token.</summary>
@@ -59,7 +63,7 @@ internal sealed class DeletionPosition
     public static DeletionPosition Decode(string text, PrefixDeletion request, int buckets, out WallTime madeAt, out int doublings)
     {
         var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-        if (bytes.Length > HeaderBytes && bytes.Length <= HeaderBytes + (GroupSize * sizeof(int)) && (bytes.Length - HeaderBytes) % sizeof(int) == 0
+        if (bytes.Length > HeaderBytes && bytes.Length <= HeaderBytes + (WideGroup * sizeof(int)) && (bytes.Length - HeaderBytes) % sizeof(int) == 0
             && (doublings = bytes[0] - 1) is >= 0 and <= HashRange.MaxBits)
         {
             var run = BinaryPrimitives.ReadUInt128LittleEndian(bytes.AsSpan(9));
@@ -68,7 +72,7 @@ internal sealed class DeletionPosition
             madeAt = new WallTime(BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1)));
             if (bytes.AsSpan(CheckOffset, sizeof(ulong)).SequenceEqual(Check(run, request)) && first >= 0 && first <= (buckets << doublings) - count)
             {
-                var batches = new int[GroupSize];
+                var batches = new int[count];
                 for (var i = 0; i < count; i++)
                 {
                     batches[i] = Math.Max(Done, BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(HeaderBytes + (i * sizeof(int)))));
@@ -113,8 +117,8 @@ internal sealed class DeletionPosition
     public void Advance(int member, bool hasMore) => _batches[member] = hasMore ? _batches[member] + 1 : Done;
 
     /// <summary>The position at the beginning of the next group.</summary>
-    public DeletionPosition NextGroup(int buckets) =>
-        new(Run, First + Count, new int[GroupSize]) { Count = Math.Min(Math.Min(GroupSize, First + Count), buckets - First - Count) };
+    public DeletionPosition NextGroup(int buckets, int groupSize) =>
+        new(Run, First + Count, new int[groupSize]) { Count = Math.Min(Math.Min(groupSize, First + Count), buckets - First - Count) };
 
     private static ReadOnlySpan<byte> Check(UInt128 run, PrefixDeletion request)
     {

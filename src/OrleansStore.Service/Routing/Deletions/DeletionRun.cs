@@ -24,14 +24,15 @@ internal sealed class DeletionRun(
     /// <summary>Removes records until none is left, time runs out, or a command fails.</summary>
     /// <param name="position">Where to begin.</param>
     /// <param name="count">How many records there must be, all in one bucket; null for any number.</param>
+    /// <param name="groupSize">The number of buckets in each further group.</param>
     /// <returns>The result without a token, and the position to continue from, which is null if nothing is left.</returns>
-    public async ValueTask<(PrefixDeletionResult Result, DeletionPosition? Next)> RunAsync(DeletionPosition position, long? count)
+    public async ValueTask<(PrefixDeletionResult Result, DeletionPosition? Next)> RunAsync(DeletionPosition position, long? count, int groupSize)
     {
         while (position.Count > 0 && _fault is null && (_answers == 0 || hasTime()))
         {
             var group = position;
             await Task.WhenAll(Enumerable.Range(0, group.Count).Select(member => DeleteAsync(group, member, count)));
-            position = group.IsGroupDone ? group.NextGroup(countBuckets()) : group;
+            position = group.IsGroupDone ? group.NextGroup(countBuckets(), groupSize) : group;
         }
 
         // Report any progress, even after a failure. If the failure persists, the next request returns it.

@@ -15,6 +15,12 @@ namespace OrleansStore.Service.Routing.Deletions;
 internal sealed class PrefixDeleter(
     RouterEnvironment environment, KeyspaceRoutes routes, IKeyspaceLookup keyspaces, LockLocator locks, TransactionCoordinator transactions)
 {
+    private bool IsDistant => routes.Map.Topology.Silos.Any(silo => environment.Client.IsDistant(silo.Id));
+
+    // Without a distance, a wider group would only delay other callers.
+    private int GroupSize =>
+        IsDistant && environment.Client.FeatureFloor >= FeatureLevels.Contention ? DeletionPosition.WideGroup : DeletionPosition.NarrowGroup;
+
     /// <summary>Works for at most half of the timeout. The result has a cursor if records are left.</summary>
     public async ValueTask<PrefixDeletionResult> DeleteAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken)
     {
@@ -52,7 +58,7 @@ internal sealed class PrefixDeleter(
         }
         else
         {
-            position = DeletionPosition.Begin(request.Id ?? environment.CreateRequestKey().Key!, buckets);
+            position = DeletionPosition.Begin(request.Id ?? environment.CreateRequestKey().Key!, buckets, GroupSize);
             if (request.Expected is { } expected && buckets == 1 && expected <= StoreLimits.MaxRangeRecords)
             {
                 // One command can delete all records, so it checks the expected count itself.
@@ -67,7 +73,7 @@ internal sealed class PrefixDeleter(
         var run = new DeletionRun(
             request, () => buckets << DoublingsOf(deletion), () => environment.Now < end,
             (index, command, id) => FollowAsync(deletion, index, (map, bucket) => RemoveAsync(deletion, map, bucket, command, id, cancellationToken)));
-        var (result, next) = await run.RunAsync(position, expectedByCommand);
+        var (result, next) = await run.RunAsync(position, expectedByCommand, GroupSize);
         return result.Status == WriteStatus.PreconditionFailed ? CountDiffers(await CountAsync(deletion))
             : next is null ? result
             : result with { Next = next.Encode(request, environment.Wall, DoublingsOf(deletion)) };
@@ -221,7 +227,8 @@ internal sealed class PrefixDeleter(
     {
         var map = routes.Map;
         var count = new PrefixCount(
-            routes, map, deletion.IsInOneBucket ? [deletion.OnlyBucketIn(map)] : [.. map.Buckets], environment.ScanParallelism,
+            routes, map, deletion.IsInOneBucket ? [deletion.OnlyBucketIn(map)] : [.. map.Buckets],
+            IsDistant ? Math.Max(DeletionPosition.WideGroup, environment.ScanParallelism) : environment.ScanParallelism,
             (view, bucket, page) => environment.Caller.CallAsync(
                 routes.PlanFor(view, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock))
         {
