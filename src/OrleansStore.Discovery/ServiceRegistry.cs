@@ -217,7 +217,6 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         await StopAsync();
         _metrics.Dispose();
         _prober.Dispose();
-        _writer.Dispose();
     }
 
     private void Validate(Registration registration)

@@ -18,7 +18,11 @@ internal sealed class Deadline(TimeSpan timeout, TimeProvider time)
     /// <summary>Waits for a task. Returns false if the deadline passes first.</summary>
     public async Task<bool> TryWaitAsync(Task task, CancellationToken cancellationToken)
     {
-        await task.WaitAsync(Remaining, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(Remaining, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        // The caller must not continue inside the code that has completed the task.
+        await Task.Yield();
         cancellationToken.ThrowIfCancellationRequested();
         return task.IsCompleted;
     }

@@ -72,7 +72,8 @@ internal sealed class RegistryView(RegistryStore store)
     /// <summary>Runs one watch to its end. If the keyspace does not exist, it waits for the next topology instead.</summary>
     private async Task<TimeSpan> FollowOnceAsync(CancellationToken stopping)
     {
-        var nextTopology = store.Router.Directory.NextTopology;
+        var adopted = store.Router.Environment.TopologyAdopted;
+        var nextTopology = adopted.Next;
         var keyspace = store.Known;
         if (_snapshot.Keyspace is { } followed && followed != keyspace)
         {
@@ -82,7 +83,7 @@ internal sealed class RegistryView(RegistryStore store)
 
         if (keyspace is null)
         {
-            await nextTopology.WaitAsync(stopping);
+            await adopted.WaitAsync(nextTopology, timeout: null, stopping);
             return TimeSpan.Zero;
         }
 
@@ -155,6 +156,7 @@ internal sealed class RegistryView(RegistryStore store)
     /// <summary>A state, and the keyspace from which it was loaded. A keyspace that is deleted and created again has another router.</summary>
     private sealed record Snapshot(KeyspaceRouter? Keyspace, RegistryState State)
     {
-        public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        // Its waiters yield by themselves, which keeps them on their scheduler.
+        public TaskCompletionSource Replaced { get; } = new();
     }
 }

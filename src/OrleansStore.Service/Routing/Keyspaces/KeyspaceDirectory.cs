@@ -39,9 +39,6 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
     /// <inheritdoc/>
     public IEnumerable<string> Names => _named.Keys.Prepend(Keyspace.DefaultName);
 
-    /// <summary>Completes when this process has adopted another topology. It may also complete earlier.</summary>
-    public Task NextTopology => _adopted.Next;
-
     /// <summary>Returns the router of a keyspace that this process knows, without asking other datacenters.</summary>
     public KeyspaceRouter? Find(string name) => name == Keyspace.DefaultName ? Default : _named.GetValueOrDefault(name);
 
