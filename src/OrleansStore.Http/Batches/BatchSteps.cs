@@ -2,6 +2,7 @@ using OrleansStore.Http.Problems;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Batches;
 
@@ -10,29 +11,21 @@ namespace OrleansStore.Http.Batches;
 /// <param name="isWrite">Whether the requests may change something.</param>
 internal sealed class BatchSteps(Exchange exchange, bool isWrite)
 {
-    private const int MaxConcurrency = 64;
-
     private static readonly Problem TooLate = new(ProblemTypes.Unavailable, "The deadline of the batch passed before this part of it began.");
 
     private readonly RequestContext _context = exchange.Enter(isWrite);
     private readonly CancellationToken _aborted = exchange.Http.RequestAborted;
 
     /// <summary>Calls a function for each index, in ascending order and several at a time.</summary>
-    public Task ForEachAsync(int count, Func<int, Task> run)
+    /// <remarks>The body of the batch bounds the bytes of its writes, but each read may find a value of the largest size.</remarks>
+    public Task ForEachAsync(int count, Func<int, Task> run) => (isWrite ? exchange.Store.GetFanOut() : FanOut.Narrow).ForEachAsync(count, index =>
     {
-        var next = -1;
-        return Task.WhenAll(Enumerable.Range(0, Math.Min(count, MaxConcurrency)).Select(async _ =>
-        {
-            for (var index = Interlocked.Increment(ref next); index < count; index = Interlocked.Increment(ref next))
-            {
-                _aborted.ThrowIfCancellationRequested();
-                await run(index);
-            }
-        }));
-    }
+        _aborted.ThrowIfCancellationRequested();
+        return run(index);
+    });
 
     /// <summary>Returns the reply to one request, or the problem if it was refused.</summary>
-    public async ValueTask<(StoreReply<T> Reply, Problem? Problem)> ExecuteAsync<T>(StoreRequest<StoreReply<T>> request)
+    public async ValueTask<(T? Reply, Problem? Problem)> ExecuteAsync<T>(StoreRequest<T> request)
     {
         var remaining = exchange.Remaining;
         try

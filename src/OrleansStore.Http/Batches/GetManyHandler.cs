@@ -4,10 +4,11 @@ using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Batches;
 
-/// <summary>Reads many records, each on its own.</summary>
+/// <summary>Reads many records, which need not be from one instant.</summary>
 internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consistency)
 {
     public static readonly string[] Parameters = [ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
@@ -38,13 +39,31 @@ internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consisten
         exchange.Use(level);
         var steps = new BatchSteps(exchange, isWrite: false);
         var (handler, results) = (new GetManyHandler(steps, level.Consistency), new GetResultEntry[keys.Count]);
-        await steps.ForEachAsync(keys.Count, async index => results[index] = await handler.ReadAsync(keys[index]));
+        if (keys.Count > FanOut.OwnWorkers && level.Consistency == ReadConsistency.Linearizable)
+        {
+            await handler.ReadByBucketAsync(keys, results);
+        }
+
+        await steps.ForEachAsync(keys.Count, async index => results[index] ??= await handler.ReadAsync(keys[index]));
         await Reply.LongJsonAsync(exchange, new GetManyAnswer(results));
     }
 
     private static ScanEntry EntryOf(StoreRecord record) => new(
         record.Key, record.ModifyRevision, record.Value.Length, Texts.OfContentType(record.ContentType), record.Value.ToArray(), record.ExpiresAt,
         record.Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : null, record.Flags == 0 ? null : record.Flags);
+
+    // If the request is refused, for example because of one forbidden key, the single reads find the result of each key.
+    private async Task ReadByBucketAsync(IReadOnlyList<StoreKey> keys, GetResultEntry[] results)
+    {
+        var (reads, _) = await steps.ExecuteAsync(new GetManyRequest([.. keys], MaxValueBytes));
+        foreach (var (index, read) in (reads ?? []).Index())
+        {
+            if (read is not null)
+            {
+                results[index] = ResultOf(read);
+            }
+        }
+    }
 
     private async ValueTask<GetResultEntry> ReadAsync(StoreKey key)
     {
@@ -54,14 +73,21 @@ internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consisten
         }
 
         var (reply, problem) = await steps.ExecuteAsync(new GetRequest(key, consistency));
-        if (problem is null && reply.Result is { Status: ReadStatus.Found, Record: { } record })
+        return problem is null ? ResultOf(reply.Result) : ResultOf(problem);
+    }
+
+    private GetResultEntry ResultOf(ReadResult read)
+    {
+        if (read is { Status: ReadStatus.Found, Record: { } record })
         {
             // The first value is returned however large it is, so that repeating the skipped keys makes progress.
             var total = Interlocked.Add(ref _valueBytes, record.Value.Length);
             return total <= MaxValueBytes || total == record.Value.Length ? new GetResultEntry(EntryOf(record)) : Skipped;
         }
 
-        problem ??= ProblemDetails.Of(reply.Result.Status, reply.Result.RetryAfter, consistency);
-        return problem.Type == ProblemTypes.NotFound ? Missing : new GetResultEntry(Code: problem.Type.Code, Detail: problem.Detail);
+        return ResultOf(ProblemDetails.Of(read.Status, read.RetryAfter, consistency));
     }
+
+    private static GetResultEntry ResultOf(Problem problem) =>
+        problem.Type == ProblemTypes.NotFound ? Missing : new GetResultEntry(Code: problem.Type.Code, Detail: problem.Detail);
 }

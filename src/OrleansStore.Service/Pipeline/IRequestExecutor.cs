@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Admission;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Pipeline;
 
@@ -18,6 +19,9 @@ internal interface IRequestExecutor
 
     /// <summary>The admission control of this process; null if the executor has no router.</summary>
     FairGate? Admission => null;
+
+    /// <summary>Runs the steps of wide requests in this process.</summary>
+    FanOut FanOut => FanOut.Narrow;
 
     /// <summary>Returns what the router knows of a bucket, without any IO; null if the executor has no router.</summary>
     RouteHint? FindRoute(BucketId bucket) => null;

@@ -110,8 +110,6 @@ internal sealed class BreakLockRequest(StoreKey name, Revision? fence, RequestId
 internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> position, int limit, TimeProvider time)
     : CompositeRequest<CoordinationPage<LockState>>
 {
-    private const int ConcurrentReads = 16;
-
     /// <summary>Whether the bytes can be a next position that this listing returned.</summary>
     public static bool IsPosition(byte[] position) => position.AsSpan().StartsWith(CoordinationListing.LockPrefix.Span);
 
@@ -129,20 +127,16 @@ internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemo
         }
 
         var (names, next) = CoordinationListing.SelectLocks(page.Records, page.Next?.ToArray(), prefix, limit);
-        List<LockState> locks = [];
-        foreach (var batch in names.Chunk(ConcurrentReads))
+        var replies = new CoordinationReply<LockState>[names.Count];
+        await store.GetFanOut().ForEachAsync(names.Count, async index =>
+            replies[index] = await new GetLockRequest(names[index]).RunAsync(store, context.After(time.GetElapsedTime(started)), cancellationToken));
+        if (Array.Find(replies, static reply => reply.Status == CoordinationStatus.Failed) is { Read: { } failure })
         {
-            var rest = context.After(time.GetElapsedTime(started));
-            var replies = await Task.WhenAll(batch.Select(name => new GetLockRequest(name).RunAsync(store, rest, cancellationToken).AsTask()));
-            if (Array.Find(replies, static reply => reply.Status == CoordinationStatus.Failed) is { Read: { } failure })
-            {
-                return new(failure.Status, [], RetryAfter: failure.RetryAfter);
-            }
-
-            // A lock without a state was released after the scan.
-            locks.AddRange(replies.Select(static reply => reply.Value).OfType<LockState>());
+            return new(failure.Status, [], RetryAfter: failure.RetryAfter);
         }
 
+        // A lock without a state was released after the scan.
+        List<LockState> locks = [.. replies.Select(static reply => reply.Value).OfType<LockState>()];
         return new(ReadStatus.Found, locks, next is null ? null : CoordinationListing.SkipToPrefix(next, prefix.Span));
     }
 }

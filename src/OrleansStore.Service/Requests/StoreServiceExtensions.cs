@@ -2,6 +2,7 @@ using System.Security.Claims;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Requests;
 
@@ -13,6 +14,9 @@ internal static class StoreServiceExtensions
 
     /// <inheritdoc cref="IRequestExecutor.Admission"/>
     public static FairGate? FindAdmission(this IStoreService store) => (store as IRequestExecutor)?.Admission;
+
+    /// <inheritdoc cref="IRequestExecutor.FanOut"/>
+    public static FanOut GetFanOut(this IStoreService store) => (store as IRequestExecutor)?.FanOut ?? FanOut.Narrow;
 
     /// <inheritdoc cref="IRequestExecutor.FindRoute"/>
     public static RouteHint? FindRoute(this IStoreService store, BucketId bucket) => (store as IRequestExecutor)?.FindRoute(bucket);

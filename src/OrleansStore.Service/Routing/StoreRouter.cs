@@ -12,6 +12,7 @@ using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing;
 
@@ -106,6 +107,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     AccessGate? IRequestExecutor.Gate => _pipeline.Gate;
 
     FairGate? IRequestExecutor.Admission => _router.Environment.Admission;
+
+    FanOut IRequestExecutor.FanOut => _router.Environment.FanOut;
 
     RouteHint? IRequestExecutor.FindRoute(BucketId bucket)
     {

@@ -30,7 +30,7 @@ public sealed class RightsMatrixTests : IDisposable
 
     private static readonly Dictionary<string, string> Allowed = new (string Callers, string Requests)[]
     {
-        (Read, "Get ScanPage ReadRange WaitForChange"),
+        (Read, "Get GetMany ScanPage ReadRange WaitForChange"),
         (Write, "Commit Ordered DeletePrefix"),
         ("writer locker owner admin", "GetOutcome"),
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
@@ -52,7 +52,7 @@ public sealed class RightsMatrixTests : IDisposable
     // A value for each type of parameter that the constructor of a request has.
     private static readonly object[] Arguments =
     [
-        KeyRange.Of(NamespaceId.Default, Key.Bytes), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
+        KeyRange.Of(NamespaceId.Default, Key.Bytes), ImmutableArray.Create(KeyRange.Of(Key)), ImmutableArray.Create(Key), new Revision(1),
         new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
         Key, Token, "unused", 1, 1U, 1UL, false, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
         RequestId.ForKey("id"), Transaction.Of(Operation.Put(Key, default)), new ScanRequest(NamespaceId.Default, Key.Bytes), AccessMode.On,

@@ -46,6 +46,12 @@ public sealed class BatchRouteTests(AccessFixture store) : IClassFixture<AccessF
         Assert.Equal(["forbidden", "forbidden"], Members(put, "code"));
         Assert.Equal(["", "not-found", "forbidden"], Members(get, "code"));
         Assert.Equal([true, false, false], Members(get, "record").Select(static record => record.Length > 0));
+
+        var wide = string.Concat(Enumerable.Repeat("\"{batch3}own\",", 100));
+        get = await store.Host.SendAsync("POST", "/v1/batch/get", $$"""{"keys":[{{wide}}"{batch3}secret"]}""", user.Header);
+        Assert.Equal([.. Enumerable.Repeat("", 100), "forbidden"], Members(get, "code"));
+        get = await store.Host.SendAsync("POST", "/v1/batch/get", $$"""{"keys":[{{wide}}"{batch3}own2"]}""", user.Header);
+        Assert.Equal([.. Enumerable.Repeat("", 100), "not-found"], Members(get, "code"));
     }
 
     [Theory]

@@ -27,7 +27,7 @@ public sealed class PipelineTests
         RequestId.ForKey("id"), RouterFixture.Put(Key), new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes),
         new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), ReadOnlyMemory<byte>.Empty, new KeyspaceWish("orders"),
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"), new OrderedTransaction([OrderedStep.Put(Key, default)]),
-        KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
+        KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), ImmutableArray.Create(Key), new Revision(1),
         new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
         new LocalLease(TimeSpan.FromSeconds(30)),
     ];

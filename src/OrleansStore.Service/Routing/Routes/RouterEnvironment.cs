@@ -24,6 +24,7 @@ internal sealed class RouterEnvironment : IDisposable
         Random = new LockedRandom(random);
         Admission = new FairGate(options.MaxInFlight, options.MaxScans, time, () => client.Distance);
         Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness);
+        FanOut = new FanOut(options.MaxInFlight / 2);
         TopologyAdopted = new Signal(time);
         Caller = new BucketCaller(client, status, TopologyAdopted, time, Random, options, Metrics);
     }
@@ -43,6 +44,9 @@ internal sealed class RouterEnvironment : IDisposable
     public IRandomSource Random { get; }
 
     public RouterOptions Options { get; }
+
+    /// <summary>Lends half of the request slots to requests with many steps.</summary>
+    public FanOut FanOut { get; }
 
     public RouterMetrics Metrics { get; }
 
