@@ -9,7 +9,9 @@ namespace OrleansStore.Cli.Files;
 /// <param name="status">The past tense of the operation, such as "moved".</param>
 internal sealed class DirectoryRun(CliSession session, string path, string status)
 {
-    private const int Workers = 8;
+    // A file takes a slot for each MiB, up to the size of a block. So 64 small files are in flight, or 8 large ones.
+    private const int Slots = 64;
+    private const int BytesPerSlot = 1 << 20;
 
     private readonly Lock _lock = new();
     private long _files;
@@ -89,11 +91,12 @@ internal sealed class DirectoryRun(CliSession session, string path, string statu
 
     /// <summary>Runs the operation for all items. A failure of the store ends the run.</summary>
     /// <exception cref="FailureException">There are no items.</exception>
-    public async Task<ExitCode> RunAsync<T>(IAsyncEnumerable<T> items, Func<T, CancellationToken, ValueTask> operation, CancellationToken cancellationToken)
+    public async Task<ExitCode> RunAsync<T>(
+        IAsyncEnumerable<T> items, Func<T, long> sizeOf, Func<T, CancellationToken, ValueTask> operation, CancellationToken cancellationToken)
     {
         try
         {
-            var work = Parallel.ForEachAsync(items, new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken }, operation);
+            var work = ForEachAsync(items, sizeOf, operation, cancellationToken);
             await new ProgressDisplay(session.Host).ShowAsync($"files {status}", total: null, () => Interlocked.Read(ref _files), work);
         }
         catch (Exception e) when (!IsDryRun && e is StoreException or OperationCanceledException)
@@ -103,6 +106,32 @@ internal sealed class DirectoryRun(CliSession session, string path, string statu
         }
 
         return Report();
+    }
+
+    /// <summary>Runs the operation for as many items at a time as their sizes allow.</summary>
+    internal static async Task ForEachAsync<T>(
+        IAsyncEnumerable<T> items, Func<T, long> sizeOf, Func<T, CancellationToken, ValueTask> operation, CancellationToken cancellationToken)
+    {
+        using var free = new SemaphoreSlim(Slots);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Slots, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(items.Select(AdmitAsync), options, async (next, end) =>
+        {
+            // A failure keeps its slots, because it cancels the run.
+            await operation(next.Item, end);
+            free.Release(next.Slots);
+        });
+
+        // The enumeration admits one item at a time, so two items never wait for each other's slots.
+        async ValueTask<(T Item, int Slots)> AdmitAsync(T item, CancellationToken end)
+        {
+            var slots = (int)Math.Min(1 + (sizeOf(item) / BytesPerSlot), FileLimits.MaxBlockBytes / BytesPerSlot);
+            for (var i = 0; i < slots; i++)
+            {
+                await free.WaitAsync(end);
+            }
+
+            return (item, slots);
+        }
     }
 
     private ExitCode Report()

@@ -79,6 +79,7 @@ internal sealed class FileChanges(FileArguments shared)
         var run = new DirectoryRun(session, from, status);
         return await run.RunAsync(
             session.Store.Files.ListAsync(from, new() { Timeout = session.PageTimeout }, cancellationToken),
+            static entry => entry.File!.Size,
             (entry, end) => run.WriteAsync(entry.File!, () => transfer(entry.Path, to + entry.Path[from.Length..], id: null, end)),
             cancellationToken);
     }

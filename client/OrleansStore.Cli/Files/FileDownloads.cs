@@ -78,10 +78,10 @@ internal sealed class FileDownloads(FileArguments shared)
     private static Task<ExitCode> GetDirectoryAsync(CliSession session, string path, string local, ReadOptions options, CancellationToken cancellationToken)
     {
         var (run, files) = (new DirectoryRun(session, path, "downloaded"), session.Store.Files);
-        return run.RunAsync(PlanAsync(cancellationToken), GetEntryAsync, cancellationToken);
+        return run.RunAsync(PlanAsync(cancellationToken), static next => next.Size, GetEntryAsync, cancellationToken);
 
         // Local paths are chosen in the order of the list, so that the same file wins a conflict every time.
-        async IAsyncEnumerable<(string Path, string Local)> PlanAsync([EnumeratorCancellation] CancellationToken end)
+        async IAsyncEnumerable<(string Path, string Local, long Size)> PlanAsync([EnumeratorCancellation] CancellationToken end)
         {
             LocalTree? tree = null;
             await foreach (var entry in files.ListAsync(path, new() { Timeout = session.PageTimeout, MaxStaleness = options.MaxStaleness }, end))
@@ -100,7 +100,7 @@ internal sealed class FileDownloads(FileArguments shared)
 
                 if (target is not null)
                 {
-                    yield return (entry.Path, target);
+                    yield return (entry.Path, target, entry.File!.Size);
                 }
                 else if (entry.File is { Size: 0 } marker)
                 {
@@ -113,7 +113,7 @@ internal sealed class FileDownloads(FileArguments shared)
             }
         }
 
-        async ValueTask GetEntryAsync((string Path, string Local) next, CancellationToken end)
+        async ValueTask GetEntryAsync((string Path, string Local, long Size) next, CancellationToken end)
         {
             try
             {

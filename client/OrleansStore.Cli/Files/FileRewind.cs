@@ -30,6 +30,7 @@ internal sealed class FileRewind(FileArguments shared)
         var run = new DirectoryRun(session, directory, "restored") { IsDryRun = arguments.GetValue(_dryRun) };
         return await run.RunAsync(
             PathHistory.ListAsync(session, directory, version => version.Since <= time, cancellationToken),
+            static path => path.Wanted?.Size ?? 0,
             (path, end) => RewindAsync(session.Store.Files, path, run, end),
             cancellationToken);
     }

@@ -88,6 +88,7 @@ internal sealed class FileUndeletion(FileArguments shared)
         var run = new DirectoryRun(session, directory, "restored") { IsDryRun = arguments.GetValue(_dryRun) };
         return await run.RunAsync(
             ListDeletedAsync(session, directory, since, run, cancellationToken),
+            static file => file.Size,
             (file, end) => run.WriteAsync(file, () => session.Store.Files.UndeleteAsync(file.Path, options: null, end)),
             cancellationToken);
     }

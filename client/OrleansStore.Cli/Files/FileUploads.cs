@@ -75,7 +75,8 @@ internal sealed class FileUploads(FileArguments shared)
         CliSession session, string local, string target, FileWriteOptions options, bool resumes, CancellationToken cancellationToken)
     {
         var (run, files) = (new DirectoryRun(session, target, "uploaded"), session.Store.Files);
-        return run.RunAsync(Walk(new DirectoryInfo(local), target, run).ToAsyncEnumerable(), PutEntryAsync, cancellationToken);
+        var entries = Walk(new DirectoryInfo(local), target, run).ToAsyncEnumerable();
+        return run.RunAsync(entries, static next => next.Entry is FileInfo { Exists: true } file ? file.Length : 0, PutEntryAsync, cancellationToken);
 
         async ValueTask PutEntryAsync((FileSystemInfo Entry, string Path) next, CancellationToken end)
         {
