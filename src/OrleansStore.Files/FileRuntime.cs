@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Appends;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Quotas;
 using OrleansStore.Service.Engine;
@@ -26,6 +27,9 @@ internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileR
 
     /// <summary>Limits the changes of versioned directories.</summary>
     public RateLimiter RuleChanges { get; } = RateLimiter.PerSecond(rate: 5, burst: 20);
+
+    /// <summary>Orders concurrent appends to one file.</summary>
+    public AppendQueues Appends { get; } = new();
 
     /// <summary>The memory that the process may use.</summary>
     public long MemoryBytes { get; init; } = long.MaxValue;

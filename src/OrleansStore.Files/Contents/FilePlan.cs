@@ -14,6 +14,11 @@ internal sealed class FilePlan
 
     public IReadOnlyList<Operation> Steps => _steps;
 
+    /// <summary>Is called when the transaction is on its way, before its result is known.</summary>
+    public Action? OnSent { get; set; }
+
+    public static StoreException Contended() => new(ErrorCode.Throttled, "Other writes kept changing the file. Nothing changed. Try again.", isTransient: true);
+
     public static StoreException UploadGone() =>
         new(ErrorCode.UploadNotFound, "The upload does not exist. It may have been committed or aborted, or it may have expired.");
 
@@ -49,7 +54,7 @@ internal sealed class FilePlan
 
             if (scope.Router.Now - (firstConflict ??= scope.Router.Now) >= scope.Records.Context.Timeout)
             {
-                throw new StoreException(ErrorCode.Throttled, "Other writes kept changing the file. Nothing changed. Try again.", isTransient: true);
+                throw Contended();
             }
 
             // Without a pause, the callers that are nearest to the leader would always win.
@@ -65,10 +70,19 @@ internal sealed class FilePlan
     public void RequireUpload(ContentId content) => Require(Guard.Exists(ContentKeys.Of(ContentKind.Upload, content)), UploadGone);
 
     /// <summary>Makes the plan depend on what it has read under a key. If that has changed, the request plans again.</summary>
-    public void DependOn(StoreKey key, StoreRecord? record) =>
-        _guards.Add((record is null ? Guard.NotExists(key) : Guard.RevisionIn(key, record.ModifyRevision), null));
+    public void DependOn(StoreKey key, StoreRecord? record) => DependOn(record is null ? Guard.NotExists(key) : Guard.RevisionIn(key, record.ModifyRevision));
+
+    /// <summary>Adds a guard after whose failure the request plans again.</summary>
+    public void DependOn(Guard guard) => _guards.Add((guard, null));
 
     public void Add(Operation step) => _steps.Add(step);
+
+    /// <summary>Adds the guards and steps of another plan, which names no block.</summary>
+    public void Add(FilePlan other)
+    {
+        _guards.AddRange(other._guards);
+        _steps.AddRange(other._steps);
+    }
 
     /// <summary>Names a block. The plan must also create or compare the owner of its content.</summary>
     /// <param name="block">The stored block.</param>
@@ -92,7 +106,9 @@ internal sealed class FilePlan
         SetMayBeNamed(true);
         try
         {
-            var result = await scope.Records.WriteAsync(transaction, cancellationToken);
+            var write = scope.Records.WriteAsync(transaction, cancellationToken);
+            OnSent?.Invoke();
+            var result = await write;
             SetMayBeNamed(result.Status == WriteStatus.Applied);
             return result;
         }

@@ -1,3 +1,4 @@
+using OrleansStore.Files.Appends;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Quotas;
 using OrleansStore.Placement.Hashing;
@@ -33,8 +34,14 @@ internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? off
         await reader.CompleteAsync(cancellationToken);
         var commit = new NameCommit(scope, _name, terms);
         var request = FormattableString.Invariant($"append|{reader.Length}|{reader.Crc32C}|{offset}");
-        return await commit.RunAsync(
-            request, async plan => await PlanAsync(plan, await commit.ReadAsync(plan, cancellationToken), reader, cancellationToken), cancellationToken);
+        if (offset is not null || terms is not { HasConditions: false, Locks: [], Lease: null, Expiry.Kind: ExpiryKind.Never })
+        {
+            return await commit.RunAsync(
+                request, async plan => await PlanAsync(plan, await commit.ReadAsync(plan, cancellationToken), reader, cancellationToken), cancellationToken);
+        }
+
+        using var entry = scope.Runtime.Appends.CreateEntry(scope.Records.Keyspace, empty.Path);
+        return await commit.RunAsync(request, plan => PlanInTurnAsync(plan, entry.NextTurn(), reader, cancellationToken), cancellationToken);
     }
 
     public void Dispose()
@@ -42,6 +49,56 @@ internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? off
         _quota.Dispose();
         _appended?.Dispose();
         _formerBytes?.Dispose();
+    }
+
+    private static ContentId ContentOf(StoreRecord name) => FileRecordLayout.ContentOf(name.Value.Span);
+
+    /// <summary>Plans the append on top of its predecessor in the round, or else on the name that it has read.</summary>
+    private async ValueTask<NameChange> PlanInTurnAsync(FilePlan plan, AppendTurn turn, BodyReader body, CancellationToken cancellationToken)
+    {
+        await AwaitOthersAsync(turn.Begun, cancellationToken);
+        var name = await scope.Records.GetAsync(_name, cancellationToken);
+        if (name is not null && ContentOf(name) != ContentId.None)
+        {
+            // This stores the block while the others store theirs.
+            await PlanAsync(new FilePlan(), name, body, cancellationToken);
+        }
+
+        await AwaitOthersAsync(turn.Predecessor, cancellationToken);
+
+        // A name that may never exist must not cause a refusal.
+        if (await turn.Predecessor is { } expected && name is not null && ContentOf(expected.Record) == ContentOf(name)
+            && FileRecordLayout.SizeOf(expected.Record.Value.Span) + body.Length <= FileLimits.MaxFileBytes)
+        {
+            name = expected.Record;
+            Array.ForEach(expected.Guards, plan.DependOn);
+        }
+        else
+        {
+            plan.DependOn(_name, name);
+        }
+
+        var change = await PlanAsync(plan, name, body, cancellationToken);
+        var next = turn.HasSuccessor && name is not null ? ExpectedName.After(name, change.Step, scope.Runtime.Random) : null;
+        if (next is not null)
+        {
+            plan.Add(next.Proof);
+        }
+
+        plan.OnSent = () => turn.Pass(next);
+        return change;
+    }
+
+    private async Task AwaitOthersAsync(Task others, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await others.WaitAsync(scope.Records.Context.Timeout, scope.Router.Time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            throw FilePlan.Contended();
+        }
     }
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, StoreRecord? name, BodyReader body, CancellationToken cancellationToken)

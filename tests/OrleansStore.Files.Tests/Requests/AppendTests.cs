@@ -47,6 +47,19 @@ public sealed class AppendTests : IDisposable
     }
 
     [Fact]
+    public void EqualAppends_OfSeveralDatacenters_EachGetTheirOwnOffsetAndRevision()
+    {
+        var appends = Enumerable.Range(0, 60)
+            .Select(caller => _store.Start(AppendOf("log", Bytes(100), terms: new() { IdempotencyKey = $"{caller / 2}" }), through: 1 + (caller % 3))).ToList();
+
+        var files = appends.Select(append => _store.Finish(append).File).Select(static file => (file.Size, file.Revision)).Distinct().ToList();
+
+        Assert.Equal(Enumerable.Range(1, 30).Select(static count => 100L * count), files.Select(static file => file.Size).Order());
+        Assert.Distinct(files.Select(static file => file.Revision));
+        Assert.Equal(3000, _store.Read("log").Length);
+    }
+
+    [Fact]
     public void RepeatedAppend_AddsItsBytesOnce()
     {
         var terms = new FileTerms { IdempotencyKey = "once" };
