@@ -74,12 +74,20 @@ internal sealed class FileTransactionRequest(
                     ErrorCode.BadRequest, "A transaction can compare only whether a file of its own keyspace exists, and its revisions."));
         }
 
+        foreach (var commits in steps.OfType<FileStep.Commit>().Chunk(StoreLimits.MaxOperations))
+        {
+            var reads = commits.Select(commit => new UploadName(commit.Upload).FindOpenOrCommittedAsync(scope.Records, cancellationToken).AsTask());
+            foreach (var (commit, upload) in commits.Zip(await Task.WhenAll(reads)))
+            {
+                _uploads[commit] = upload;
+            }
+        }
+
         foreach (var step in otherwise.IsDefault ? steps : steps.AddRange(otherwise))
         {
             switch (step)
             {
-                case FileStep.Commit commit:
-                    _uploads[step] = await new UploadName(commit.Upload).FindOpenOrCommittedAsync(scope.Records, cancellationToken);
+                case FileStep.Commit:
                     _names.Add((StoreAction.Write, FileLimits.KeyOf(_uploads[step].File.Path)));
                     break;
                 case FileStep.Move move:
@@ -163,21 +171,33 @@ internal sealed class FileTransactionRequest(
         async ValueTask<ImmutableArray<Operation>> TranslateAsync(ImmutableArray<FileStep> branch)
         {
             var operations = ImmutableArray.CreateBuilder<Operation>();
-            foreach (var step in branch)
+            foreach (var chunk in branch.Chunk(StoreLimits.MaxOperations))
             {
-                operations.Add(step switch
+                foreach (var (operation, own) in await Task.WhenAll(chunk.Select(step => PlanStepAsync(step, scope, cancellationToken))))
                 {
-                    FileStep.Commit commit => (await new UploadCommit(new UploadName(commit.Upload)) { Parts = commit.Parts, Crc32C = commit.Crc32C }.PlanAsync(
-                        plan, scope, _uploads[step].File, new FileTerms { Expiry = commit.Expiry, Lease = commit.Lease }, cancellationToken)).Step,
-                    FileStep.Move(var source, var target) => (await FileMove.PlanAsync(
-                        plan, scope, FileLimits.KeyOf(source), sourceRevision: null, target, FileTerms.None, cancellationToken)).Step,
-                    FileStep.Delete(var path) => Operation.Delete(FileLimits.KeyOf(path)),
-                    _ => ((FileStep.OnRecords)step).Operation,
-                });
+                    operations.Add(operation);
+                    plan.Add(own);
+                }
             }
 
             return operations.DrainToImmutable();
         }
+    }
+
+    /// <summary>Gives a step a plan of its own, so that all steps can read at once and still keep their order.</summary>
+    private async Task<(Operation Step, FilePlan Plan)> PlanStepAsync(FileStep step, FileScope scope, CancellationToken cancellationToken)
+    {
+        var plan = new FilePlan();
+        var operation = step switch
+        {
+            FileStep.Commit commit => (await new UploadCommit(new UploadName(commit.Upload)) { Parts = commit.Parts, Crc32C = commit.Crc32C }.PlanAsync(
+                plan, scope, _uploads[step].File, new FileTerms { Expiry = commit.Expiry, Lease = commit.Lease }, cancellationToken)).Step,
+            FileStep.Move(var source, var target) => (await FileMove.PlanAsync(
+                plan, scope, FileLimits.KeyOf(source), sourceRevision: null, target, FileTerms.None, cancellationToken)).Step,
+            FileStep.Delete(var path) => Operation.Delete(FileLimits.KeyOf(path)),
+            _ => ((FileStep.OnRecords)step).Operation,
+        };
+        return (operation, plan);
     }
 
     /// <summary>Returns the answer to an earlier attempt; null if there was none. No attempt that is still under way takes effect afterwards.</summary>
