@@ -1,3 +1,6 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Files.Contents;
+
 namespace OrleansStore.Files.Names;
 
 /// <summary>The step of a plan that writes or deletes a name, with the file that the caller is told about.</summary>
@@ -28,6 +31,16 @@ internal sealed record NameChange(Operation Step, StoreFileInfo File)
 
         // Without an expiry, the name would get the default time to live of its keyspace.
         : Put(file, inlineBytes, former.ExpiresAt is { } end ? Expiry.At(end) : Expiry.Permanent, null);
+
+    /// <summary>Deletes a name. The file has a stamp if its directory gets a delete marker, which a missing name gets only if it always marks.</summary>
+    public static NameChange Delete(FileScope scope, StoreKey name, bool alwaysMarks)
+    {
+        var rule = scope.RuleOf(name);
+        VersionStamp? marker = rule is null ? null : new() { IsNull = rule.IsSuspended };
+        var marks = alwaysMarks && rule is not null && scope.Records.FeatureFloor >= FeatureLevels.Hardening;
+        var step = marks ? Operation.MarkDeleted(name) : Operation.Delete(name);
+        return new NameChange(step, new StoreFileInfo { Path = name.GetText(), Size = 0, Modified = scope.Now, Stamp = marker });
+    }
 
     /// <summary>Returns the change for a name that keeps its content. The plan must depend on the revision of the name.</summary>
     public NameChange KeepingContent() => this with { Step = Step.HandingOver() };

@@ -13,7 +13,9 @@ internal sealed class CommitUploadRequest(UploadCommit commit, FileTerms terms) 
 
     protected override async ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken)
     {
-        _found = await commit.Upload.FindOpenOrCommittedAsync(scope.Records, cancellationToken);
+        _found = await commit.Upload.FindNearbyAsync(scope.Records, cancellationToken) is { } upload
+            ? (upload, false)
+            : await commit.Upload.FindOpenOrCommittedAsync(scope.Records, cancellationToken);
         return _found.File.Path;
     }
 

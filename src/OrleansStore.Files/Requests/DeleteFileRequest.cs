@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 
@@ -42,9 +41,6 @@ internal sealed class DeleteFileRequest(string path, FileTerms terms) : NameRequ
             plan.Require(Guard.Exists(Name), NameCommit.NotFound);
         }
 
-        VersionStamp? marker = rule is null ? null : new() { IsNull = rule.IsSuspended };
-        var marks = AlwaysMarks && rule is not null && scope.Records.FeatureFloor >= FeatureLevels.Hardening;
-        var step = marks ? Operation.MarkDeleted(Name) : Operation.Delete(Name);
-        return new NameChange(step, new StoreFileInfo { Path = path, Size = 0, Modified = scope.Now, Stamp = marker });
+        return NameChange.Delete(scope, Name, AlwaysMarks);
     }
 }

@@ -33,7 +33,9 @@ internal sealed class CreateUploadRequest(string path, FileDescription descripti
 }
 
 /// <summary>A request to an open upload. It needs the right write on the upload's path.</summary>
-internal abstract class UploadRequest<TResult>(UploadName name) : FileRequest<TResult>
+/// <param name="name">The upload.</param>
+/// <param name="precedesWrite">Whether a write follows that fails if the upload has ended. The nearest replica may then answer.</param>
+internal abstract class UploadRequest<TResult>(UploadName name, bool precedesWrite = true) : FileRequest<TResult>
 {
     /// <summary>The upload. It is set by the validation.</summary>
     protected StoreFileInfo Upload { get; private set; } = null!;
@@ -41,18 +43,21 @@ internal abstract class UploadRequest<TResult>(UploadName name) : FileRequest<TR
     public sealed override void RequireAccess(AccessCheck access) => access.File(StoreAction.Write, FileLimits.KeyOf(Upload.Path));
 
     protected sealed override async ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken) =>
-        Upload = await name.FindAsync(scope.Records, cancellationToken);
+        Upload = (precedesWrite ? await name.FindNearbyAsync(scope.Records, cancellationToken) : null)
+            ?? await name.FindAsync(scope.Records, cancellationToken);
 }
 
-/// <summary>Returns an upload with all its parts, in the order of their numbers.</summary>
-internal sealed class GetUploadRequest(UploadName name, bool includeParts = true)
-    : UploadRequest<(FileUploadInfo Upload, ImmutableArray<FilePartInfo> Parts)>(name)
+/// <summary>Returns an upload with all its parts, in the order of their numbers. If it precedes a write, it returns no parts.</summary>
+internal sealed class GetUploadRequest(UploadName name, bool precedesWrite = false)
+    : UploadRequest<(FileUploadInfo Upload, ImmutableArray<FilePartInfo> Parts)>(name, precedesWrite)
 {
+    private readonly bool _includesParts = !precedesWrite;
+
     public override string OperationName => "upload-read";
 
     protected override async ValueTask<(FileUploadInfo Upload, ImmutableArray<FilePartInfo> Parts)> RunAsync(
         FileScope scope, CancellationToken cancellationToken) =>
-        (UploadRecords.Describe(Upload), includeParts ? await UploadRecords.ReadPartsAsync(scope.Records, Upload.Content, cancellationToken) : []);
+        (UploadRecords.Describe(Upload), _includesParts ? await UploadRecords.ReadPartsAsync(scope.Records, Upload.Content, cancellationToken) : []);
 }
 
 /// <summary>Ends an upload without a file. Its blocks go to the trash.</summary>

@@ -27,10 +27,24 @@ internal sealed record UploadCommit(UploadName Upload)
     public async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreFileInfo upload, FileTerms terms, CancellationToken cancellationToken)
     {
         var key = ContentKeys.Of(ContentKind.Upload, upload.Content);
-        var present = await UploadRecords.ReadPartsAsync(scope.Records, upload.Content, cancellationToken);
+        var present = UploadRecords.ReadPartsAsync(scope.Records, upload.Content, cancellationToken).AsTask();
+        await Task.WhenAll(present, RequireOpenAsync());
+        try
+        {
+            return Plan(plan, scope, upload, terms, await present);
+        }
+        catch
+        {
+            // The keeper removes the parts of an upload that has just ended, which must not be reported as missing parts.
+            await RequireOpenAsync();
+            throw;
+        }
 
-        // The keeper removes the parts of an upload that has ended, which must not be reported as missing parts.
-        _ = await scope.Records.GetAsync(key, cancellationToken) ?? throw FilePlan.UploadGone();
+        async Task RequireOpenAsync() => _ = await scope.Records.GetAsync(key, cancellationToken) ?? throw FilePlan.UploadGone();
+    }
+
+    private NameChange Plan(FilePlan plan, FileScope scope, StoreFileInfo upload, FileTerms terms, ImmutableArray<FilePartInfo> present)
+    {
         var parts = Choose(present);
         var file = scope.Stamp(upload) with
         {
@@ -47,7 +61,7 @@ internal sealed record UploadCommit(UploadName Upload)
         }
 
         plan.RequireUpload(upload.Content);
-        plan.Add(Operation.Delete(key).HandingOver());
+        plan.Add(Operation.Delete(ContentKeys.Of(ContentKind.Upload, upload.Content)).HandingOver());
         plan.Add(Operation.Put(ContentKeys.Of(ContentKind.Layout, upload.Content), new PartLayout([.. parts.Select(part => (part.Id, part.Size))]).Encode()));
         plan.Add(Leftover.Put(file));
         return NameChange.Put(file, [], terms.Expiry, terms.Lease) with { Durability = parts.Min(part => part.Size > 0 ? part.Durability : (int?)null) };

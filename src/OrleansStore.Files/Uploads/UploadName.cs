@@ -13,6 +13,14 @@ internal sealed record UploadName(string Id, string? Path = null)
     public async ValueTask<StoreFileInfo> FindAsync(FileRecords records, CancellationToken cancellationToken) =>
         await ReadAsync(records, ContentKind.Upload, cancellationToken) is { } upload ? Checked(UploadRecords.FileOf(upload)) : throw FilePlan.UploadGone();
 
+    /// <summary>Reads the upload at the nearest replica; null if that lacks it. It may have ended, but nothing else except its expiry ever changes.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.UploadNotFound"/>.</exception>
+    public async ValueTask<StoreFileInfo?> FindNearbyAsync(FileRecords records, CancellationToken cancellationToken) =>
+        ContentId.TryParse(Id, out var content)
+        && await records.GetAsync(ContentKeys.Of(ContentKind.Upload, content), ReadConsistency.Eventual, cancellationToken) is { } upload
+            ? Checked(UploadRecords.FileOf(upload))
+            : null;
+
     /// <summary>Reads the upload, or the file that its commit wrote if that was recent.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.UploadNotFound"/>.</exception>
     public async ValueTask<(StoreFileInfo File, bool IsCommitted)> FindOpenOrCommittedAsync(FileRecords records, CancellationToken cancellationToken) =>

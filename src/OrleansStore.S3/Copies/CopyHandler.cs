@@ -26,7 +26,7 @@ internal static class CopyHandler
             throw S3Error.InvalidRequest.With($"A copy with the header {TagSet.Header} needs {TaggingDirective}: REPLACE.");
         }
 
-        await exchange.RequireBucketAsync(exchange.Name);
+        await exchange.RequireBucketAsync(exchange.Name, acceptsRecentMarker: true);
 
         // A request for encryption writes the bytes again, because they may be older than the master key. So does every new version.
         var result = source == exchange.Name && algorithm is null && string.IsNullOrEmpty(exchange.Headers[StoreEncryption.Header])

@@ -12,6 +12,7 @@ using OrleansStore.S3.Xml;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.S3.Exchanges;
 
@@ -28,6 +29,10 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
     public Exchange Request => request;
 
     public HttpContext Http => request.Http;
+
+    public FanOut FanOut => store.GetFanOut();
+
+    public RouteHint? Route => store.FindRoute(default);
 
     public S3Target Target => target;
 
@@ -89,7 +94,7 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
     public static string FormatTime(DateTimeOffset value) => value.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'.000Z'", CultureInfo.InvariantCulture);
 
     public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request) =>
-        request is NameRequest or AbortUploadRequest or SetVersionRuleRequest { IsDryRun: false }
+        request is NameRequest or DeleteNamesRequest or AbortUploadRequest or SetVersionRuleRequest { IsDryRun: false }
             ? WriteAsync(request)
             : store.ExecuteAsync(request, context, Aborted);
 

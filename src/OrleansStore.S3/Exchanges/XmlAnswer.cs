@@ -39,7 +39,8 @@ internal static class XmlAnswer
     {
         while (true)
         {
-            await ((Task)work.WaitAsync(KeepAliveInterval, time)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)work.WaitAsync(KeepAliveInterval, time))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             if (work.IsCompleted)
             {
                 return await work;

@@ -114,7 +114,7 @@ internal static class ListingHandler
         var page = query.Limit == 0 ? new FilePage([], [], Next: null) : await exchange.ExecuteAsync(request);
         if (page.Items.IsEmpty && page.Prefixes.IsEmpty)
         {
-            await exchange.RequireBucketAsync(query.Scope);
+            await exchange.RequireBucketAsync(query.Scope, acceptsRecentMarker: true);
         }
 
         return page with { Next = page.Next is null ? null : query.KeyOf(page.Next) };

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Files.Names;
@@ -7,6 +8,8 @@ using OrleansStore.S3.Buckets;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
 using OrleansStore.S3.Targets;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Work;
 using static OrleansStore.S3.Xml.S3Xml;
 
 namespace OrleansStore.S3.Objects;
@@ -15,14 +18,13 @@ namespace OrleansStore.S3.Objects;
 internal static class DeleteHandler
 {
     private const int MaxObjects = 1000;
-    private const int ParallelDeletes = 64;
 
     public static async Task DeleteAsync(S3Exchange exchange)
     {
         var outcome = await DeleteAsync(exchange, new(exchange.Name, exchange.Target[VersionHeaders.Parameter]), DeleteConditions.Of(exchange.Headers));
         if (!outcome.Existed)
         {
-            await exchange.RequireBucketAsync(exchange.Name);
+            await exchange.RequireBucketAsync(exchange.Name, acceptsRecentMarker: true);
         }
 
         VersionHeaders.Write(exchange.Response, exchange.Version ?? outcome.Marker, isMarker: outcome.Marker is not null);
@@ -38,15 +40,17 @@ internal static class DeleteHandler
             throw S3Error.MalformedXml.With($"The request must list 1 to {MaxObjects} objects, each with a Key.");
         }
 
-        List<Outcome> outcomes = [];
-        foreach (var batch in objects.Chunk(ParallelDeletes))
+        var outcomes = new Outcome[objects.Count];
+        if (objects.Count > FanOut.OwnWorkers && exchange.Route is { } route)
         {
-            outcomes.AddRange(await Task.WhenAll(batch.Select(each => DeleteListedAsync(exchange, each))));
+            var groups = GroupByBucket(exchange, objects, route);
+            await exchange.FanOut.ForEachAsync(groups.Length, group => DeleteGroupAsync(exchange, groups[group], outcomes));
         }
 
-        if (!outcomes.Exists(static each => each.Existed) && outcomes.Find(static each => each.Failure is null) is { } missing)
+        await exchange.FanOut.ForEachAsync(objects.Count, async index => outcomes[index] ??= await DeleteListedAsync(exchange, objects[index]));
+        if (!outcomes.Any(static each => each.Existed) && Array.Find(outcomes, static each => each.Failure is null) is { } missing)
         {
-            await exchange.RequireBucketAsync(missing.Name);
+            await exchange.RequireBucketAsync(missing.Name, acceptsRecentMarker: true);
         }
 
         var isQuiet = bool.TryParse(document!.Text("Quiet"), out var quiet) && quiet;
@@ -58,6 +62,39 @@ internal static class DeleteHandler
             Optional("DeleteMarkerVersionId", each.Marker?.ToString()),
             Optional("Code", each.Failure?.Error.Code),
             Optional("Message", each.Failure?.Message)))));
+    }
+
+    /// <summary>Groups the objects that are listed once, and by nothing but their key.</summary>
+    private static (int Index, ObjectName Name)[][] GroupByBucket(S3Exchange exchange, List<XElement> objects, RouteHint route) =>
+    [
+        .. from listed in objects.Index()
+           group listed by listed.Item.Text("Key")! into same
+           where same.Count() == 1 && same.Single().Item.Elements().Count() == 1
+           let path = Encoding.UTF8.GetBytes(exchange.Name.Directory + same.Key)
+           where path.Length <= StoreLimits.MaxKeyBytes
+           group (same.Single().Index, exchange.Name with { Key = same.Key }) by route.BucketOf(new StoreKey(NamespaceId.Files, path)) into bucket
+           from chunk in bucket.Chunk(StoreLimits.MaxOperations)
+           select chunk,
+    ];
+
+    private static async Task DeleteGroupAsync(S3Exchange exchange, (int Index, ObjectName Name)[] group, Outcome[] outcomes)
+    {
+        try
+        {
+            var ended = await exchange.ExecuteAsync(new DeleteNamesRequest([.. group.Select(static each => each.Name.Path)]));
+            foreach (var ((index, name), file) in group.Zip(ended))
+            {
+                outcomes[index] = new Outcome(name, Version: null).After(file);
+            }
+        }
+        catch (StoreException unknown) when (unknown.Code == ErrorCode.OutcomeUnknown)
+        {
+            Array.ForEach(group, each => outcomes[each.Index] = new Outcome(each.Name, Version: null, Failure: S3Exception.Of(unknown)));
+        }
+        catch (Exception refusal) when (refusal is S3Exception or StoreException)
+        {
+            // Nothing was deleted, perhaps because of one key. The objects stay without outcomes, so each is deleted and reported on its own.
+        }
     }
 
     private static async Task<Outcome> DeleteListedAsync(S3Exchange exchange, XElement listed)
@@ -86,8 +123,7 @@ internal static class DeleteHandler
             }
 
             var terms = conditions.IsEmpty ? FileTerms.None : new() { Check = file => conditions.Require(file ?? throw NameCommit.NotFound()) };
-            var ended = (await exchange.ExecuteAsync(new DeleteFileRequest(path, terms) { AlwaysMarks = true })).File;
-            return wanted with { Existed = true, Marker = ended.Stamp is { } marker ? (marker with { Number = VersionId.OfMarker(ended.Revision) }).Id : null };
+            return wanted.After((await exchange.ExecuteAsync(new DeleteFileRequest(path, terms) { AlwaysMarks = true })).File);
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.NotFound)
         {
@@ -96,5 +132,12 @@ internal static class DeleteHandler
         }
     }
 
-    private sealed record Outcome(ObjectName Name, string? Version, bool Existed = false, VersionId? Marker = null, S3Exception? Failure = null);
+    private sealed record Outcome(ObjectName Name, string? Version, bool Existed = false, VersionId? Marker = null, S3Exception? Failure = null)
+    {
+        public Outcome After(StoreFileInfo? ended) => this with
+        {
+            Existed = ended is not null,
+            Marker = ended?.Stamp is { } marker ? (marker with { Number = VersionId.OfMarker(ended.Revision) }).Id : null,
+        };
+    }
 }

@@ -73,7 +73,7 @@ internal static class ObjectLookup
 
     private static async Task<S3Exception> ExplainAbsenceAsync(S3Exchange exchange, ObjectName name, VersionId? version)
     {
-        await exchange.RequireBucketAsync(name);
+        await exchange.RequireBucketAsync(name, acceptsRecentMarker: true);
         return version is not null && await exchange.FindVersionRuleAsync(name) is not null
             ? S3Error.NoSuchVersion.With("The specified version does not exist.")
             : new(S3Error.NoSuchKey, "The specified key does not exist.") { DeleteMarker = await exchange.FindMarkerAsync(name) };

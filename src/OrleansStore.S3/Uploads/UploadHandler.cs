@@ -19,7 +19,7 @@ internal static class UploadHandler
     {
         var (name, description, checksum) = (exchange.Name, ObjectHeaders.Read(exchange.Headers), UploadChecksum.Read(exchange.Headers));
         var request = new CreateUploadRequest(name.Path, description with { Attributes = description.Attributes with { Checksum = checksum?.Stored ?? "" } });
-        await exchange.RequireBucketAsync(name);
+        await exchange.RequireBucketAsync(name, acceptsRecentMarker: true);
         var upload = await exchange.ExecuteAsync(request);
         exchange.Response.Headers[UploadChecksum.AlgorithmHeader] = checksum?.Algorithm.Name;
         exchange.Response.Headers[ObjectAttributes.ChecksumTypeHeader] = checksum?.Type;
@@ -56,7 +56,7 @@ internal static class UploadHandler
             Parts = [.. completion.Numbers.Select(static number => (number, default(uint?)))],
             Complete = completion.Verify,
         };
-        await exchange.RequireBucketAsync(name);
+        await exchange.RequireBucketAsync(name, acceptsRecentMarker: true);
         var file = (await exchange.ExecuteAsync(new CommitUploadRequest(commit, Conditions.Of(exchange.Headers).ToTerms()))).File;
         await PutHandler.DescribeNewAsync(exchange, file);
         var request = exchange.Http.Request;
@@ -81,5 +81,5 @@ internal static class UploadHandler
 
     /// <summary>Returns the checksum that every part of the request's upload needs, if any.</summary>
     public static async Task<ChecksumAlgorithm?> FindAlgorithmAsync(S3Exchange exchange) =>
-        UploadChecksum.Of((await exchange.ExecuteAsync(new GetUploadRequest(NameOf(exchange), includeParts: false))).Upload)?.Algorithm;
+        UploadChecksum.Of((await exchange.ExecuteAsync(new GetUploadRequest(NameOf(exchange), precedesWrite: true))).Upload)?.Algorithm;
 }

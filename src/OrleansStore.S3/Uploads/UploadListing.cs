@@ -20,7 +20,7 @@ internal static class UploadListing
         var (keyMarker, idMarker) = (exchange.Target["key-marker"] ?? "", exchange.Target["upload-id-marker"] ?? "");
         var marker = query.PathOf(keyMarker);
         var after = GroupOf(query, marker) is { } group ? (group + Last, Last) : (marker, idMarker.Length > 0 ? idMarker : Last);
-        await exchange.RequireBucketAsync(query.Scope);
+        await exchange.RequireBucketAsync(query.Scope, acceptsRecentMarker: true);
         var (uploads, hasMore) = query.Limit == 0
             ? ([], false)
             : await exchange.ExecuteAsync(new ListUploadsRequest(query.PathOf(query.Prefix)) { After = after, Limit = query.Limit });

@@ -1,5 +1,6 @@
 using System.Net;
 using Amazon.S3;
+using Amazon.S3.Model;
 using OrleansStore.Client;
 using OrleansStore.S3.Tests.Support;
 using OrleansStore.Service.Access.Tables;
@@ -27,6 +28,10 @@ public sealed class AccessTests(S3Fixture store) : IClassFixture<S3Fixture>
         var mixed = await Assert.ThrowsAsync<DeleteObjectsException>(() =>
             user.DeleteObjectsAsync(new() { BucketName = bucket, Objects = [new() { Key = "private" }, new() { Key = "own/old" }] }));
         Assert.Equal(("own/old", "AccessDenied"), (mixed.Response.DeletedObjects.Single().Key, mixed.Response.DeleteErrors.Single().Code));
+        var keys = Enumerable.Range(0, 200).Select(static i => $"own/{i}").Append("private");
+        mixed = await Assert.ThrowsAsync<DeleteObjectsException>(() =>
+            user.DeleteObjectsAsync(new() { BucketName = bucket, Objects = [.. keys.Select(static name => new KeyVersion { Key = name })] }));
+        Assert.Equal((200, "private"), (mixed.Response.DeletedObjects.Count, mixed.Response.DeleteErrors.Single().Key));
 
         Assert.Equal(key.Credential, Assert.Single(await store.Administrator.Access.ListCredentialsAsync(bucket)));
         await store.Administrator.Access.DeleteCredentialAsync(key.Credential.Id);

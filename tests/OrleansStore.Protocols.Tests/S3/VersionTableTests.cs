@@ -46,6 +46,8 @@ public sealed class VersionTableTests(S3Fixture store) : IClassFixture<S3Fixture
         Row.Of(static at => new UpdateFileRequest(at.Live, FileDescription.Of, Plain) { Kept = at.OldId }, "ok 0 0", Refused),
         Row.Of(static at => new DeleteFileRequest(at.Live, Plain), "ok 0 1"),
         Row.Of(static at => new DeleteFileRequest(at.Deleted, Plain), "NotFound 0 0"),
+        Row.Of(static at => new DeleteNamesRequest([at.Live]), "ok 0 1"),
+        Row.Of(static at => new DeleteNamesRequest([at.Deleted]), "ok 0 1"),
         Row.Of(static at => new DeleteFilesRequest(new(NamespaceId.Files, Encoding.UTF8.GetBytes(at.Directory))), "ok 0 1"),
         Row.Of(static at => new FileTransactionRequest([], [new FileStep.Delete(at.Live)], default, default, 1024), "ok 0 1"),
         Row.Of(static at => new DeleteVersionRequest(at.Live, at.OldId), "ok -1 0", Refused),
