@@ -7,7 +7,8 @@ namespace OrleansStore.Buckets.Replicas.Leader;
 /// <summary>Has the leader resolve the prepared cross-bucket transactions that their sender has not resolved in time.</summary>
 internal sealed class TransactionResolver(LeaderTenure tenure, AppliedState applied, ReplicaClock clock, BlockedRequests blocked, ReplicaEffects effects)
 {
-    private const int MaxConcurrentAttempts = 32;
+    // This limits only the confirmation of old commits. Parts that wait for an unreachable bucket must not keep the keys of other parts locked.
+    private const int MaxConfirmations = 32;
 
     // How long the sender has to resolve a transaction while other requests wait for its keys.
     private static readonly TimeSpan TimeoutWhileBlocking = TimeSpan.FromMilliseconds(150);
@@ -40,7 +41,7 @@ internal sealed class TransactionResolver(LeaderTenure tenure, AppliedState appl
             }
         }
 
-        foreach (var (id, others) in applied.State.FindUnfinishedParts())
+        foreach (var (id, others) in applied.State.FindUnfinishedParts().Take(MaxConfirmations))
         {
             Attempt(new PartSettlement(id, others, isCommitted: true, isLate: true));
         }
@@ -54,7 +55,7 @@ internal sealed class TransactionResolver(LeaderTenure tenure, AppliedState appl
             _attempts.Remove(settlement.Id);
         }
 
-        if (_attempts.Count < MaxConcurrentAttempts && _attempts.TryAdd(settlement.Id, (clock.Now, settlement.IsLate)))
+        if (_attempts.TryAdd(settlement.Id, (clock.Now, settlement.IsLate)))
         {
             effects.Settlements.Add(settlement);
         }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
@@ -19,52 +20,38 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
 
     private readonly ConcurrentDictionary<BucketId, FinishedParts> _finishedParts = new();
 
-    /// <summary>Sends the decision that this router has reached.</summary>
-    public async Task SendAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict)
-    {
-        using var clock = environment.StartClock(Context, CancellationToken.None);
-        await SendAsync(all, verdict, clock);
-    }
+    // Every participant asks for the recovery of an attempt, and keeps asking. One run serves all of them.
+    private readonly ConcurrentDictionary<(UInt128 Attempt, bool IsLate), bool> _recovering = new();
 
     /// <summary>Resolves an attempt that its router has abandoned: queries the votes of the other participants, and sends the decision to all.</summary>
     public async ValueTask SettleAsync(BucketId bucket, PartSettlement settlement, CancellationToken cancellationToken)
     {
+        var run = (settlement.Id.Attempt, settlement.IsLate);
+        if (!_recovering.TryAdd(run, true))
+        {
+            return;
+        }
+
+        try
+        {
+            ImmutableArray<(BucketId Bucket, PartId Id)> others =
+                [.. settlement.Others.Select(other => (other.Bucket, settlement.Id with { Made = other.Made }))];
+            var verdict = settlement.IsCommitted ? PartVerdict.Commit : await FindVerdictAsync(others, settlement.IsLate, cancellationToken);
+            if (verdict is { } found)
+            {
+                await SendAsync([(bucket, settlement.Id), .. others], found, cancellationToken);
+            }
+        }
+        finally
+        {
+            _recovering.TryRemove(run, out _);
+        }
+    }
+
+    /// <summary>Sends a decision to all participants at once.</summary>
+    public async Task SendAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, CancellationToken cancellationToken = default)
+    {
         using var clock = environment.StartClock(Context, cancellationToken);
-        ImmutableArray<(BucketId Bucket, PartId Id)> all =
-            [(bucket, settlement.Id), .. settlement.Others.Select(other => (other.Bucket, settlement.Id with { Made = other.Made }))];
-        var verdict = settlement.IsCommitted ? PartVerdict.Commit : await FindVerdictAsync(all, settlement.IsLate, clock);
-        if (verdict is { } found)
-        {
-            await SendAsync(all, found, clock);
-        }
-    }
-
-    /// <summary>Queries the votes of the other participants of a transaction.</summary>
-    /// <returns>The decision; null if there is none yet.</returns>
-    private async ValueTask<PartVerdict?> FindVerdictAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, bool isLate, RequestClock clock)
-    {
-        // Use ascending order, like a sequential prepare. If that is still waiting at one bucket, the later ones are not prepared yet and must not be forced to
-        // vote no.
-        var (query, verdict) = (isLate ? PartVerdict.Settle : PartVerdict.Ask, (PartVerdict?)PartVerdict.Commit);
-        foreach (var (bucket, id) in all.Skip(1))
-        {
-            var vote = await participants.ResolveAsync(bucket, new ResolveCommand(WallTime.Zero, id, query), waits: false, Context, clock);
-            if (vote.Status == VoteStatus.No)
-            {
-                return PartVerdict.Abort;
-            }
-
-            if (vote.Status == VoteStatus.None)
-            {
-                (query, verdict) = (PartVerdict.Ask, null);
-            }
-        }
-
-        return verdict;
-    }
-
-    private async Task SendAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestClock clock)
-    {
         var answers = await Task.WhenAll(StartAll(all, verdict, clock));
 
         // A participant forgets an attempt only after it has learned that all participants committed.
@@ -81,6 +68,44 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
                 }
             }
         }
+    }
+
+    /// <summary>Queries the votes of the other participants, and forces the missing ones if the router's time is up.</summary>
+    /// <returns>The decision; null if there is none yet.</returns>
+    private async ValueTask<PartVerdict?> FindVerdictAsync(ImmutableArray<(BucketId Bucket, PartId Id)> others, bool isLate, CancellationToken token)
+    {
+        var forcesAll = isLate && environment.Client.FeatureFloor >= FeatureLevels.Contention;
+        var (verdict, missing) = await QueryAsync(others, forcesAll ? PartVerdict.Settle : PartVerdict.Ask, token);
+        if (verdict is not null || forcesAll || !isLate)
+        {
+            return verdict;
+        }
+
+        // A sequential prepare may be waiting at the first bucket without a vote. It has not reached the later ones, which must not be forced to vote no.
+        (verdict, _) = await QueryAsync([missing[0]], PartVerdict.Settle, token);
+        return verdict == PartVerdict.Abort || missing.Length == 1 ? verdict : null;
+    }
+
+    /// <summary>Queries participants at once. It ends at the first answer that decides the attempt, because another bucket may be unreachable.</summary>
+    /// <returns>The decision that these votes support, or else the participants without a vote.</returns>
+    private async ValueTask<(PartVerdict? Verdict, ImmutableArray<(BucketId Bucket, PartId Id)> Missing)> QueryAsync(
+        ImmutableArray<(BucketId Bucket, PartId Id)> asked, PartVerdict query, CancellationToken cancellationToken)
+    {
+        using var clock = environment.StartClock(Context, cancellationToken);
+        clock.StartTimer();
+        var votes = await Task.WhenAll(StartAll(asked, query, clock).Select(async answer =>
+        {
+            var status = (await answer).Status;
+            if (status is VoteStatus.No or VoteStatus.Committed)
+            {
+                clock.End();
+            }
+
+            return status;
+        }));
+        ImmutableArray<(BucketId, PartId)> missing = [.. asked.Where((_, i) => votes[i] == VoteStatus.None)];
+        var isCommitted = missing.IsEmpty || votes.Contains(VoteStatus.Committed);
+        return (votes.Contains(VoteStatus.No) ? PartVerdict.Abort : isCommitted ? PartVerdict.Commit : null, missing);
     }
 
     private Task<Vote>[] StartAll(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestClock clock)
