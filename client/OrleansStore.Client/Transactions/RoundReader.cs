@@ -1,22 +1,50 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Transactions;
 
-/// <summary>Performs the reads of rounds, all of them linearizable. Safe for concurrent use.</summary>
+/// <summary>Performs the reads of one round. Safe for concurrent use.</summary>
+/// <remarks>The first round gets records from the nearest replica, because its end validates them anyway. All other reads are linearizable.</remarks>
 /// <param name="store">The store.</param>
 /// <param name="deadline">The deadline of all rounds.</param>
 /// <param name="seen">The position that the reads advance, or null.</param>
 /// <param name="cancellationToken">The cancellation token of the whole transaction.</param>
 internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePosition? seen, CancellationToken cancellationToken)
 {
+    // The keys of the store's own keyspace that this round has asked for.
+    private readonly ConcurrentDictionary<RoundKey, bool> _requested = new();
+
+    // The reads that were started before the round. Null in the first round.
+    private ConcurrentDictionary<RoundKey, Task<StoreItem?>>? _prefetched;
+
     public IStore Store => store;
 
-    // A session reads from a nearby replica by default, and a round that reads one key has no commit that would detect a stale record.
-    public async Task<StoreItem?> GetAsync(RoundKey key) => key.Keyspace is null
-        ? await store.GetAsync(
-            key.Key, new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
-            .ConfigureAwait(false)
-        : (await PerformAsync(Operation.Get(key.Key).In(key.Keyspace)).ConfigureAwait(false)).Items.FirstOrDefault();
+    /// <summary>Whether a record that the round has read may have been outdated before the transaction began.</summary>
+    public bool MayBeStale => _prefetched is null && !_requested.IsEmpty;
+
+    /// <summary>Creates the reader of the next round. That probably needs the same records, so they are all requested at once.</summary>
+    public RoundReader Next() => new(store, deadline, seen, cancellationToken)
+    {
+        _prefetched = new(_requested.Count > 1 ? _requested.Keys.ToDictionary(static key => key, Prefetch) : []),
+    };
+
+    public async Task<StoreItem?> GetAsync(RoundKey key)
+    {
+        if (key.Keyspace is not null)
+        {
+            return (await PerformAsync(Operation.Get(key.Key).In(key.Keyspace)).ConfigureAwait(false)).Items.FirstOrDefault();
+        }
+
+        _requested[key] = true;
+        var read = _prefetched is null ? ReadAsync(key.Key, ReadConsistency.Eventual)
+            : _prefetched.TryRemove(key, out var started) ? started
+            : ReadAsync(key.Key, ReadConsistency.Linearizable);
+        return await read.ConfigureAwait(false);
+    }
+
+    public async Task<StoreItem?> ReadAsync(StoreKey key, ReadConsistency consistency) =>
+        await store.GetAsync(key, new ReadOptions { Consistency = consistency, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
+            .ConfigureAwait(false);
 
     public Task<StoreFileInfo?> GetFileAsync(RoundKey name) => store.Files.GetInfoAsync(
         name.Key.GetText(), new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
@@ -31,6 +59,14 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
                 $"A transaction lists at most {StoreLimits.MaxReadRecords} records and {StoreLimits.MaxReadBytes} bytes under one prefix, "
                 + $"but {prefix.Key} has more. Nothing was written.")
             : read.Items;
+    }
+
+    private Task<StoreItem?> Prefetch(RoundKey key)
+    {
+        // A failure matters only if the round asks for the record, and is thrown then.
+        var read = ReadAsync(key.Key, ReadConsistency.Linearizable);
+        _ = read.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Current);
+        return read;
     }
 
     private async Task<StepOutcome> PerformAsync(Operation read)

@@ -14,13 +14,18 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
 
     private readonly RoundsDeadline _deadline = new(options?.Timeout, "The transaction timed out before it could commit. Nothing was written.");
 
+    // The key of the last guard that failed.
+    private RoundKey? _contested;
+
     /// <exception cref="StoreException">No round was performed, or it is not known whether the last one was.</exception>
     public async ValueTask<T> RunAsync(CancellationToken cancellationToken)
     {
         var reader = new RoundReader(store, _deadline, options?.Seen, cancellationToken);
+        using var turn = new RetryTurn(store, _deadline);
         for (var round = 1; round <= TransactExtensions.MaxRounds; round++)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            reader = round == 1 ? reader : reader.Next();
 
             // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
             if (await TryRoundAsync(new TransactRound(reader), cancellationToken).ConfigureAwait(true) is (true, var result))
@@ -29,6 +34,10 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             }
 
             await Task.Delay(FirstPause * Math.Min(round, MaxPauses) * (0.5 + Random.Shared.NextDouble()), cancellationToken).ConfigureAwait(true);
+            if (_contested is { } key)
+            {
+                await turn.WaitAsync(key, cancellationToken).ConfigureAwait(true);
+            }
         }
 
         throw new StoreException(
@@ -46,8 +55,9 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         catch (Exception failure)
         {
             // The function may have failed on inconsistent reads, some from before another transaction and some from after it.
-            if (round.End(isAbandoned: true) is { } reads && failure is not (StoreException or OperationCanceledException)
-                && !await AreUnchangedAsync(reads, failure, cancellationToken).ConfigureAwait(false))
+            var reads = round.End(isAbandoned: true);
+            if ((failure is not (StoreException or OperationCanceledException) || (round.MayBeMisled() && !cancellationToken.IsCancellationRequested))
+                && !await AreUnchangedAsync(round, reads, failure, cancellationToken).ConfigureAwait(false))
             {
                 return (false, default);
             }
@@ -57,8 +67,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
 
         try
         {
-            var transaction = round.End(isAbandoned: false);
-            return (transaction is null || await TryCommitAsync(transaction, round.FirstChangedFile, cancellationToken).ConfigureAwait(false), result);
+            return (await TryEndAsync(round, round.End(isAbandoned: false), round.FirstChangedFile, cancellationToken).ConfigureAwait(false), result);
         }
         catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && round.HasOnlyKeptLeases())
         {
@@ -70,13 +79,27 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             // The store reads the files of a step before it checks the guards, so a conflict can also take this form.
             return (false, default);
         }
+        catch (Exception refusal) when (round.MayBeMisled()
+            && refusal is ArgumentException or StoreException { Code: ErrorCode.NotFound or ErrorCode.LeaseEnded or ErrorCode.QuotaExceeded })
+        {
+            // Nothing was written, and current records may lead the function to other writes.
+            if (await AreUnchangedAsync(round, round.End(isAbandoned: true), refusal, cancellationToken).ConfigureAwait(false))
+            {
+                throw;
+            }
+
+            return (false, default);
+        }
     }
 
-    private async ValueTask<bool> AreUnchangedAsync(Transaction reads, Exception failure, CancellationToken cancellationToken)
+    private ValueTask<bool> TryEndAsync(TransactRound round, Transaction? transaction, string? changedFile, CancellationToken cancellationToken) =>
+        transaction is null ? round.IsOnlyReadCurrentAsync() : TryCommitAsync(transaction, changedFile, cancellationToken);
+
+    private async ValueTask<bool> AreUnchangedAsync(TransactRound round, Transaction? reads, Exception failure, CancellationToken cancellationToken)
     {
         try
         {
-            return await TryCommitAsync(reads, changedFile: null, cancellationToken).ConfigureAwait(false);
+            return await TryEndAsync(round, reads, changedFile: null, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreException refusal)
         {
@@ -91,8 +114,13 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     /// <returns>False if the round has changed nothing and never will.</returns>
     private async ValueTask<bool> TryCommitAsync(Transaction transaction, string? changedFile, CancellationToken cancellationToken)
     {
-        var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen };
+        var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen, OmitRevision = true };
         var outcome = await store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
+        if (outcome is WriteOutcome.PreconditionFailed { FailedGuard: { } failed } && transaction.Guards.ElementAtOrDefault(failed) is { } guard)
+        {
+            _contested = new RoundKey(guard.Keyspace, guard.Key);
+        }
+
         return outcome switch
         {
             WriteOutcome.Applied => true,

@@ -138,9 +138,34 @@ internal sealed class TransactRound(RoundReader reader)
         }
     }
 
+    /// <summary>Whether the function may have acted on stale records. It is false after a failed read, because a validation would only fail too.</summary>
+    public bool MayBeMisled()
+    {
+        lock (_gate)
+        {
+            return reader.MayBeStale && !_gets.Values.Any(static read => read.IsFaulted);
+        }
+    }
+
+    /// <summary>Validates a round for which <see cref="End"/> has returned null. Only a read from the nearest replica needs that.</summary>
+    public async ValueTask<bool> IsOnlyReadCurrentAsync()
+    {
+        // The round is over, so the reads no longer change.
+        foreach (var (key, read) in _gets.Where(each => reader.MayBeStale && each.Key.Keyspace is null && each.Value.IsCompletedSuccessfully))
+        {
+            var current = await reader.ReadAsync(key.Key, ReadConsistency.Linearizable).ConfigureAwait(false);
+            if (current?.Revision != (await read.ConfigureAwait(false))?.Revision)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Ends the round.</summary>
     /// <param name="isAbandoned">Whether to drop the writes and only validate that the reads were consistent.</param>
-    /// <returns>The transaction to commit; null if there are no writes, no added guards and at most one read, which needs no validation.</returns>
+    /// <returns>The transaction to commit; null if there are no writes, no added guards and at most one read.</returns>
     public Transaction? End(bool isAbandoned)
     {
         lock (_gate)

@@ -19,6 +19,7 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
 
     public async ValueTask<UpdateOutcome<T>> RunAsync(Func<StoreItem<T>?, Change<T>> change, CancellationToken cancellationToken)
     {
+        using var turn = new RetryTurn(store.Store, _deadline);
         for (var round = 0; round < UpdateOutcome<T>.MaxRounds; round++)
         {
             // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
@@ -39,6 +40,8 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
                 throw new StoreException(
                     ErrorCode.Unavailable, $"{_lostWrites} writes of the update timed out. None of them took effect.", isTransient: true);
             }
+
+            await turn.WaitAsync(new RoundKey(null, key), cancellationToken).ConfigureAwait(true);
         }
 
         throw new StoreException(
