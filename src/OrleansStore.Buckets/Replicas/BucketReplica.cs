@@ -235,7 +235,7 @@ public sealed class BucketReplica : ISnapshotSource
 
     internal ReplicaConditions Conditions => _parts.Conditions;
 
-    internal Consensus.Leases.ReadLease ReadLease => _core.ReadLease;
+    internal RaftCore Core => _core;
 
     internal ReplicaTables Tables => _parts.Tables;
 
@@ -261,7 +261,7 @@ public sealed class BucketReplica : ISnapshotSource
             // The bucket is still moving here, has moved away, or has only a witness here. Another replica must serve the request.
             _parts.Responder.Refuse(token, request, Refusal.NotLeader);
         }
-        else if (request is ReadRequest { Consistency: not ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable })
+        else if (request.IsLocalRead)
         {
             FinishReplay();
             _parts.Requests.SubmitLocal(token, request);

@@ -27,4 +27,8 @@ public abstract record BucketRequest(MonotonicTime Deadline)
     /// and to the leader. It is unset below feature level 4.
     /// </summary>
     internal DatacenterId Nearby { get; init; }
+
+    /// <summary>Whether this is a read that a replica serves from its own state, without its leader.</summary>
+    internal bool IsLocalRead => this is ReadRequest { Consistency: not ReadConsistency.Linearizable }
+        or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable } or QueryRequest { MayBeStale: true };
 }

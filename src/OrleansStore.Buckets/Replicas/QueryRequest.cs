@@ -9,4 +9,8 @@ namespace OrleansStore.Buckets.Replicas;
 /// The revision of an earlier answer, or null for the first request. If none of the keys read has changed since, the answer contains only this revision.
 /// </param>
 /// <param name="Deadline">When the client stops waiting.</param>
-public sealed record QueryRequest(Transaction Transaction, Revision? Since, MonotonicTime Deadline) : BucketRequest(Deadline);
+public sealed record QueryRequest(Transaction Transaction, Revision? Since, MonotonicTime Deadline) : BucketRequest(Deadline)
+{
+    /// <summary>Whether any replica answers at once from its own state, because the caller will validate the answer. From feature level 7 on.</summary>
+    internal bool MayBeStale { get; init; }
+}

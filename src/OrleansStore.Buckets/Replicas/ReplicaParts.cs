@@ -38,7 +38,7 @@ internal sealed class ReplicaParts
         ReadQueue = new ReadQueue(core, Clock, Responder);
         Blocked = new BlockedRequests(core, Applied, Clock, Proposals, Responder);
         Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
-        Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, pendingSplit, options);
+        Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, pendingSplit, Conditions, options);
         SplitGate = new SplitGate(core, Applied, Clock, pendingSplit, Proposals, Responder);
         Forwarded = new ForwardedWrites(Clock, Responder, options.MaxClockDifference);
         Backlog = new Backlog(
@@ -65,8 +65,9 @@ internal sealed class ReplicaParts
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, Duties.History,
-            options.Raft.TickInterval);
-        var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History);
+            new DeadlockRule(Applied, Clock, Conditions, Proposals, Blocked), options.Raft.TickInterval);
+        var turns = new KeyTurns(Clock, Conditions);
+        var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History, turns);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(
             core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, Responder);

@@ -20,7 +20,8 @@ namespace OrleansStore.Service.Wire;
 /// History   HistoryCodec; from feature level 3 on
 /// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read of at least that index (from feature level 3 on)
 /// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec); from feature level 3 on
-/// Query     since: 0, or 1 and a revision v | transaction (Buckets' TransactionCodec); from feature level 3 on
+/// Query     options 1: bit 0 a revision follows, bit 1 may be stale (from data level 7 on) | [since v]
+///           | transaction (Buckets' TransactionCodec); from feature level 3 on
 /// Cut       CutCodec; from feature level 4 on
 /// </code>
 /// </remarks>
@@ -34,6 +35,8 @@ internal static class RequestBodyCodec
     private const byte WithDelimiter = 8;
     private const byte WithTotals = 16;
     private const byte Descending = 32;
+    private const byte WithSince = 1;
+    private const byte MayBeStale = 2;
 
     // Used for bounded reads, and for eventual reads whose client passes the log index that it has seen.
     private const byte EventualAfter = (byte)ReadConsistency.Bounded;
@@ -89,7 +92,7 @@ internal static class RequestBodyCodec
                 break;
             case QueryRequest query:
                 writer.Byte((byte)RequestKind.Query);
-                writer.Byte((byte)(query.Since is null ? 0 : 1));
+                writer.Byte((byte)((query.Since is null ? 0 : WithSince) | (query.MayBeStale ? MayBeStale : 0)));
                 if (query.Since is { } since)
                 {
                     writer.Varint(since.Value);
@@ -140,10 +143,11 @@ internal static class RequestBodyCodec
 
         if (kind == RequestKind.Query)
         {
-            Revision? since = reader.Options("since", 1) == 1 ? new Revision(reader.Varint("revision")) : null;
+            var options = reader.Options("query options", WithSince | MayBeStale);
+            Revision? since = (options & WithSince) != 0 ? new Revision(reader.Varint("revision")) : null;
             var transaction = TransactionCodec.Decode(memory[reader.Offset..]);
             reader.Require(transaction.IsReadOnly, "changes of a query", 1);
-            return new QueryRequest(transaction, since, deadline);
+            return new QueryRequest(transaction, since, deadline) { MayBeStale = (options & MayBeStale) != 0 };
         }
 
         BucketRequest request = kind switch

@@ -73,6 +73,6 @@ internal static class DistanceSteps
     {
         group[id].Replica.Conditions.ReadsLocally = true;
         group.Tick(6);
-        Assert.NotNull(group[id].Replica.ReadLease.BoundsAt(group.Time.Now));
+        Assert.NotNull(group[id].Replica.Core.ReadLease.BoundsAt(group.Time.Now));
     }
 }

@@ -18,7 +18,7 @@ internal sealed class LeaderDuties
 
     public LeaderDuties(
         RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked, Responder responder, ReplicaEffects effects,
-        PendingSplit split, BucketReplicaOptions options)
+        PendingSplit split, ReplicaConditions conditions, BucketReplicaOptions options)
     {
         (_core, _applied, _clock, _proposals, _effects) = (core, applied, clock, proposals, effects);
         Tenure = new LeaderTenure(core, applied, clock, split);
@@ -26,7 +26,7 @@ internal sealed class LeaderDuties
         Locks = new LockKeeper(Tenure, applied, clock, proposals, responder, options.Raft.TickInterval);
         Leases = new LeaseKeeper(Tenure, applied, clock, proposals, responder, options.MaxClockDifference);
         Outbox = new OutboxSender(Tenure, applied, clock, proposals, effects);
-        Transactions = new TransactionResolver(Tenure, applied, clock, blocked, effects);
+        Transactions = new TransactionResolver(Tenure, applied, clock, blocked, conditions, effects);
         History = new HistoryTrimmer(core, applied, clock, proposals);
         Tenure.Began += OnTenureBegan;
         Tenure.Ended += OnTenureEnded;

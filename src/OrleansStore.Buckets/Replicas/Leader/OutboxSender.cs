@@ -9,13 +9,19 @@ namespace OrleansStore.Buckets.Replicas.Leader;
 /// <summary>Has the leader deliver outbox messages to other buckets until those confirm them.</summary>
 internal sealed class OutboxSender(LeaderTenure tenure, AppliedState applied, ReplicaClock clock, ProposalQueue proposals, ReplicaEffects effects)
 {
-    private const int MaxConcurrentDeliveries = 16;
+    // The deliveries in flight are limited by their size, so that the end of a lease reaches all its buckets in one round trip.
+    private const int MaxBytesInFlight = 4 << 20;
+    private const int BytesPerDelivery = 1024;
 
     // The delay before the next delivery to a bucket, after a delivery failed or its acknowledgement was proposed.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     // The earliest time of the next delivery to each target bucket, or null while a delivery is in flight.
     private readonly Dictionary<BucketId, MonotonicTime?> _nextDelivery = [];
+
+    // The size of each delivery in flight, and their sum.
+    private readonly Dictionary<BucketId, int> _sizes = [];
+    private int _bytesInFlight;
 
     public void SendDue()
     {
@@ -26,7 +32,7 @@ internal sealed class OutboxSender(LeaderTenure tenure, AppliedState applied, Re
 
         foreach (var target in applied.State.OutboxTargets())
         {
-            if (_nextDelivery.Values.Count(static next => next is null) == MaxConcurrentDeliveries)
+            if (_bytesInFlight >= MaxBytesInFlight)
             {
                 break;
             }
@@ -34,7 +40,9 @@ internal sealed class OutboxSender(LeaderTenure tenure, AppliedState applied, Re
             if (!_nextDelivery.TryGetValue(target, out var next) || next <= clock.Now)
             {
                 _nextDelivery[target] = null;
-                effects.Errands.Add(applied.State.NextDelivery(target));
+                var delivery = applied.State.NextDelivery(target);
+                _bytesInFlight += _sizes[target] = BytesPerDelivery + delivery.Operations.Sum(static step => step.Key.Bytes.Length + step.Value.Length);
+                effects.Errands.Add(delivery);
             }
         }
     }
@@ -42,6 +50,7 @@ internal sealed class OutboxSender(LeaderTenure tenure, AppliedState applied, Re
     /// <summary>Records the result of a delivery, and proposes to delete the messages that the target has confirmed.</summary>
     public void OnDelivered(BucketId target, ErrandMark? performed)
     {
+        _bytesInFlight -= _sizes.Remove(target, out var bytes) ? bytes : 0;
         _nextDelivery[target] = clock.Now + RetryDelay;
         if (performed is not { } mark || !tenure.Check())
         {

@@ -5,12 +5,13 @@ using OrleansStore.Buckets.Replicas.Queues;
 namespace OrleansStore.Buckets.Replicas.Leader;
 
 /// <summary>Has the leader resolve the prepared cross-bucket transactions that their sender has not resolved in time.</summary>
-internal sealed class TransactionResolver(LeaderTenure tenure, AppliedState applied, ReplicaClock clock, BlockedRequests blocked, ReplicaEffects effects)
+internal sealed class TransactionResolver(
+    LeaderTenure tenure, AppliedState applied, ReplicaClock clock, BlockedRequests blocked, ReplicaConditions conditions, ReplicaEffects effects)
 {
     // This limits only the confirmation of old commits. Parts that wait for an unreachable bucket must not keep the keys of other parts locked.
     private const int MaxConfirmations = 32;
 
-    // How long the sender has to resolve a transaction while other requests wait for its keys.
+    // How long the sender has to resolve a transaction while other requests wait for its keys, in addition to its round trips.
     private static readonly TimeSpan TimeoutWhileBlocking = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(400);
 
@@ -35,7 +36,7 @@ internal sealed class TransactionResolver(LeaderTenure tenure, AppliedState appl
         foreach (var prepared in applied.State.PreparedParts)
         {
             var isLate = prepared.SettleAt <= now;
-            if (isLate || (blocked.Count > 0 && now - (prepared.SettleAt + -prepared.Part.Patience) >= TimeoutWhileBlocking))
+            if (isLate || (blocked.Count > 0 && now - prepared.Since >= TimeoutWhileBlocking + (4 * conditions.Distance)))
             {
                 Attempt(new PartSettlement(prepared.Part.Id, prepared.Part.Others, isCommitted: false, isLate));
             }

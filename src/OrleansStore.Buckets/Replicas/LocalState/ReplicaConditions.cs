@@ -8,6 +8,9 @@ internal sealed class ReplicaConditions
     /// <summary>The members that have a low election priority for another reason than a lack of disk space or memory.</summary>
     public ReplicaId[] SparedWithRoom { get; set; } = [];
 
+    /// <summary>The round trip to the farthest silo, without queueing; zero if none is distant.</summary>
+    public TimeSpan Distance { get; set; }
+
     public bool CampaignsFirst { get; set; }
 
     public bool IsChangingMembers { get; set; }

@@ -7,12 +7,12 @@ namespace OrleansStore.Buckets.Replicas.Queues;
 
 /// <summary>The requests that wait for keys that a prepared cross-bucket transaction has locked.</summary>
 /// <remarks>
-/// A waiting request holds no locks in this bucket. Only writes, outcome queries, reads, and the votes of transactions that visit buckets in ascending order
-/// wait, so there is no deadlock. A later request queues behind earlier ones for the same keys, so there is no starvation.
+/// A waiting request holds no locks in this bucket. It queues behind earlier ones for the same keys, so there is no starvation. Only a
+/// prepare request passes others, if its transaction is older, so that all buckets grant their keys in the same order.
 /// </remarks>
 internal sealed class BlockedRequests(RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals, Responder responder)
 {
-    // In arrival order.
+    // In the order of their next retry.
     private readonly List<(ulong Token, BucketRequest Request)> _requests = [];
 
     // The keys that the blocked writes and prepare requests need.
@@ -26,6 +26,9 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
     private readonly KeyLocks _decidedKeys = new();
     private bool _mayProceed;
 
+    // Whether the wait of a request may end by the passing of time alone.
+    private bool _hasTimedWaiter;
+
     public int Count => _requests.Count;
 
     /// <summary>Whether requests are waiting, and one of their obstacles may be gone.</summary>
@@ -35,6 +38,9 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
     public bool IsAnyKeyTaken(Transaction transaction) =>
         applied.State.IsBlocked(transaction) || _preparingKeys.Blocks(transaction) || _decidedKeys.Blocks(transaction) || _wantedKeys.Blocks(transaction);
 
+    /// <summary>Whether a waiting request needs a key of a transaction.</summary>
+    public bool IsAnyKeyWanted(Transaction transaction) => _wantedKeys.Blocks(transaction);
+
     /// <summary>Whether the keys of a transaction are free, or will be once the commits and aborts that are already proposed have been applied.</summary>
     public bool AreKeysFreeAfterProposals(Transaction transaction) => !_preparingKeys.Blocks(transaction) && !_wantedKeys.Blocks(transaction)
         && (!applied.State.IsBlocked(transaction) || (applied.State.FindChanges(transaction) is [_, ..] holders && holders.All(proposals.HasDecisionOn)));
@@ -43,31 +49,27 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
     public bool HasPrepareOf(PartId id) => _requests.Exists(each => each.Request is PartRequest { Command: PrepareCommand prepare } && prepare.Part.Id == id);
 
     /// <summary>Lets a request wait, or redirects it if this replica does not lead.</summary>
-    public void Add(ulong token, BucketRequest request)
-    {
-        if (core.Role != RaftRole.Leader)
-        {
-            responder.Refuse(token, request, Refusal.NotLeader);
-            return;
-        }
+    public void Add(ulong token, BucketRequest request) => Insert(_requests.Count, token, request);
 
-        // A deferred commit may hold the keys.
-        proposals.ReleaseDeferred();
+    /// <summary>Lets a prepare request wait ahead of the younger ones. It is retried at every tick.</summary>
+    public void AddByAge(ulong token, PartRequest request, PartId id)
+    {
+        var younger = _requests.FindIndex(each => each.Request is PartRequest { Command: PrepareCommand other } && other.Part.Id.Attempt > id.Attempt);
+        Insert(younger < 0 ? _requests.Count : younger, token, request);
+        _hasTimedWaiter = true;
+    }
+
+    /// <summary>Lets a write wait without keeping later requests from its keys. It is retried at every tick.</summary>
+    public void AddAside(ulong token, WriteRequest request)
+    {
         _requests.Add((token, request));
-        if (request is WriteRequest write)
-        {
-            _wantedKeys.Add(write.Transaction);
-        }
-        else if (request is PartRequest { Command: PrepareCommand prepare })
-        {
-            _wantedKeys.Add(prepare.Part.Transaction);
-        }
+        _hasTimedWaiter = true;
     }
 
     /// <summary>Has the next flush retry the waiting requests, for example because locks were released.</summary>
     public void RequestRetry() => _mayProceed = true;
 
-    /// <summary>Removes all requests, so that the caller can retry them in arrival order.</summary>
+    /// <summary>Removes all requests, so that the caller can retry them in order.</summary>
     public (ulong Token, BucketRequest Request)[] TakeForRetry()
     {
         _mayProceed = false;
@@ -137,13 +139,36 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
 
         if (hasExpired)
         {
-            // Add the others again, to rebuild the set of wanted keys.
-            foreach (var (token, request) in TakeAll().Where(each => clock.Now < each.Request.Deadline))
-            {
-                Add(token, request);
-            }
+            _requests.RemoveAll(each => clock.Now >= each.Request.Deadline);
 
-            RequestRetry();
+            // The retry adds the keys of the other requests again. Until then, they keep new requests in line.
+            if (_requests.Count == 0)
+            {
+                _wantedKeys.Clear();
+            }
+        }
+
+        _mayProceed |= hasExpired || _hasTimedWaiter;
+    }
+
+    private void Insert(int position, ulong token, BucketRequest request)
+    {
+        if (core.Role != RaftRole.Leader)
+        {
+            responder.Refuse(token, request, Refusal.NotLeader);
+            return;
+        }
+
+        // A deferred commit may hold the keys.
+        proposals.ReleaseDeferred();
+        _requests.Insert(position, (token, request));
+        if (request is WriteRequest write)
+        {
+            _wantedKeys.Add(write.Transaction);
+        }
+        else if (request is PartRequest { Command: PrepareCommand prepare })
+        {
+            _wantedKeys.Add(prepare.Part.Transaction);
         }
     }
 
@@ -152,6 +177,7 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
         var all = _requests.ToArray();
         _requests.Clear();
         _wantedKeys.Clear();
+        _hasTimedWaiter = false;
         return all;
     }
 }

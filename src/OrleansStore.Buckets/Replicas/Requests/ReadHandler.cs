@@ -174,7 +174,7 @@ internal sealed class ReadHandler(
     {
         ReadRequest { Consistency: ReadConsistency.Linearizable } read => State.IsBeingChanged(read.Key),
         PageRequest { Scan: { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true } } => State.IsBeingChanged(RangeOf(request)),
-        QueryRequest query => State.IsBlocked(query.Transaction),
+        QueryRequest { MayBeStale: false } query => State.IsBlocked(query.Transaction),
         _ => false,
     };
 

@@ -11,7 +11,8 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles the requests that prepare, commit, abort or query this bucket's part of a cross-bucket transaction, on the leader.</summary>
 internal sealed class VoteHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
-    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history, TimeSpan tickInterval)
+    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history, DeadlockRule deadlocks,
+    TimeSpan tickInterval)
 {
     // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
     // and would fail again once they slept.
@@ -39,7 +40,8 @@ internal sealed class VoteHandler(
             // A vote in the log is permanent, so any replica may report it.
             Reply(token, request, known);
         }
-        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } late && blocked.HasPrepareOf(late.Id))
+        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle or PartVerdict.Ask, Finished.IsEmpty: true } late
+            && blocked.HasPrepareOf(late.Id))
         {
             // The prepare request is queued here, so its sender is still active.
             Reply(token, request, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
@@ -59,6 +61,7 @@ internal sealed class VoteHandler(
             if (resolve.Verdict is PartVerdict.Commit or PartVerdict.Abort)
             {
                 blocked.OnDecided(resolve.Id);
+                blocked.RequestRetry();
             }
         }
     }
@@ -138,15 +141,24 @@ internal sealed class VoteHandler(
         {
             proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), part.Id, PartVerdict.Settle));
         }
+        else if (request.QueuedAt is not null && proposals.HasDecisionOn(part.Id))
+        {
+            GiveWay(token, request);
+        }
         else if (blocked.AreKeysFreeAfterProposals(part.Transaction))
         {
-            // The state checks the locks again when it applies the command, and votes no if a decision was lost.
-            blocked.ReserveKeys(token, part);
+            // The state checks the locks again when it applies the command, and votes no if a decision was lost. Waiters whose guards the holder has made
+            // false reserve nothing, or each of them would delay the next by a round of replication.
+            if (request.QueuedAt is null || !HasFalseGuard(part.Transaction))
+            {
+                blocked.ReserveKeys(token, part);
+            }
+
             proposals.Add(token, request, new PrepareCommand(clock.ReadBucketTime(), part));
         }
         else if (request.Waits)
         {
-            blocked.Add(token, request);
+            Wait(token, request, part);
         }
         else
         {
@@ -154,4 +166,28 @@ internal sealed class VoteHandler(
             proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), part.Id, PartVerdict.Settle));
         }
     }
+
+    private void Wait(ulong token, PartRequest request, TransactionPart part)
+    {
+        if (settings.LevelOfProposals < FeatureLevels.Contention)
+        {
+            // Below this level, a router that waits visits the buckets in ascending order, which prevents deadlock.
+            blocked.Add(token, request);
+        }
+        else if (deadlocks.MustGiveWay(request, part))
+        {
+            GiveWay(token, request);
+        }
+        else
+        {
+            blocked.AddByAge(token, request.QueuedAt is null ? request with { QueuedAt = clock.Now } : request, part.Id);
+        }
+    }
+
+    // This is a refusal and not a vote, so it needs no log entry. The router may abort on it only if no other copy of the request is in flight.
+    private void GiveWay(ulong token, PartRequest request) =>
+        Reply(token, request, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
+
+    private bool HasFalseGuard(Transaction transaction) => !transaction.Guards.IsEmpty && !transaction.HasOtherwise
+        && (!applied.State.Tables.IsSlow || Rehearsal.IsCached(applied.State.Records, transaction)) && applied.State.FindRejection(transaction) is not null;
 }

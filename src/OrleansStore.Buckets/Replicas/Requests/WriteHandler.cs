@@ -10,7 +10,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles writes and outcome queries on the leader: it answers, blocks or proposes each, and answers a proposed one when it is applied.</summary>
 internal sealed class WriteHandler(
     AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, ReadHandler reads,
-    AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history)
+    AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history, KeyTurns turns)
 {
     private BucketState State => applied.State;
 
@@ -41,6 +41,10 @@ internal sealed class WriteHandler(
         {
             responder.Reply(new BucketReply(token, Write: new WriteResult(obstacle, Revision.None)));
         }
+        else if (turns.MustWait(request))
+        {
+            blocked.AddAside(token, request);
+        }
         else if (blocked.IsAnyKeyTaken(request.Transaction) || State.IsPending(request.Identity.Id))
         {
             // Block before evaluating guards, because a locked record may be stale.
@@ -48,6 +52,7 @@ internal sealed class WriteHandler(
         }
         else if (FindRejection(request) is { } rejection)
         {
+            turns.Observe(request, rejection);
             responder.Reply(new BucketReply(token, Write: rejection));
         }
         else
@@ -77,6 +82,11 @@ internal sealed class WriteHandler(
     {
         if (result.Write is { } write)
         {
+            if (request is WriteRequest decided && turns.Observe(decided, write))
+            {
+                blocked.RequestRetry();
+            }
+
             acknowledgements.Acknowledge(request, new BucketReply(token, Write: Describe(write, request)));
         }
         else if (request is WriteRequest tooOld)

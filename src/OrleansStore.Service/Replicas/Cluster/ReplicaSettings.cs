@@ -30,6 +30,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
     public bool TryApplyView(BucketReplica replica)
     {
         replica.AdaptTimers(cluster.RoundTrip);
+        replica.Conditions.Distance = cluster.Distances.Longest;
         ApplyRecency(replica);
         ApplyPolicy(replica);
         if (IsCurrent(replica))

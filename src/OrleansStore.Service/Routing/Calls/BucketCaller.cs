@@ -101,6 +101,29 @@ internal sealed class BucketCaller(
         }
     }
 
+    /// <summary>Sends one attempt of a local read to the replica in this datacenter, if that saves a long round trip. The reply is only a hint.</summary>
+    /// <returns>A reply without an answer if no silo is distant, there is no such replica, or it has not answered in time.</returns>
+    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    public async ValueTask<BucketReply> PeekAsync(RoutePlan plan, BucketRequest read, RequestContext context, RequestClock clock)
+    {
+        if (client.Distance == TimeSpan.Zero || plan.FindNearby(leader: SiloId.None) is not { Value: > 0 } nearby)
+        {
+            return default;
+        }
+
+        var deadline = client.Now + client.Distance;
+        var token = clock.TokenFor(deadline);
+        try
+        {
+            return (await client.CallAsync(nearby, plan.Bucket, Stamp(read with { Deadline = deadline }, plan), context with { Trace = null }, token)).Reply;
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            clock.ThrowIfCallerCancelled();
+            return default;
+        }
+    }
+
     private static void ThrowIfSplit(RoutePlan plan, BucketRequest request, in BucketReply reply, AttemptVerdict verdict)
     {
         if (reply.LaterSplits > plan.Splits && plan.TryLearnSplit?.Invoke(plan.Bucket, plan.Splits + 1) == true && !SplitGate.NamesNoKeys(request)
@@ -156,9 +179,7 @@ internal sealed class BucketCaller(
     }
 
     /// <summary>Whether the reply may have a lower index than the caller has seen, so that it must not list a bucket that the position has dropped.</summary>
-    private static bool MayLag(BucketRequest request) => request
-        is ReadRequest { Consistency: not ReadConsistency.Linearizable } or ReadRequest { IgnoresOtherKeys: true }
-        or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable };
+    private static bool MayLag(BucketRequest request) => request is { IsLocalRead: true } or ReadRequest { IgnoresOtherKeys: true };
 
     private static void RecordPosition(StorePosition? seen, BucketId bucket, in BucketReply reply)
     {

@@ -15,7 +15,8 @@ internal sealed class CommitRace(IBucketClient client, RouterMetrics metrics)
     /// <summary>Performs one attempt of a request that names its <see cref="BucketRequest.Nearby"/> replica. The slower call ends by itself.</summary>
     public async ValueTask<CallResult> RunAsync(SiloId leader, RoutePlan plan, BucketRequest request, RequestContext context, CancellationToken token)
     {
-        var copy = request with { Deadline = client.Now + plan.NearbyTimeout };
+        // The entry of a request that waits for locked keys may come at any time.
+        var copy = request is PartRequest { Waits: true } ? request : request with { Deadline = client.Now + plan.NearbyTimeout };
         var nearby = client.CallAsync(request.Nearby, plan.Bucket, copy, context with { Trace = null }, token).AsTask();
         var distant = client.CallAsync(leader, plan.Bucket, request, context, token).AsTask();
 

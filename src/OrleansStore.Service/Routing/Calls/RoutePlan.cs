@@ -177,7 +177,8 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         return longest * ((steps + random.Next(steps)) / (2.0 * steps));
     }
 
-    private SiloId FindNearby(SiloId leader) =>
+    /// <summary>Returns the silo of a usable replica in this datacenter, unless that is the given leader.</summary>
+    public SiloId FindNearby(SiloId leader) =>
         client.FeatureFloor >= FeatureLevels.Trimming && map.SiloOf(bucket, client.Home) is var silo && silo != leader && silo != map.WitnessOf(bucket)
         && map.IsHeldBy(bucket, silo) && client.IsReachable(silo) && !client.Lags(silo) ? silo : SiloId.None;
 

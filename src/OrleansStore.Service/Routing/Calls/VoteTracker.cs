@@ -11,7 +11,9 @@ namespace OrleansStore.Service.Routing.Calls;
 /// </remarks>
 internal sealed class VoteTracker(BucketCommand command, bool waits, RouterOptions options) : RequestTracker<Vote>(options)
 {
-    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new PartRequest(command, waits, deadline);
+    private bool _waits = waits;
+
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new PartRequest(command, _waits, deadline);
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Vote is not { } vote ? AttemptVerdict.Lost
         : vote.Status != VoteStatus.None ? Settle(vote)
@@ -22,6 +24,7 @@ internal sealed class VoteTracker(BucketCommand command, bool waits, RouterOptio
             WriteStatus.Throttled => Throttle(vote.Result.RetryAfter),
             WriteStatus.OutcomeUnknown => AttemptVerdict.Lost,
             WriteStatus.RequestExpired => Settle(MayBeInFlight ? None(WriteStatus.OutcomeUnknown, TimeSpan.Zero) : vote),
+            WriteStatus.LockHeld when MayBeInFlight && command is PrepareCommand => StopWaiting(),
 
             // The refusal applies only to this attempt.
             _ => MayBeInFlight ? Throttle(vote.Result.RetryAfter) : Settle(vote),
@@ -29,6 +32,13 @@ internal sealed class VoteTracker(BucketCommand command, bool waits, RouterOptio
 
     protected override Vote GiveUp(bool wasThrottled, TimeSpan retryAfter) =>
         None(MayBeInFlight ? WriteStatus.OutcomeUnknown : wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, retryAfter);
+
+    // The transaction must give way, but an earlier copy may still get a yes. A request that does not wait puts the vote into the log.
+    private AttemptVerdict StopWaiting()
+    {
+        _waits = false;
+        return Throttle(TimeSpan.Zero);
+    }
 
     private static Vote None(WriteStatus status, TimeSpan retryAfter) =>
         new(VoteStatus.None, new WriteResult(status, Revision.None) { RetryAfter = retryAfter });

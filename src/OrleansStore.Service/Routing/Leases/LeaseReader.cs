@@ -8,8 +8,8 @@ namespace OrleansStore.Service.Routing.Leases;
 /// <summary>Keeps the leases of one keyspace alive, and collects their records from all buckets. Safe for concurrent use.</summary>
 internal sealed class LeaseReader(RouterEnvironment environment, KeyspaceRoutes routes)
 {
-    // The number of buckets that one request queries at a time.
-    private const int Parallelism = 16;
+    // The number of buckets that are asked for their keys at a time. It keeps their answers within 32 MiB.
+    private const int Parallelism = (32 << 20) / LeaseState.MaxKeyBytes;
 
     /// <summary>Keeps many leases alive, with one request to each owning bucket.</summary>
     /// <returns>The time to live of each lease: zero if it has ended, and null if its bucket did not answer.</returns>
@@ -20,17 +20,9 @@ internal sealed class LeaseReader(RouterEnvironment environment, KeyspaceRoutes 
         using var clock = environment.StartClock(context, cancellationToken);
         var map = routes.Map;
         var parts = Enumerable.Range(0, leases.Length).GroupBy(index => OwnerOf(map, leases[index]))
-            .SelectMany(static group => group.Chunk(LeaseId.MaxInKeepAliveKey), static (group, indexes) => (group.Key, indexes)).ToArray();
-        var next = -1;
-        await Task.WhenAll(Enumerable.Range(0, Math.Min(Parallelism, parts.Length)).Select(async _ =>
-        {
-            while (Interlocked.Increment(ref next) is var part && part < parts.Length)
-            {
-                var (bucket, indexes) = parts[part];
-                await routes.CoverAsync(map, bucket, async (view, owner) =>
-                    Array.FindAll(indexes, index => OwnerOf(view, leases[index]) == owner) is { Length: > 0 } own && await TryKeepAsync(view, owner, own));
-            }
-        }));
+            .SelectMany(static group => group.Chunk(LeaseId.MaxInKeepAliveKey), static (group, indexes) => (group.Key, indexes));
+        await Task.WhenAll(parts.Select(part => routes.CoverAsync(map, part.Key, async (view, owner) =>
+            Array.FindAll(part.indexes, index => OwnerOf(view, leases[index]) == owner) is { Length: > 0 } own && await TryKeepAsync(view, owner, own))));
         return [.. times];
 
         async ValueTask<bool> TryKeepAsync(PlacementMap view, BucketId owner, int[] indexes)

@@ -1,3 +1,5 @@
+using OrleansStore.Buckets.Leases;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
 
@@ -15,6 +17,21 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
 
     /// <summary>Whether a lease may be the reason for a result, so that <see cref="FollowUpAsync"/> must be called.</summary>
     public static bool NeedsFollowUp(WriteResult result) => result.Status is WriteStatus.LeaseEnded or WriteStatus.NeverApplied;
+
+    /// <summary>Registers the leases that the nearby replica does not know, which saves a distant write the round trips of a refusal.</summary>
+    /// <remarks>It reports no failure. The write meets the same one, unless it repeats a request whose result the bucket remembers.</remarks>
+    public Task AnticipateAsync(PendingWrite write) => Task.WhenAll(
+        LeasesOf(write.Transaction, write.Transaction.AllOperations).Where(lease => routes.BucketOf(lease.Key) != write.Plan.Bucket).Select(async lease =>
+        {
+            var read = new ReadRequest(LeaseReference.KeyOf(lease), ReadConsistency.Eventual, write.Clock.LastAttempt);
+            if (await environment.Caller.PeekAsync(write.Plan, read, write.Context, write.Clock) is { Read.Status: ReadStatus.NotFound })
+            {
+                await RegisterBucketAsync(lease, write);
+
+                // The reference has left the owning bucket together with the answer, and must reach the leader before the write.
+                await Task.Delay(FirstPause, environment.Time);
+            }
+        }));
 
     /// <summary>Registers the leases that the bucket does not know and retries the write, or reports that a lease has ended.</summary>
     public async ValueTask<WriteResult> FollowUpAsync(PendingWrite write, WriteTracker tracker, WriteResult result) =>
@@ -44,31 +61,16 @@ internal sealed class LeaseRegistrar(RouterEnvironment environment, KeyspaceRout
 
     private async ValueTask<WriteResult?> RegisterAsync(PendingWrite write, IEnumerable<Operation> steps)
     {
-        foreach (var lease in LeasesOf(write.Transaction, steps))
-        {
-            if (await RegisterBucketAsync(lease, write) is { Status: not WriteStatus.Applied } failure)
-            {
-                return failure;
-            }
-        }
-
-        return null;
+        var results = await Task.WhenAll(LeasesOf(write.Transaction, steps).Select(lease => RegisterBucketAsync(lease, write).AsTask()));
+        return Array.Find(results, static result => result.Status != WriteStatus.Applied);
     }
 
     /// <summary>Whether a write that was never applied names an ended lease. A repeated request then gets the same result as the first.</summary>
     private async ValueTask<bool> HasEndedLeaseAsync(PendingWrite write)
     {
-        foreach (var lease in LeasesOf(write.Transaction, write.Transaction.AllOperations))
-        {
-            var found = await routes.CallOwnerAsync(
-                lease.Key, new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options), write.Context, write.Clock);
-            if (found.Status == ReadStatus.NotFound)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var reads = await Task.WhenAll(LeasesOf(write.Transaction, write.Transaction.AllOperations).Select(lease => routes.CallOwnerAsync(
+            lease.Key, new ReadTracker(lease.Key, ReadConsistency.Linearizable, environment.Options), write.Context, write.Clock).AsTask()));
+        return Array.Exists(reads, static read => read.Status == ReadStatus.NotFound);
     }
 
     private static IEnumerable<LeaseId> LeasesOf(Transaction transaction, IEnumerable<Operation> steps) => !transaction.UsesLeases ? []

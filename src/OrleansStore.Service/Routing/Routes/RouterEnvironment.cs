@@ -84,8 +84,10 @@ internal sealed class RouterEnvironment : IDisposable
 
     /// <summary>Creates an idempotency key, for a write outside of any session.</summary>
     /// <remarks>It has 48 bits of time and then 80 random bits, so a bucket inserts recent keys next to each other, in memory that is still cached.</remarks>
-    public RequestId CreateRequestKey() =>
-        RequestId.ForKey($"{((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64():x16}{Random.NextUInt64():x16}");
+    public RequestId CreateRequestKey() => RequestId.ForKey($"{CreateTimestamp():x16}{Random.NextUInt64():x16}");
+
+    /// <summary>Returns 48 bits of wall-clock time, followed by 16 random bits that break ties.</summary>
+    public ulong CreateTimestamp() => ((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64();
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
 

@@ -9,7 +9,10 @@ internal interface ITransactionPort
     /// <summary>The result if every attempt conflicted with other transactions.</summary>
     WriteResult Throttled { get; }
 
-    /// <summary>Generates a random attempt id.</summary>
+    /// <summary>Whether all leaders end deadlocks by the age of transactions, so that an attempt may wait in all its buckets at once.</summary>
+    bool WaitsByAge { get; }
+
+    /// <summary>Generates an attempt id. All ids of a transaction have the same age.</summary>
     UInt128 CreateAttempt();
 
     /// <summary>The time of a bucket, as far as is known.</summary>
@@ -30,6 +33,9 @@ internal interface ITransactionPort
     /// <summary>Registers the leases that a share names in its bucket.</summary>
     /// <returns>The failure; null if another attempt may succeed.</returns>
     ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share);
+
+    /// <summary>Waits, without taking locks, for the transactions that are now changing the records of a share.</summary>
+    Task AwaitHoldersAsync(TransactionShare share);
 
     /// <summary>Waits before the next attempt.</summary>
     /// <returns>False if no time is left for it, or the plan is outdated.</returns>

@@ -15,11 +15,13 @@ internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare,
     public const int MaxRounds = 5;
 
     /// <summary>Performs the read.</summary>
+    /// <param name="seen">
+    /// The answers of nearby replicas, which may be stale, or null for each share without one. They replace the first round, so all must have arrived.
+    /// </param>
     /// <returns>The result; null if the records kept changing, or a bucket does not support such queries.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    public async ValueTask<WriteResult?> RunAsync()
+    public async ValueTask<WriteResult?> RunAsync(WriteResult?[] seen)
     {
-        var seen = new WriteResult?[split.Shares.Length];
         for (var round = 0; round < MaxRounds; round++)
         {
             var answers = await Task.WhenAll(split.Shares.Select((share, i) => ask(share, seen[i]?.Revision).AsTask()));

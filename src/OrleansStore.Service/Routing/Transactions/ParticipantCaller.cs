@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Routes;
@@ -55,6 +57,28 @@ internal sealed class ParticipantCaller(RouterEnvironment environment, KeyspaceR
             ? environment.Caller.CallAsync(
                 own.ToLeader(share.Map, share.Bucket), new QueryTracker(share.Transaction, since, environment.Options), context, clock)
             : new(NoKeyspace);
+
+    /// <summary>Reads the share of a read-only transaction in this datacenter. The caller must validate the answer with <see cref="QueryAsync"/>.</summary>
+    /// <returns>Null unless the read has succeeded. A false guard on a stale replica means nothing.</returns>
+    public async Task<WriteResult?> ReadNearbyAsync(TransactionShare share, RequestContext context, RequestClock clock)
+    {
+        // The validation looks at the history, which shows neither the passing of time nor all changes of the store's own records.
+        if (environment.Client.FeatureFloor < FeatureLevels.Contention || RoutesOf(share.Bucket) is not { } own
+            || share.Transaction.Guards.Any(static guard => guard.Kind == GuardKind.Before || guard.Key.Namespace != NamespaceId.Default)
+            || share.Transaction.Operations.Any(static step => step.Key.Namespace != NamespaceId.Default))
+        {
+            return null;
+        }
+
+        var query = new QueryRequest(share.Transaction, Since: null, clock.LastAttempt) { MayBeStale = true };
+        var reply = await environment.Caller.PeekAsync(own.ToLeader(share.Map, share.Bucket), query, context, clock);
+        return reply.Query is { Status: WriteStatus.Applied } answer ? answer : null;
+    }
+
+    /// <inheritdoc cref="LeaseRegistrar.AnticipateAsync"/>
+    public Task AnticipateLeasesAsync(TransactionShare share, RequestContext context, RequestClock clock) => RoutesOf(share.Bucket) is { } own
+        ? new LeaseRegistrar(environment, own).AnticipateAsync(new PendingWrite(share.Transaction, own.ToLeader(share.Map, share.Bucket), context, clock))
+        : Task.CompletedTask;
 
     /// <inheritdoc cref="ITransactionPort.OpenLeasesAsync"/>
     public async ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share, RequestContext context, RequestClock clock)

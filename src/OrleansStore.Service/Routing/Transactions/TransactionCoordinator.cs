@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Sessions;
@@ -41,6 +42,7 @@ internal sealed class TransactionCoordinator(
     private async ValueTask<WriteResult> RunAsync(
         SplitTransaction split, RequestIdentity identity, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
     {
+        await Task.WhenAll(split.Whole.UsesLeases ? split.Shares.Select(share => participants.AnticipateLeasesAsync(share, context, clock)) : []);
         for (WriteResult? unknown = null; ; split = split.PlanAgain())
         {
             var port = new Port(environment, participants, decisions, context, clock);
@@ -66,7 +68,8 @@ internal sealed class TransactionCoordinator(
     {
         try
         {
-            return await new InstantRead(split, (share, since) => participants.QueryAsync(share, since, context, clock)).RunAsync();
+            var nearby = await Task.WhenAll(split.Shares.Select(share => participants.ReadNearbyAsync(share, context, clock)));
+            return await new InstantRead(split, (share, since) => participants.QueryAsync(share, since, context, clock)).RunAsync(nearby);
         }
         catch (BucketSplitException)
         {
@@ -77,12 +80,16 @@ internal sealed class TransactionCoordinator(
     private sealed class Port(
         RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, RequestContext context, RequestClock clock) : ITransactionPort
     {
+        private readonly ulong _age = environment.CreateTimestamp();
+
         /// <summary>Whether a participant has refused its share as outdated.</summary>
         public bool HasSplit { get; private set; }
 
         public WriteResult Throttled => environment.ThrottledWrite();
 
-        public UInt128 CreateAttempt() => new(environment.Random.NextUInt64(), environment.Random.NextUInt64());
+        public bool WaitsByAge => environment.Client.FeatureFloor >= FeatureLevels.Contention;
+
+        public UInt128 CreateAttempt() => new(_age, environment.Random.NextUInt64());
 
         public WallTime TimeOf(BucketId bucket) => participants.TimeOf(bucket);
 
@@ -109,6 +116,26 @@ internal sealed class TransactionCoordinator(
             _ = decisions.SendAsync([.. split.Shares.Select((share, i) => (share.Bucket, ids[i]))], verdict);
 
         public ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share) => participants.OpenLeasesAsync(share, context, clock);
+
+        public async Task AwaitHoldersAsync(TransactionShare share)
+        {
+            var keys = share.Transaction.AllOperations.Where(static step => step.Kind is not (OperationKind.GetRange or OperationKind.DeleteRange))
+                .Select(static step => step.Key).Where(static key => key.Namespace == NamespaceId.Default).Distinct().Take(StoreLimits.MaxGuards).ToList();
+            if (keys.Count == 0)
+            {
+                return;
+            }
+
+            try
+            {
+                // Only the wait of this read matters. The next attempt meets any failure again.
+                await participants.QueryAsync(share with { Transaction = new([.. keys.Select(static key => Guard.Exists(key))], []) }, null, context, clock);
+            }
+            catch (BucketSplitException)
+            {
+                HasSplit = true;
+            }
+        }
 
         public async ValueTask<bool> PauseAsync(int attempt)
         {

@@ -6,8 +6,8 @@ namespace OrleansStore.Service.Routing.Transactions;
 
 /// <summary>Performs a cross-bucket transaction, retrying until an attempt commits or a bucket returns a final failure.</summary>
 /// <remarks>
-/// <para>All buckets vote concurrently. After two conflicting attempts, the next ones prepare the buckets in ascending order and wait in each. This order
-/// prevents deadlock and starvation.</para>
+/// <para>All buckets vote concurrently. A bucket waits for the holders of its keys, and makes the younger transaction give way if that may be a deadlock.
+/// Until the upgrade to feature level 7 is finalized, two attempts do not wait, and the next ones wait in one bucket after the other.</para>
 /// <para>An attempt is aborted only if a bucket can never vote yes: its no is in its log, or no prepare request can reach it. A missing response is not
 /// enough.</para>
 /// <para>With two branches, each attempt presumes an outcome, and the objections of the participants correct it (<see cref="BranchChoice"/>).</para>
@@ -17,8 +17,10 @@ namespace OrleansStore.Service.Routing.Transactions;
 /// <param name="port">Reaches the buckets.</param>
 internal sealed class TransactionRun(SplitTransaction split, RequestIdentity identity, ITransactionPort port)
 {
-    // How long the leaders of prepared buckets leave the decision to this router. Concurrent votes take one round trip, and a sequential prepare is found
-    // waiting in the next bucket.
+    // From this many conflicts on, a transaction waits for the holder before it tries again, because every attempt writes to the logs of all its buckets.
+    private const int ConflictsBeforeWaiting = 8;
+
+    // How long the leaders of prepared buckets leave the decision to this router. The votes take one round trip, unless a prepare request is found waiting.
     private static readonly TimeSpan ResolveAfter = TimeSpan.FromMilliseconds(750);
 
     // The placeholder for a bucket to which nothing was sent.
@@ -26,6 +28,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     private readonly int _count = split.Shares.Length;
     private readonly BranchChoice _branch = new(split);
+
+    // 1 once the abort of the current attempt has been sent.
+    private int _isAborted;
+
+    // The share whose conflict has ended the current attempt.
+    private TransactionShare? _contested;
 
     /// <inheritdoc cref="RequestContext.OmitsRevision"/>
     public bool OmitsRevision { get; init; }
@@ -55,7 +63,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 return new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
             }
 
-            port.SendDecision(split, ids, PartVerdict.Abort);
+            Abort(ids, contested: null);
             var isCorrected = _branch.TryCorrect(votes);
             if ((FindFinalResult(votes) ?? await ExplainAsync(votes, opensLeases: !isCorrected)) is { } result)
             {
@@ -70,7 +78,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             // If an earlier attempt has committed, ask all buckets concurrently for its result. The second attempt is concurrent too, because the first may
             // have failed only while buckets were waking.
             conflicts += isCorrected ? 0 : 1;
-            isInTurn = conflicts > 1 && !Array.Exists(votes, IsDone);
+            isInTurn = !port.WaitsByAge && conflicts > 1 && !Array.Exists(votes, IsDone);
+            if (conflicts >= ConflictsBeforeWaiting && _contested is { } contested)
+            {
+                await port.AwaitHoldersAsync(contested);
+            }
+
             if (!await port.PauseAsync(isCorrected ? 0 : conflicts - 1))
             {
                 return Array.Exists(votes, IsDone) ? new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) : port.Throttled;
@@ -83,11 +96,14 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     // No prepare request is in flight, so the bucket will never vote.
     private static bool IsDead(Vote vote) => vote.Status == VoteStatus.None && vote.Result.Status != WriteStatus.OutcomeUnknown;
 
+    private static bool HasGivenWay(Vote vote) => vote is { Status: VoteStatus.None, Result.Status: WriteStatus.LockHeld };
+
     private WriteResult Merge(Vote[] votes, Revision revision) =>
         _branch.Rejection ?? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision, _branch.Succeeded);
 
     private PartId[] BeginAttempt()
     {
+        (_isAborted, _contested) = (0, null);
         var attempt = port.CreateAttempt();
         return [.. split.Shares.Select(share => new PartId(port.TimeOf(share.Bucket), attempt))];
     }
@@ -99,7 +115,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         // A bucket that seems out of reach is asked first, or the others would keep their keys locked while this one does not answer.
         if (FindOutOfReach() is { } doubtful)
         {
-            votes[doubtful] = port.AskAsync(split.Shares[doubtful], Prepare(ids, doubtful), waits: false).AsTask();
+            votes[doubtful] = VoteAsync(ids, doubtful);
             if (await votes[doubtful] is { Status: VoteStatus.None } missing)
             {
                 return [.. Enumerable.Range(0, _count).Select(i => i == doubtful ? missing : Unsent)];
@@ -110,11 +126,33 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         {
             for (var i = 0; i < votes.Length; i++)
             {
-                votes[i] ??= port.AskAsync(split.Shares[i], Prepare(ids, i), waits: false).AsTask();
+                votes[i] ??= VoteAsync(ids, i);
             }
         }
 
         return await Task.WhenAll(votes);
+    }
+
+    private async Task<Vote> VoteAsync(PartId[] ids, int share)
+    {
+        var waits = port.WaitsByAge;
+        var vote = await port.AskAsync(split.Shares[share], Prepare(ids, share), waits);
+        if (waits && (HasGivenWay(vote) || vote is { Status: VoteStatus.No, IsObjection: false, Result.Status: WriteStatus.Throttled }))
+        {
+            // The other votes may be waiting for a transaction that needs the keys of this one. A final failure lets them finish, so that it is ranked.
+            Abort(ids, split.Shares[share]);
+        }
+
+        return vote;
+    }
+
+    private void Abort(PartId[] ids, TransactionShare? contested)
+    {
+        if (Interlocked.Exchange(ref _isAborted, 1) == 0)
+        {
+            _contested = contested;
+            port.SendDecision(split, ids, PartVerdict.Abort);
+        }
     }
 
     private int? FindOutOfReach()
@@ -149,17 +187,16 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     /// <summary>Forces a vote from each bucket whose vote is unknown, unless the attempt has already failed.</summary>
     private async ValueTask SettleAsync(PartId[] ids, Vote[] votes)
     {
-        for (var i = 0; i < votes.Length; i++)
+        if (Array.Exists(votes, static vote => vote.Status == VoteStatus.No || IsDead(vote)))
         {
-            if (votes[i] is { Status: VoteStatus.None, Result.Status: WriteStatus.OutcomeUnknown }
-                && !Array.Exists(votes, static vote => vote.Status == VoteStatus.No || IsDead(vote)))
-            {
-                votes[i] = await port.AskAsync(
-                    split.Shares[i], new ResolveCommand(WallTime.Zero, ids[i], PartVerdict.Settle), waits: false) is { Status: not VoteStatus.None } vote
-                    ? vote
-                    : votes[i];
-            }
+            return;
         }
+
+        await Task.WhenAll(Enumerable.Range(0, _count).Where(i => votes[i].Status == VoteStatus.None).Select(async i =>
+        {
+            var forced = await port.AskAsync(split.Shares[i], new ResolveCommand(WallTime.Zero, ids[i], PartVerdict.Settle), waits: false);
+            votes[i] = forced.Status == VoteStatus.None ? votes[i] : forced;
+        }));
     }
 
     /// <summary>Commits the only part with changes, and returns their revision. A part has no revision before it is committed.</summary>
@@ -235,21 +272,25 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             return null;
         }
 
+        var refusals = await Task.WhenAll(votes.Select(async (vote, i) =>
+            opensLeases && vote is { Status: VoteStatus.No, Result.Status: WriteStatus.LeaseEnded } ? await OpenLeasesAsync(split.Shares[i]) : null));
         for (var i = 0; i < votes.Length; i++)
         {
             var (bucket, vote) = (split.Shares[i].Bucket, votes[i]);
-            if (vote is { Status: VoteStatus.No, Result.Status: WriteStatus.LeaseEnded })
+            if (refusals[i] is { Status: WriteStatus.LeaseEnded } ended && split.Whole.HasOtherwise)
             {
-                if (opensLeases && await OpenLeasesAsync(i) is { } refusal)
-                {
-                    return refusal;
-                }
+                // The lease counts only if its branch is taken, which the next attempt confirms.
+                _branch.PresumeFailure(i, ended);
+            }
+            else if (refusals[i] is { } refusal)
+            {
+                return refusal;
             }
             else if (vote is { Status: VoteStatus.None, Result.Status: WriteStatus.RequestExpired })
             {
                 port.LearnTime(bucket, vote.Time);
             }
-            else if (IsDead(vote) && !ReferenceEquals(vote, Unsent))
+            else if (IsDead(vote) && !HasGivenWay(vote) && !ReferenceEquals(vote, Unsent))
             {
                 return split.Explain(i, vote.Result);
             }
@@ -258,18 +299,6 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         return null;
     }
 
-    private async ValueTask<WriteResult?> OpenLeasesAsync(int index)
-    {
-        var share = split.Shares[index];
-        var branch = new Transaction([], share.Transaction.BranchOf(_branch.Succeeded), StoreLimits.MaxValueBytes);
-        var refusal = await port.OpenLeasesAsync(share with { Transaction = branch });
-        if (refusal is not { Status: WriteStatus.LeaseEnded } || !split.Whole.HasOtherwise)
-        {
-            return refusal;
-        }
-
-        // The lease counts only if its branch is taken, which the next attempt confirms.
-        _branch.PresumeFailure(index, refusal);
-        return null;
-    }
+    private ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share) =>
+        port.OpenLeasesAsync(share with { Transaction = new Transaction([], share.Transaction.BranchOf(_branch.Succeeded), StoreLimits.MaxValueBytes) });
 }

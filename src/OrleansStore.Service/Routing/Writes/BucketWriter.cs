@@ -139,6 +139,11 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
     {
         try
         {
+            if (write.Transaction.UsesLeases)
+            {
+                await _leases.AnticipateAsync(write);
+            }
+
             var result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
             if (LeaseRegistrar.NeedsFollowUp(result))
             {
