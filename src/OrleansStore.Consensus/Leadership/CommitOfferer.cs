@@ -27,6 +27,22 @@ internal sealed class CommitOfferer(
         }
     }
 
+    /// <summary>Offers the whole log to all other members, each entry as soon as it is durable here. Only a leader may call it.</summary>
+    public void OfferAll(LogIndex last)
+    {
+        if (tracker.Find(self.Id) is not { Match.Value: > 0 } own)
+        {
+            return;
+        }
+
+        foreach (var member in tracker.Members)
+        {
+            member.WantedOffer = member.Id == self.Id ? LogIndex.None : last;
+        }
+
+        OnDurable(own.Match);
+    }
+
     /// <summary>Sends the wanted offers, as far as the leader's own log has become durable.</summary>
     public void OnDurable(LogIndex durable)
     {

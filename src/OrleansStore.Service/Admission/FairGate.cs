@@ -69,7 +69,7 @@ internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time,
                 _congestion.Observe(lane, now - ticket.Started, Math.Max(Running, _slots), now);
             }
 
-            lane.Window.End(ticket.Cost, ticket.Started, now, _congestion.TargetOf(lane.Kind, now), _congestion.IsRecent(now));
+            lane.Window.End(ticket.Cost, ticket.Started, now, _congestion.TargetOf(lane.Kind, now), _congestion.IsRecent(now), readDistance());
             lane.MeanReadBytes += (readBytes - lane.MeanReadBytes) / 8;
             lane.Flow.Count(isRefused: false, now);
             CountRunning(lane, -1);

@@ -39,7 +39,8 @@ internal sealed class Window(WorkKind kind, MonotonicTime created)
     /// <param name="now">The time, which never falls from one call to the next.</param>
     /// <param name="target">The latency to aim at.</param>
     /// <param name="isCautious">Whether other callers were delayed recently.</param>
-    public void End(int cost, MonotonicTime started, MonotonicTime now, TimeSpan target, bool isCautious)
+    /// <param name="distance">The round trip to the farthest silo.</param>
+    public void End(int cost, MonotonicTime started, MonotonicTime now, TimeSpan target, bool isCautious, TimeSpan distance)
     {
         var age = _running.Period - (started.Ticks / _periodTicks);
         _running.Cost -= age == 0 ? cost : 0;
@@ -49,7 +50,7 @@ internal sealed class Window(WorkKind kind, MonotonicTime created)
         _round.Lateness += Math.Min((now - started) / target, MaxShrink);
         if (started >= _roundStart && now - _roundStart >= MinRound)
         {
-            Resize(_round.Lateness / _round.Samples, isCautious);
+            Resize(_round.Lateness / _round.Samples, isCautious, kind.MinWindowAt(distance));
             (_roundStart, _round) = (now, (0, 0, RunningCost(now)));
         }
 
@@ -60,16 +61,16 @@ internal sealed class Window(WorkKind kind, MonotonicTime created)
         }
     }
 
-    private void Resize(double lateness, bool isCautious)
+    private void Resize(double lateness, bool isCautious, long smallest)
     {
         // A flow with less than the smallest window in flight has not caused the delay.
-        var size = lateness > 1 && _round.PeakCost >= kind.MinWindow ? Math.Min(Size, _round.PeakCost) / lateness
+        var size = lateness > 1 && _round.PeakCost >= smallest ? Math.Min(Size, _round.PeakCost) / lateness
             : lateness <= 1 && _round.PeakCost >= Size ? Math.Ceiling(Size * Math.Min(1 / lateness, isCautious ? CautiousGrowth : 2))
             : Size;
 
         // The constant step lets the windows of competing flows converge, as additive increase does in TCP.
         size += _round.PeakCost < Size ? 0 : isCautious ? kind.MinWindow / 16 : kind.MinWindow;
-        Size = Math.Clamp((long)size, kind.MinWindow, kind.MaxWindow);
+        Size = Math.Clamp((long)size, smallest, kind.MaxWindow);
     }
 
     private long RunningCost(MonotonicTime now)

@@ -86,7 +86,8 @@ internal sealed class SiloParts
 
         // With shared storage, any silo of the datacenter may have appended to a log, so none knows its end.
         Scans = gate.IsShared ? null
-            : new SiloScanner(Hosts, SiloCalls, new LogEndExchange(Hosts, SiloCalls, Topology, Storage, PositionResponder), Topology, TableThreads, Peers);
+            : new SiloScanner(
+                Hosts, SiloCalls, new LogEndExchange(Hosts, SiloCalls, Topology, Storage, PositionResponder), Topology, TableThreads, Peers, Cluster);
 
         // Upkeep and health.
         Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);

@@ -14,7 +14,7 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
 
     public override string OperationName => "delete-prefix";
 
-    protected override (WorkKind Kind, int Cost) Work => (WorkKind.Scan, 1);
+    protected override (WorkKind Kind, int Cost) Work => (WorkKind.Deletion, 1);
 
     public override void RequireEntry(AccessCheck access)
     {

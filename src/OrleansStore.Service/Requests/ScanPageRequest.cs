@@ -3,12 +3,15 @@ using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Scans;
 
 namespace OrleansStore.Service.Requests;
 
 /// <summary>Reads a page of records in key order.</summary>
 internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
 {
+    private WorkKind _kind = WorkKind.Scan;
+
     /// <summary>Reserves memory once the request has its turn, and returns the same scan with the page size that fits. A waiting one thus holds none.</summary>
     public Func<ScanRequest>? Reserve { get; init; }
 
@@ -17,15 +20,14 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
 
     public override string OperationName => "scan";
 
-    // The blocks of one file are in one bucket.
-    protected override (WorkKind Kind, int Cost) Work => (
-        IsPaced || (scan.Namespace == NamespaceId.Contents && KeyHash.IsFixedBy(scan.Namespace, scan.Prefix.Span)) ? WorkKind.FileStep : WorkKind.Scan, 1);
+    protected override (WorkKind Kind, int Cost) Work => (_kind, 1);
 
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(scan);
         await base.ValidateAsync(router, context, cancellationToken);
         router.Scanner.CheckMoment(scan);
+        _kind = ChooseKind(router);
         if (scan.IsDescending)
         {
             await router.Environment.RequireLevel6Async("A list in descending order", cancellationToken);
@@ -44,7 +46,7 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         access.At(scan.Consistency).Records(StoreAction.Scan, scan.Namespace, scan.Prefix, scan.Start, scan.End);
 
     public override ValueTask<ScanReply> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.Scanner.ScanAsync(Begin(), context, cancellationToken);
+        _kind == WorkKind.DistantScan ? ScanDistantAsync(router, context, cancellationToken) : router.Scanner.ScanAsync(Begin(), context, cancellationToken);
 
     /// <summary>Returns the scan to run.</summary>
     public ScanRequest Begin() => Reserve?.Invoke() ?? scan;
@@ -54,4 +56,38 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
     protected override bool TryTakeQuota(KeyspaceRouter router) => router.Quotas.TryTake(scan.Namespace, scan.Consistency == ReadConsistency.Linearizable);
 
     protected override ScanReply Throttled(KeyspaceRouter router) => new(ReadStatus.Throttled, [], null) { RetryAfter = router.Options.ThrottleDelay };
+
+    private WorkKind ChooseKind(KeyspaceRouter router)
+    {
+        // The blocks of one file are in one bucket.
+        if (IsPaced || (scan.Namespace == NamespaceId.Contents && KeyHash.IsFixedBy(scan.Namespace, scan.Prefix.Span)))
+        {
+            return WorkKind.FileStep;
+        }
+
+        return router.Environment.Client.Distance == TimeSpan.Zero || ScanRun.IsEmptyRange(scan) ? WorkKind.Scan
+            : ScanRun.BucketsOf(router.Map, scan).Length == 1 ? WorkKind.Range
+            : WorkKind.DistantScan;
+    }
+
+    /// <summary>Takes the scan slot and the memory only after the round trip.</summary>
+    private async ValueTask<ScanReply> ScanDistantAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    {
+        Ticket slot = default;
+        try
+        {
+            return await router.Scanner.ScanAsync(scan, TakeSlotAsync, context, cancellationToken);
+        }
+        finally
+        {
+            router.Environment.Admission.Exit(slot, wasServed: false);
+        }
+
+        async ValueTask<ScanRequest?> TakeSlotAsync(RequestContext rest)
+        {
+            slot = await router.AdmitAsync((WorkKind.Scan, 1), rest, cancellationToken);
+            Refusal = slot.Refusal;
+            return slot.Refusal is null ? Begin() : null;
+        }
+    }
 }

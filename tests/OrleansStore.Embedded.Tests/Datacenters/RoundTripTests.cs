@@ -59,7 +59,7 @@ public sealed class RoundTripTests : IDisposable
     }
 
     [Fact]
-    public void Scan_TakesOneMoreRoundTrip_WhileItsBucketsAreWritten()
+    public void Scan_TakesOneRoundTrip_WhileItsBucketsAreWritten()
     {
         Start();
         Assert.Equal((1, 1), Count(at => Apply(at, new([], [PutOf(KeyIn(0), "1"), PutOf(KeyIn(1), "1")]))));
@@ -69,7 +69,7 @@ public sealed class RoundTripTests : IDisposable
             return await keyspace.WriteAsync(Transaction.Of(PutOf(KeyIn(bucket), "1")), default, VirtualCluster.Context(RoundTrip * 50), default);
         }));
 
-        Assert.InRange(TimeOf(_store, () => Scan(2)) / RoundTrip, 1.9, 2.2);
+        Assert.InRange(TimeOf(_store, () => Scan(2)) / RoundTrip, 1, 1.2);
     }
 
     [Fact]

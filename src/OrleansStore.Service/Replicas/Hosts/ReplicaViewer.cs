@@ -1,4 +1,6 @@
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Paging;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Effects;
 using OrleansStore.Service.Replicas.Resources;
@@ -6,53 +8,113 @@ using OrleansStore.Service.Replicas.Turns;
 
 namespace OrleansStore.Service.Replicas.Hosts;
 
-/// <summary>Shows the records and the log end of one replica to scans, without an input that would wake or unpark it. Safe for concurrent use.</summary>
+/// <summary>Shows the records and the log end of one replica to scans, without waking it. Safe for concurrent use.</summary>
 internal sealed class ReplicaViewer(
     Mailbox mailbox, ReplicaLifecycle lifecycle, LogWriter log, ReplicaParking parking, SleepTimer sleep, SiloClock clock)
 {
-    private const ulong NeverLoaded = ulong.MaxValue;
+    // By then, heartbeats have announced the commit of an entry.
+    private static readonly TimeSpan OfferPeriod = TimeSpan.FromSeconds(1);
 
-    // Without it, one scan could mistake the turn of another for a busy replica, and wake the bucket.
+    // It guards the fields. It also keeps one scan from mistaking the turn of another for a busy replica.
     private readonly Lock _gate = new();
-    private ulong _logEnd = NeverLoaded;
+    private LogMark? _mark;
+    private LogIndex _applied;
+    private MonotonicTime? _unofferedSince;
+    private TaskCompletionSource? _nextApply;
 
-    /// <summary>The last index of the log, also after the replica was unloaded; null if it has not run since the start.</summary>
-    public LogIndex? LogEnd => Volatile.Read(ref _logEnd) is not NeverLoaded and var end ? new LogIndex(end) : null;
+    /// <summary>The log after the last flush, also after the replica was unloaded; null if it has not run since the start.</summary>
+    public LogMark? Mark
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _mark;
+            }
+        }
+    }
 
     /// <summary>Whether the replica had a read lease after its last flush. It is only a hint that a view will need no other proof.</summary>
     public bool ExpectsReadLease { get; private set; }
 
-    /// <summary>Updates <see cref="LogEnd"/> in a turn, before any of its entries can be stored or acknowledged.</summary>
+    /// <summary>Updates <see cref="Mark"/> in a turn, before any of its entries can be stored, offered or acknowledged.</summary>
     public void BeforeEffects(BucketReplica replica)
     {
-        Volatile.Write(ref _logEnd, replica.LastIndex.Value);
-        ExpectsReadLease = replica.ReadLease.IsWanted && replica.ReadLease.BoundsAt(replica.LastInputAt) is not null;
+        var (core, end) = (replica.Core, replica.LastIndex);
+        var leads = replica.IsAwakeLeader && core.TermAt(core.CommitIndex) == core.Term;
+        ExpectsReadLease = core.ReadLease.IsWanted && core.ReadLease.BoundsAt(replica.LastInputAt) is not null;
+        lock (_gate)
+        {
+            _unofferedSince = !leads ? null : end == _mark?.End ? _unofferedSince : replica.LastInputAt;
+            _mark = leads ? new LogMark(end, core.Offers.PossibleCommit, core.Term) : new LogMark(end, end, Term.None);
+            if (_applied != replica.Applied)
+            {
+                _applied = replica.Applied;
+                EndWaits();
+            }
+        }
+    }
+
+    /// <summary>Returns a task that completes when the replica applies more entries; null if it has already applied the given one.</summary>
+    public Task? FindWaitFor(LogIndex index)
+    {
+        lock (_gate)
+        {
+            return _applied >= index ? null : (_nextApply ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
+    /// <summary>Completes the task of <see cref="FindWaitFor"/>, so that each waiting scan checks its index and its time again.</summary>
+    public void EndWaits()
+    {
+        lock (_gate)
+        {
+            _nextApply?.SetResult();
+            _nextApply = null;
+        }
+    }
+
+    /// <summary>Has a leader offer its new entries, so that a follower whose scan needs them does not wait another round trip for their commit.</summary>
+    public void OfferNewEntries()
+    {
+        bool isDue;
+        lock (_gate)
+        {
+            (isDue, _unofferedSince) = (_unofferedSince is { } since && clock.Now - since < OfferPeriod, null);
+        }
+
+        if (isDue)
+        {
+            mailbox.Post(new HostInput.IfLoaded(static replica =>
+            {
+                if (replica is { IsAwakeLeader: true, FeatureFloor: >= FeatureLevels.Contention })
+                {
+                    replica.Core.Offers.OfferAll(replica.LastIndex);
+                }
+            }));
+        }
     }
 
     /// <summary>Takes a view between two turns.</summary>
     /// <param name="range">The keys that will be read.</param>
     /// <param name="splits">The number of splits that the reader expects.</param>
-    /// <returns>Null if the replica is busy, is not loaded, or may not serve these keys.</returns>
-    public ReplicaView? TryTake(KeyRange range, byte splits)
+    /// <param name="mark">The <see cref="Mark"/> at any time since the scan began.</param>
+    /// <param name="view">Null if the replica is not loaded, or may not serve these keys.</param>
+    /// <returns>False if the replica is busy.</returns>
+    public bool TryTake(KeyRange range, byte splits, LogMark? mark, out ReplicaView? view)
     {
         lock (_gate)
         {
+            view = null;
             if (!mailbox.TryReserveTurn())
             {
-                return null;
+                return false;
             }
 
             try
             {
-                if (lifecycle.Replica is not { } replica || !CanServe(replica, range, splits) || !log.HoldsClaim)
-                {
-                    return null;
-                }
-
-                sleep.Postpone();
-                var hasLease = replica.IsAwakeLeader ? parking.LeaseEndOf(replica) is not null
-                    : ExpectsReadLease && replica.ReadLease.BoundsAt(clock.Now)?.Required <= replica.Applied;
-                return new ReplicaView(replica.State.FreezeRecords(), replica.State.Tables.Pin(), replica.Applied, replica.Config, hasLease);
+                view = lifecycle.Replica is { } replica ? Take(replica, range, splits, mark) : null;
+                return true;
             }
             finally
             {
@@ -61,8 +123,42 @@ internal sealed class ReplicaViewer(
         }
     }
 
+    /// <summary>Has a busy replica take the view in its turn. The caller gives up by setting the result itself.</summary>
+    public TaskCompletionSource<ReplicaView?> TakeInTurn(KeyRange range, byte splits, LogMark? mark)
+    {
+        var taken = new TaskCompletionSource<ReplicaView?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        mailbox.Post(new HostInput.IfLoaded(replica => Complete(Take(replica, range, splits, mark)), () => Complete(null)));
+        return taken;
+
+        void Complete(ReplicaView? view)
+        {
+            if (!taken.TrySetResult(view))
+            {
+                view?.Tables?.Dispose();
+            }
+        }
+    }
+
+    // A log that lacks the applied entry belongs to a received snapshot, whose members are already in force.
     // A prepared transaction may already have been reported as committed, and only the leader can find that out.
     private static bool CanServe(BucketReplica replica, KeyRange range, byte splits) =>
-        replica.Applied == replica.LastIndex && replica.State is { IsHollow: false, LastRestore.IsClosed: false } state && state.Range.Splits == splits
+        (replica.Applied == replica.LastIndex || replica.Core.TermAt(replica.Applied) is not null)
+        && replica.State is { IsHollow: false, LastRestore.IsClosed: false } state && state.Range.Splits == splits
         && (state.PreparedCount == 0 || !state.IsBeingChanged(range));
+
+    private ReplicaView? Take(BucketReplica replica, KeyRange range, byte splits, LogMark? mark)
+    {
+        if (!CanServe(replica, range, splits) || !log.HoldsClaim)
+        {
+            return null;
+        }
+
+        sleep.Postpone();
+        var (applied, core) = (replica.Applied, replica.Core);
+        var hasOwnLog = applied == replica.LastIndex || applied >= mark?.End;
+        var hasLease = replica.IsAwakeLeader
+            ? (applied == replica.LastIndex || (mark?.LeaderTerm == core.Term && applied >= mark?.PossibleCommit)) && parking.LeaseEndOf(replica) is not null
+            : hasOwnLog && ExpectsReadLease && core.ReadLease.BoundsAt(clock.Now)?.Required <= applied;
+        return new ReplicaView(replica.State.FreezeRecords(), replica.State.Tables.Pin(), applied, replica.Config, hasLease) { IsBehindOwnLog = !hasOwnLog };
+    }
 }

@@ -43,9 +43,11 @@ internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopol
         var last = SiloScanCodec.DecodeQuery(body);
         Require(storage is { IsOpen: true, Failure: null } && !positions.IsWithdrawing);
         var ends = new LogIndex?[last.Number + 1];
+        using var scope = WakeupScope.Begin();
         for (var number = 0u; number < ends.Length; number++)
         {
             ends[number] = EndOf(last with { Number = number });
+            hosts.Find(last with { Number = number })?.Viewer.OfferNewEntries();
         }
 
         // This check comes last, because the hosts of a keyspace disappear when it is deleted.
@@ -64,7 +66,7 @@ internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopol
     private LogIndex? EndOf(BucketId bucket)
     {
         var host = hosts.Find(bucket);
-        return host?.State == HostState.Failed ? null : host?.Viewer.LogEnd ?? storage.FoundAtStart.GetValueOrDefault(bucket).LastIndex;
+        return host?.State == HostState.Failed ? null : host?.Viewer.Mark?.End ?? storage.FoundAtStart.GetValueOrDefault(bucket).LastIndex;
     }
 
     /// <summary>Lists the distinct sets of voters of the loaded replicas. Awake leaders and holders of read leases need no proof.</summary>

@@ -10,11 +10,16 @@ using OrleansStore.Service.Wire;
 namespace OrleansStore.Service.Replicas.Scans;
 
 /// <summary>Reads one page from all local replicas that are proven to be current, in any role and without waking them. Safe for concurrent use.</summary>
-internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchange logEnds, SiloTopology topology, TableThreads threads, PeerFeatures peers)
+internal sealed class SiloScanner(
+    HostTable hosts, SiloCalls calls, LogEndExchange logEnds, SiloTopology topology, TableThreads threads, PeerFeatures peers, ClusterMonitor cluster)
     : ISiloScans
 {
     // The number of threads that read for one page while the disk is slow.
     private const int SlowReaders = 8;
+
+    private readonly ScanProver _prover = new(hosts, logEnds, cluster, threads.Work.Time);
+
+    public Task<ScanProof> ProveAsync(SiloScan scan) => _prover.ProveAsync(scan);
 
     public async Task<SiloPage?> ScanAsync(SiloId silo, SiloScan scan)
     {
@@ -43,7 +48,7 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
     /// </remarks>
     internal static bool IsCurrent(in ReplicaView view, BucketId bucket, ReplicaId own, List<LogEndReport> reports)
     {
-        var confirmations = view.Config.IsVoter(own) ? 1 : 0;
+        var confirmations = view.Config.IsVoter(own) && !view.IsBehindOwnLog ? 1 : 0;
         foreach (var report in reports)
         {
             confirmations += report.Ends[bucket.Number] <= view.Index && view.Config.IsVoter(report.Replica) ? 1 : 0;
@@ -88,11 +93,11 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
     private async Task<SiloPage?> ScanHereAsync(SiloScan scan)
     {
         // The views are taken after the reports, so that they include the entries that have arrived meanwhile.
-        var reports = await logEnds.QueryAsync(scan);
+        var proof = scan.Proof ?? await ProveAsync(scan);
         var views = new List<ReplicaView>(scan.Buckets.Length);
         try
         {
-            var unread = TakeViews(scan, reports, views);
+            var unread = KeepCurrent(scan, proof.Reports, await TakeViewsAsync(scan, proof), views);
             var page = views.Exists(static view => view.Tables is not null) ? await ReadTablesAsync(scan.Page, views) : Read(scan.Page, views);
             return new SiloPage(page, unread) { Indexes = [.. views.Select(static view => view.Index)] };
         }
@@ -107,15 +112,37 @@ internal sealed class SiloScanner(HostTable hosts, SiloCalls calls, LogEndExchan
         }
     }
 
-    /// <returns>The buckets that have no current view.</returns>
-    private ImmutableArray<BucketId> TakeViews(SiloScan scan, List<LogEndReport> reports, List<ReplicaView> views)
+    /// <returns>The views in the order of the buckets, with null for each replica that cannot serve the scan.</returns>
+    private async ValueTask<ReplicaView?[]> TakeViewsAsync(SiloScan scan, ScanProof proof)
     {
-        var (range, unread) = (RangeOf(scan.Page), ImmutableArray.CreateBuilder<BucketId>());
-        foreach (var (bucket, splits) in scan.Buckets)
+        var (range, views) = (RangeOf(scan.Page), new ReplicaView?[scan.Buckets.Length]);
+        List<(int Index, TaskCompletionSource<ReplicaView?> View)> busy = [];
+        foreach (var (i, (bucket, splits)) in scan.Buckets.Index())
         {
-            var host = hosts.Find(bucket);
-            var taken = host?.Viewer.TryTake(range, splits);
-            if (taken is { } view && IsCurrent(view, bucket, host!.Id, reports))
+            if (hosts.Find(bucket) is { State: HostState.Active, Viewer: var viewer } && !viewer.TryTake(range, splits, proof.Own[i], out views[i]))
+            {
+                busy.Add((i, viewer.TakeInTurn(range, splits, proof.Own[i])));
+            }
+        }
+
+        using var timer = busy.Count == 0
+            ? null
+            : threads.Work.Time.CreateTimer(_ => busy.ForEach(static each => each.View.TrySetResult(null)), null, scan.Timeout, Timeout.InfiniteTimeSpan);
+        foreach (var (i, view) in busy)
+        {
+            views[i] = await view.Task;
+        }
+
+        return views;
+    }
+
+    /// <returns>The buckets that have no current view.</returns>
+    private ImmutableArray<BucketId> KeepCurrent(SiloScan scan, List<LogEndReport> reports, ReplicaView?[] candidates, List<ReplicaView> views)
+    {
+        var unread = ImmutableArray.CreateBuilder<BucketId>();
+        foreach (var ((bucket, _), taken) in scan.Buckets.Zip(candidates))
+        {
+            if (taken is { } view && hosts.Find(bucket) is { } host && IsCurrent(view, bucket, host.Id, reports))
             {
                 views.Add(view);
             }

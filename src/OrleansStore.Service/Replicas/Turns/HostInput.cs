@@ -98,7 +98,10 @@ internal abstract record HostInput
     }
 
     /// <summary>Runs an action in a turn, unless the replica is not in memory.</summary>
-    public sealed record IfLoaded(Action<BucketReplica> Action) : HostInput;
+    public sealed record IfLoaded(Action<BucketReplica> Action, Action? Otherwise = null) : HostInput
+    {
+        public override void Discard() => Otherwise?.Invoke();
+    }
 
     /// <summary>The process is about to stop, so the replica hands over leadership.</summary>
     public sealed record Resign : HostInput;

@@ -9,28 +9,54 @@ namespace OrleansStore.Service.Routing.Scans;
 /// <summary>Starts the scans of one keyspace. Safe for concurrent use.</summary>
 internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader)
 {
+    // The buckets that are read at a time if each read may cost a long round trip.
+    private const int DistantParallelism = 256;
+
     // A caller's clock may be this far ahead of the local one.
     private static readonly TimeSpan MaxFuture = TimeSpan.FromSeconds(2);
 
     /// <summary>Reads one page of a scan.</summary>
-    public async ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken)
+    public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        ScanAsync(request, admitAsync: null, context, cancellationToken);
+
+    /// <summary>Reads one page of a scan, which may wait for its turn between the round trip that proves the replicas current and their reading.</summary>
+    /// <param name="request">The page.</param>
+    /// <param name="admitAsync">Waits for the turn. It returns the same scan with the page size that fits, or null to refuse it.</param>
+    /// <param name="context">The caller.</param>
+    /// <param name="cancellationToken">Ends the scan.</param>
+    public async ValueTask<ScanReply> ScanAsync(
+        ScanRequest request, Func<RequestContext, ValueTask<ScanRequest?>>? admitAsync, RequestContext context, CancellationToken cancellationToken)
     {
         using var clock = environment.StartClock(context, cancellationToken);
 
         // The first bucket that fails cancels the reads of the others.
         clock.StartTimer();
         var map = routes.Map;
+        var silos = request is { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true } && environment.Client.Scans is { } scans
+            ? new SiloFanOut(environment.Client, scans, map, clock, context.Seen)
+            : null;
+        if (admitAsync is not null)
+        {
+            await (silos?.PrepareAsync(request, ScanRun.BucketsOf(map, request)) ?? Task.CompletedTask);
+            if (await admitAsync(context.After(environment.Now - clock.Started)) is not { } admitted)
+            {
+                return new ScanReply(ReadStatus.Throttled, [], null) { RetryAfter = environment.Options.ThrottleDelay };
+            }
+
+            request = admitted;
+        }
+
+        // The pages of the buckets have few keys each, and their values together fit into the result. Groups, and values read with the keys, exceed that.
+        var isBounded = request.Delimiter.IsEmpty && (silos is null || !request.IncludeValues || request.Namespace.HoldsFiles);
         var run = new ScanRun(
             map,
             request,
-            environment.ScanParallelism,
+            isBounded && environment.Client.Distance > TimeSpan.Zero ? DistantParallelism : environment.ScanParallelism,
             clock,
             bucket => !environment.ReachesAnyReplica(map, bucket),
             (bucket, page) => ReadAcrossSplitsAsync(map, bucket, page, context, clock))
         {
-            Silos = request is { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true } && environment.Client.Scans is { } scans
-                ? new SiloFanOut(environment.Client, scans, map, clock, context.Seen)
-                : null,
+            Silos = silos,
         };
         return await run.RunAsync();
     }

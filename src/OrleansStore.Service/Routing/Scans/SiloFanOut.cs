@@ -13,11 +13,22 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
     // A silo that hangs must leave time to read its buckets through their leaders.
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
 
+    private SiloScan? _prepared;
+
+    /// <summary>Waits for the network on behalf of a later <see cref="ReadAsync"/> of the same buckets, if this silo has all of them.</summary>
+    public async Task PrepareAsync(ScanRequest request, ImmutableArray<BucketId> buckets)
+    {
+        if (Divide(request, buckets) is [var (silo, scan)] && silo == client.Local)
+        {
+            _prepared = scan with { Proof = await scans.ProveAsync(scan) };
+        }
+    }
+
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async Task<SiloPage> ReadAsync(ScanRequest request, ImmutableArray<BucketId> buckets)
     {
-        var timeout = TimeSpan.FromTicks(Math.Clamp((clock.LastAttempt - client.Now).Ticks / 4, 0, MaxTimeout.Ticks));
-        var reads = buckets.GroupBy(SourceOf).Select(share => ReadShareAsync(request, share, timeout));
+        var shares = _prepared is null ? Divide(request, buckets) : [(client.Local, _prepared with { Page = request })];
+        var reads = shares.Select(share => ReadShareAsync(share.Silo, share.Scan));
         try
         {
             var answers = await Task.WhenAll(reads).WaitAsync(clock.Token);
@@ -35,10 +46,17 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
     public bool AreNearWithDistantLeaders(ImmutableArray<BucketId> buckets) => client.FeatureFloor >= FeatureLevels.Trimming
         && map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)) && buckets.All(bucket => SourceOf(bucket) == map.SiloOf(bucket, client.Home));
 
-    private async Task<SiloPage> ReadShareAsync(ScanRequest request, IGrouping<SiloId, BucketId> share, TimeSpan timeout)
+    private List<(SiloId Silo, SiloScan Scan)> Divide(ScanRequest request, ImmutableArray<BucketId> buckets)
     {
-        var answer = await scans.ScanAsync(share.Key, new SiloScan(request, [.. share.Select(bucket => (bucket, map.RangeOf(bucket).Splits))], timeout))
-            ?? new SiloPage(PageMerge.Join(request, []), [.. share]);
+        var timeout = TimeSpan.FromTicks(Math.Clamp((clock.LastAttempt - client.Now).Ticks / 4, 0, MaxTimeout.Ticks));
+        return [.. buckets.GroupBy(SourceOf)
+            .Select(share => (share.Key, new SiloScan(request, [.. share.Select(bucket => (bucket, map.RangeOf(bucket).Splits))], timeout)))];
+    }
+
+    private async Task<SiloPage> ReadShareAsync(SiloId silo, SiloScan scan)
+    {
+        var share = scan.Buckets.Select(static each => each.Bucket);
+        var answer = await scans.ScanAsync(silo, scan) ?? new SiloPage(PageMerge.Join(scan.Page, []), [.. share]);
         if (seen is not null)
         {
             // A bucket without a record in the page counts too, because the caller has seen that its keys are absent.
