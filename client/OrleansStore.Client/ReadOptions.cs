@@ -34,4 +34,7 @@ public sealed record ReadOptions : CallOptions
 
     /// <summary>The level that the caller set explicitly; null if none.</summary>
     internal ReadConsistency? GivenConsistency { get; init; }
+
+    /// <summary>Whether the caller will validate the record, so that a store with distant datacenters may return that of the nearest replica.</summary>
+    internal bool PrefersNearby { get; init; }
 }

@@ -25,7 +25,7 @@ public static class TransactExtensions
     /// <param name="store">The store.</param>
     /// <param name="work">
     /// Runs once per round, on the caller's scheduler. If it throws, nothing is written and the transaction ends, unless the records that it read
-    /// have changed meanwhile. In that case the next round begins. The first round reads the nearest replica, so it may see outdated records.
+    /// have changed meanwhile. In that case the next round begins. Between distant datacenters, the first round may see outdated records.
     /// </param>
     /// <param name="options">The timeout of the whole transaction; null for the default timeout on each call.</param>
     /// <param name="cancellationToken">Stops waiting for the result. A write in flight may still take effect.</param>

@@ -15,4 +15,8 @@ public sealed class ReadTerms
     /// <summary>The maximum staleness of a bounded read.</summary>
     [Id(2)]
     public TimeSpan MaxStaleness { get; init; }
+
+    /// <summary>Whether the caller will validate the record, so that a store with distant datacenters may return that of the nearest replica.</summary>
+    [Id(3)]
+    internal bool PrefersNearby { get; init; }
 }

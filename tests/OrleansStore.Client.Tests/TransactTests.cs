@@ -68,7 +68,47 @@ public sealed class TransactTests(StoreFixture real) : IDisposable, IClassFixtur
         await session.TransactAsync(tx => tx.GetAsync(_id));
         await session.GetAsync(_id);
 
-        Assert.Equal([ReadConsistency.Linearizable, ReadConsistency.Eventual], asked);
+        Assert.Equal([ReadConsistency.Linearizable, ReadConsistency.Linearizable, ReadConsistency.Eventual], asked);
+    }
+
+    [Theory]
+    [InlineData(1, "return"), InlineData(1, "throw"), InlineData(1, "store"), InlineData(1, "cancel"), InlineData(1, "move")]
+    [InlineData(3, "return"), InlineData(3, "throw"), InlineData(3, "store")]
+    public async Task Function_RunsAgain_WhateverItMakesOfAStaleReplica(int reads, string reaction)
+    {
+        await _store.PutAsync(_id + 0, "current").ThrowIfNotApplied();
+        var (lagging, rounds) = (new FaultyStore(_store) { IsStale = static options => options is { PrefersNearby: true } }, 0);
+
+        var seen = await lagging.TransactAsync(async tx =>
+        {
+            rounds++;
+            var items = await Task.WhenAll(Enumerable.Range(0, reads).Select(i => tx.GetAsync(_id + i).AsTask()));
+            if (items[0] is null && reaction == "move")
+            {
+                tx.MoveFile($"{_id}/missing", $"{_id}/target");
+            }
+
+            return items[0]?.GetText() ?? reaction switch
+            {
+                "throw" => throw new InvalidDataException(),
+                "store" => throw new StoreException(ErrorCode.NotFound, "The record is missing."),
+                "cancel" => throw new OperationCanceledException(),
+                _ => "stale",
+            };
+        });
+
+        Assert.Equal(("current", 2), (seen, rounds));
+    }
+
+    [Fact]
+    public async Task Updates_AllSucceed_WhenMoreCallersThanRoundsShareAKey()
+    {
+        const int callers = 2 * TransactExtensions.MaxRounds;
+        var counter = _store.AsJson<int>();
+
+        await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => counter.UpdateAsync(_id, static item => (item?.Value ?? 0) + 1).AsTask()));
+
+        Assert.Equal(callers, (await counter.GetAsync(_id))!.Value);
     }
 
     [Fact]

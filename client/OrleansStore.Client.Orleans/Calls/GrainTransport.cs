@@ -54,7 +54,8 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
 
     private ValueTask<StoreItem?> GetAsync(Request.Get request, CancellationToken cancellationToken) => client.RunAsync(
         (request.Key, Options: request.Options ?? ReadOptions.Default),
-        static (router, get, time) => RouterClient.TermsOf(get.Options.Consistency, get.Options.MaxStaleness, get.Options.Seen) is { } terms
+        static (router, get, time) =>
+            RouterClient.TermsOf(get.Options.Consistency, get.Options.MaxStaleness, get.Options.Seen, get.Options.PrefersNearby) is { } terms
             ? router.ReadAsync(get.Key, terms, time)
             : router.ReadAsync(get.Key, get.Options.Consistency, time),
         static (_, result) => Verdicts.OfGet(result),

@@ -64,10 +64,11 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
             Verdicts.OfPage, options?.Timeout, options?.Seen, cancellationToken: cancellationToken);
 
     /// <summary>Returns the position and staleness bound of a read; null if the consistency level alone is enough.</summary>
-    public static ReadTerms? TermsOf(ReadConsistency consistency, TimeSpan? maxStaleness, StorePosition? seen) =>
-        seen is null && consistency != ReadConsistency.Bounded ? null : new ReadTerms
+    public static ReadTerms? TermsOf(ReadConsistency consistency, TimeSpan? maxStaleness, StorePosition? seen, bool prefersNearby = false) =>
+        seen is null && !prefersNearby && consistency != ReadConsistency.Bounded ? null : new ReadTerms
         {
             Consistency = consistency,
+            PrefersNearby = prefersNearby,
             After = seen?.ToString(),
             MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero,
         };

@@ -4,7 +4,7 @@ using System.Collections.Immutable;
 namespace OrleansStore.Client.Transactions;
 
 /// <summary>Performs the reads of one round. Safe for concurrent use.</summary>
-/// <remarks>The first round gets records from the nearest replica, because its end validates them anyway. All other reads are linearizable.</remarks>
+/// <remarks>The first round accepts the records of the nearest replica, because its end validates them. All other reads are linearizable.</remarks>
 /// <param name="store">The store.</param>
 /// <param name="deadline">The deadline of all rounds.</param>
 /// <param name="seen">The position that the reads advance, or null.</param>
@@ -36,15 +36,17 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
         }
 
         _requested[key] = true;
-        var read = _prefetched is null ? ReadAsync(key.Key, ReadConsistency.Eventual)
+        var read = _prefetched is null ? ReadAsync(key.Key, prefersNearby: true)
             : _prefetched.TryRemove(key, out var started) ? started
-            : ReadAsync(key.Key, ReadConsistency.Linearizable);
+            : ReadAsync(key.Key);
         return await read.ConfigureAwait(false);
     }
 
-    public async Task<StoreItem?> ReadAsync(StoreKey key, ReadConsistency consistency) =>
-        await store.GetAsync(key, new ReadOptions { Consistency = consistency, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
-            .ConfigureAwait(false);
+    public async Task<StoreItem?> ReadAsync(StoreKey key, bool prefersNearby = false)
+    {
+        var options = new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen };
+        return await store.GetAsync(key, options with { PrefersNearby = prefersNearby }, cancellationToken).ConfigureAwait(false);
+    }
 
     public Task<StoreFileInfo?> GetFileAsync(RoundKey name) => store.Files.GetInfoAsync(
         name.Key.GetText(), new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
@@ -64,7 +66,7 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
     private Task<StoreItem?> Prefetch(RoundKey key)
     {
         // A failure matters only if the round asks for the record, and is thrown then.
-        var read = ReadAsync(key.Key, ReadConsistency.Linearizable);
+        var read = ReadAsync(key.Key);
         _ = read.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Current);
         return read;
     }

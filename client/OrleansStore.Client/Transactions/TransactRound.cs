@@ -153,7 +153,7 @@ internal sealed class TransactRound(RoundReader reader)
         // The round is over, so the reads no longer change.
         foreach (var (key, read) in _gets.Where(each => reader.MayBeStale && each.Key.Keyspace is null && each.Value.IsCompletedSuccessfully))
         {
-            var current = await reader.ReadAsync(key.Key, ReadConsistency.Linearizable).ConfigureAwait(false);
+            var current = await reader.ReadAsync(key.Key).ConfigureAwait(false);
             if (current?.Revision != (await read.ConfigureAwait(false))?.Revision)
             {
                 return false;

@@ -269,7 +269,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
     {
         var seen = new StorePosition();
         return string.IsNullOrEmpty(terms.After) || StorePosition.TryParse(terms.After, out seen)
-            ? context with { Seen = seen, MaxStaleness = terms.MaxStaleness }
+            ? context with { Seen = seen, MaxStaleness = terms.MaxStaleness, PrefersNearby = terms.PrefersNearby }
             : throw new ArgumentException("The position in the read terms is not a position that a store returned.", nameof(terms));
     }
 

@@ -20,7 +20,7 @@ internal static class ReadHandler
 
         exchange.Use(request.Level);
         return request.Moment.IsNow
-            ? AnswerPresentAsync(exchange, new GetRequest(request.Key, request.Consistency), conditions)
+            ? AnswerPresentAsync(exchange, new GetRequest(request.Key, request.Consistency) { PrefersNearby = exchange.Prefers("read", "nearby") }, conditions)
             : AnswerPastAsync(exchange, request, conditions);
     }
 

@@ -12,6 +12,9 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
 
     public ReadConsistency Consistency => consistency;
 
+    /// <inheritdoc cref="RequestContext.PrefersNearby"/>
+    public bool PrefersNearby { get; init; }
+
     public override string OperationName => "read";
 
     protected override (WorkKind Kind, int Cost) Work => (
@@ -26,7 +29,7 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
     public override void RequireAccess(AccessCheck access) => access.At(consistency).Record(StoreAction.Read, key);
 
     public override ValueTask<StoreReply<ReadResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.Reader.ReadAsync(key, consistency, context, cancellationToken);
+        router.Reader.ReadAsync(key, consistency, PrefersNearby ? context with { PrefersNearby = true } : context, cancellationToken);
 
     public override string StatusOf(StoreReply<ReadResult> result) => Enum.GetName(result.Result.Status)!;
 

@@ -103,8 +103,34 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    public void Transaction_KeepsItsAge_WhenItGivesWay()
+    {
+        var refused = 0;
+        _intercept = (copy, command) => command is PrepareCommand && copy.Bucket == BucketOf(_keys[0]) && refused++ < 9
+            ? Answer(new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)))
+            : null;
+        Assert.Equal(WriteStatus.Applied, Write(new Transaction([], [Put(0, "a"), Put(1, "b")])).Result.Status);
+        var attempts = _fixture.Copies.Select(static copy => (copy.Request as PartRequest)?.Command).OfType<PrepareCommand>()
+            .Select(static prepare => prepare.Part.Id.Attempt).Distinct().ToList();
+        Assert.Equal((10, 1), (attempts.Count, attempts.DistinctBy(static attempt => attempt >> 64).Count()));
+    }
+
+    [Fact]
+    public void Transaction_IsNotAbortedOnARefusal_WhileAnEarlierPrepareMayBeInFlight()
+    {
+        var sent = 0;
+        _intercept = (copy, command) => command is not PrepareCommand || copy.Bucket != BucketOf(_keys[0]) ? null
+            : sent++ == 0 ? new CallResult(CallStatus.Lost)
+            : copy.Request is PartRequest { Waits: true } ? Answer(new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)))
+            : null;
+        Assert.Equal(WriteStatus.Applied, Write(new Transaction([], [Put(0, "a"), Put(1, "b")])).Result.Status);
+        Assert.DoesNotContain(_fixture.Copies, static copy => copy.Request is PartRequest { Command: ResolveCommand { Verdict: PartVerdict.Abort } });
+    }
+
+    [Fact]
     public void Transaction_GoesFromBucketToBucketAndWaits_WhenOthersWereTwiceInTheWay()
     {
+        _fixture.Client.FeatureFloor = FeatureLevels.Hardening;
         var refused = 0;
         _intercept = (copy, command) =>
         {

@@ -14,10 +14,13 @@ internal sealed class FaultyStore(IStore store) : IStore
     /// <summary>Told of each read of a key.</summary>
     public Action<ReadOptions?>? OnGet { get; set; }
 
+    /// <summary>Chooses the reads that find nothing, as on a replica that has missed all writes.</summary>
+    public Func<ReadOptions?, bool> IsStale { get; set; } = static _ => false;
+
     public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         OnGet?.Invoke(options);
-        return store.GetAsync(key, options, cancellationToken);
+        return IsStale(options) ? default : store.GetAsync(key, options, cancellationToken);
     }
 
     public async ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default) =>

@@ -17,7 +17,16 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<Sto
     // Any replica serves the other reads.
     public override StoreKey? LeaderKey => options is null or { Consistency: ReadConsistency.Linearizable } ? key : null;
 
-    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint)
+    {
+        var message = new HttpRequestMessage(HttpMethod.Get, endpoint.Address(_target));
+        if (options is { PrefersNearby: true })
+        {
+            message.Headers.TryAddWithoutValidation("Prefer", "read=nearby");
+        }
+
+        return message;
+    }
 
     public static Revision RevisionOf(HttpResponseMessage response) =>
         response.Headers.NonValidated.TryGetValues(HeaderNames.EntityTag, out var values) && values.ToString() is ['"', .. var digits, '"'] &&

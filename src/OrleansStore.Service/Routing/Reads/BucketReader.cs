@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Pooling;
@@ -31,7 +32,8 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
             {
                 var map = routes.Map;
                 var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
-                var result = await ReadAsync(map, bucket, key, consistency, context, clock);
+                var result = (context.PrefersNearby && key.Namespace == NamespaceId.Default ? await PeekAsync(map, bucket, key, context, clock) : null)
+                    ?? await ReadAsync(map, bucket, key, consistency, context, clock);
                 if (result.Status == ReadStatus.Found && key.Namespace == NamespaceId.System && LeaseId.IsState(key, out var lease))
                 {
                     result = await leases.DescribeAsync(map, lease, result, context, clock);
@@ -98,6 +100,14 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
         using var clock = environment.StartClock(context, cancellationToken);
         return routes.Map is var map && map.Contains(bucket)
             && (await ReadPositionsAsync(map, bucket, ReadConsistency.Linearizable, context, clock))[0].Status == ReadStatus.NotFound;
+    }
+
+    private async ValueTask<ReadResult?> PeekAsync(PlacementMap map, BucketId bucket, StoreKey key, RequestContext context, RequestClock clock)
+    {
+        // With a position, the replica refuses the key of a prepared transaction, which is often the caller's own last one.
+        var read = new ReadRequest(key, ReadConsistency.Eventual, clock.LastAttempt) { After = LogIndex.None.Next };
+        var reply = await environment.Caller.PeekAsync(routes.ToLeader(map, bucket), read, context, clock);
+        return reply.Read is { Status: ReadStatus.Found or ReadStatus.NotFound } ? reply.Read : null;
     }
 
     /// <summary>Reads at a nearby replica, and falls back to the leader if that replica is not known to be recent enough.</summary>

@@ -21,15 +21,19 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
     private readonly ConcurrentDictionary<BucketId, FinishedParts> _finishedParts = new();
 
     // Every participant asks for the recovery of an attempt, and keeps asking. One run serves all of them.
-    private readonly ConcurrentDictionary<(UInt128 Attempt, bool IsLate), bool> _recovering = new();
+    private readonly HashSet<(UInt128 Attempt, bool IsLate)> _recovering = [];
+    private readonly Lock _gate = new();
 
     /// <summary>Resolves an attempt that its router has abandoned: queries the votes of the other participants, and sends the decision to all.</summary>
     public async ValueTask SettleAsync(BucketId bucket, PartSettlement settlement, CancellationToken cancellationToken)
     {
         var run = (settlement.Id.Attempt, settlement.IsLate);
-        if (!_recovering.TryAdd(run, true))
+        lock (_gate)
         {
-            return;
+            if (!_recovering.Add(run))
+            {
+                return;
+            }
         }
 
         try
@@ -44,7 +48,10 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
         }
         finally
         {
-            _recovering.TryRemove(run, out _);
+            lock (_gate)
+            {
+                _recovering.Remove(run);
+            }
         }
     }
 
