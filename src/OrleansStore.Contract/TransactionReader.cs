@@ -256,6 +256,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         "value" => members with { Value = CheckValue(json, json.ReadBytes()) },
         "text" => members with { Value = CheckValue(json, Encoding.UTF8.GetBytes(json.ReadText())) },
         "contentType" => members with { ContentType = ReadContentType(json) },
+        "ttl" or "expires" when json.TokenType == JsonTokenType.Null => members,
         "ttl" or "expires" when members.Expiry is not null => throw json.Error("The expiry is given twice. Give either 'ttl' or 'expires'."),
         "ttl" => members with { Expiry = json.ReadText(parseTimeToLive) },
         "expires" => json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero

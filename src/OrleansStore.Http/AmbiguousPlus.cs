@@ -22,11 +22,13 @@ internal sealed class AmbiguousPlus(Exchange exchange)
     };
 
     private NamespaceId Namespace =>
-        exchange.Operation is "listFiles" or "deleteFiles" or "changeFile" || Find("files") is "true" or "1" ? NamespaceId.Files : NamespaceId.Default;
+        exchange.Operation is "listFiles" or "deleteFiles" or "changeFile" || Find("files") is "true" or "True" or "1"
+            ? NamespaceId.Files
+            : NamespaceId.Default;
 
     private ReadMoment Moment => exchange.Operation switch
     {
-        "listFiles" when Find(MomentText.DeletedParameter) is "true" or "1" => ReadMoment.KnownDeletedSince(WallTime.Zero),
+        "listFiles" when Find(MomentText.DeletedParameter) is "true" or "True" or "1" => ReadMoment.KnownDeletedSince(WallTime.Zero),
         "scan" or "count" when MomentText.TryRead(
             Find(MomentText.RevisionParameter), Find(MomentText.TimeParameter), Find(MomentText.DeletedParameter), out var moment, out _) => moment,
         _ => default,

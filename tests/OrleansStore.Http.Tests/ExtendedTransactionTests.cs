@@ -136,6 +136,15 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task InputOfScripts_IsAcceptedOrExplained()
+    {
+        await _host.SendAsync("POST", "/v1/txn", """{"then":[{"put":{"key":"echoed","text":"5\n","ttl":null}}]}""");
+
+        Assert.Contains("NQo=", (await _host.GetAsync("/v1/kv?prefix=echoed&values=True")).Text);
+        Assert.Contains("line end", (await _host.SendAsync("PATCH", "/v1/kv/echoed?increment=1")).Text);
+    }
+
+    [Fact]
     public async Task Increment_HappensOnce_UnderOneKey_AndUnderItsCondition()
     {
         for (var copy = 0; copy < 3; copy++)

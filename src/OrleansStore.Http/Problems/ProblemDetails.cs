@@ -113,7 +113,8 @@ internal static class ProblemDetails
             + "The write was not proposed. Retry with the same id after a delay.",
         WriteStatus.DiskFull => $"The disk reserve is used up in a silo that the write needs. The write was not proposed. {DeletesAdvice}",
         WriteStatus.OutOfRange => "An increment would leave its bounds, or overflow 64 bits. Nothing changed.",
-        WriteStatus.NotANumber => "An increment found a record whose value is not a whole decimal number. Nothing changed.",
+        WriteStatus.NotANumber =>
+            "An increment found a record whose value is not a whole decimal number. It must have no spaces and no line end, which echo adds. Nothing changed.",
         WriteStatus.RangeTooLarge =>
             $"A prefix that is compared or counted has more than {StoreLimits.MaxRangeRecords} records, or ranges returned over 3 MiB, or they need more "
             + "than a quarter of the server's memory. Nothing was changed.",

@@ -22,15 +22,15 @@ internal readonly struct QueryParameters
     /// <summary>Returns whether the value at a position is <c>true</c>. Unlike <see cref="Flag"/>, it refuses an empty value and digits.</summary>
     /// <exception cref="ProblemException">The value is invalid.</exception>
     public bool StrictFlag(int position, string name) =>
-        this[position] is null or "true" or "false" ? this[position] == "true" : throw ProblemException.BadRequest($"{name} must be true or false.");
+        this[position] is "" or "0" or "1" ? throw ProblemException.BadRequest($"{name} must be true or false.") : Flag(position, name) ?? false;
 
     /// <summary>Returns the Boolean value at a position, or null if it is missing or empty.</summary>
     /// <exception cref="ProblemException">The value is invalid.</exception>
     public bool? Flag(int position, string name) => NonEmpty(position) switch
     {
         null => null,
-        "false" or "0" => false,
-        "true" or "1" => true,
+        "false" or "False" or "0" => false,
+        "true" or "True" or "1" => true,
         _ => throw ProblemException.BadRequest($"{name} must be true or false."),
     };
 
