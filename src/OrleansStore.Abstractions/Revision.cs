@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace OrleansStore;
 
@@ -7,6 +8,7 @@ namespace OrleansStore;
 /// not the log index.
 /// </summary>
 /// <param name="Value">The raw number; 0 means <see cref="None"/>.</param>
+[JsonConverter(typeof(RevisionJsonConverter))]
 public readonly record struct Revision(ulong Value) : IComparable<Revision>
 {
     /// <summary>Before the first change.</summary>

@@ -1,9 +1,11 @@
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace OrleansStore;
 
 /// <summary>A key: a namespace and 1 to <see cref="StoreLimits.MaxKeyBytes"/> bytes of any value. Keys are ordered by namespace, then by bytes.</summary>
 /// <remarks>The default value is not a key; every type that takes a key refuses it.</remarks>
+[JsonConverter(typeof(StoreKeyJsonConverter))]
 public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
 {
     /// <summary>Creates a key.</summary>
