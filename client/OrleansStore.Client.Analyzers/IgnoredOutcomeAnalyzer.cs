@@ -33,28 +33,61 @@ public sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.EnableConcurrentExecution();
         context.RegisterOperationAction(Check, OperationKind.ExpressionStatement);
+        context.RegisterOperationAction(CheckConversion, OperationKind.Conversion);
     }
 
     private static void Check(OperationAnalysisContext context)
     {
         // An assignment either uses the outcome or discards it deliberately, so it is not reported.
         var ignored = ((IExpressionStatementOperation)context.Operation).Operation;
-        if (ignored is IAwaitOperation or IInvocationOperation && ignored.Type is INamedTypeSymbol type && FindRemedy(Awaited(type)) is { } remedy)
+        if (ignored is IAwaitOperation or IInvocationOperation && FindRemedy(ignored.Type) is { } remedy && !AreTasksUsedLater(ignored))
         {
             context.ReportDiagnostic(Diagnostic.Create(Rule, ignored.Syntax.GetLocation(), remedy));
         }
     }
 
-    // A task that is never awaited is treated like its ignored result.
-    private static ITypeSymbol Awaited(INamedTypeSymbol type) =>
-        type is { Name: "Task" or "ValueTask", TypeArguments.Length: 1 } ? type.TypeArguments[0] : type;
-
-    /// <returns>The name of the method that throws if the write was not confirmed; null if the type is not a write outcome.</returns>
-    private static string? FindRemedy(ITypeSymbol type) =>
-        type.ContainingNamespace?.ToDisplayString() != "OrleansStore.Client" ? null : type.MetadataName switch
+    // A plain Task has no result, as in tasks.Add(store.PutAsync(…).AsTask()).
+    private static void CheckConversion(OperationAnalysisContext context)
     {
-        "WriteOutcome" => "ThrowIfNotApplied",
-        "UpdateOutcome`1" => "ThrowIfUnknown",
+        if (context.Operation is IConversionOperation { IsImplicit: true, Type.MetadataName: "Task", Operand: IInvocationOperation call }
+            && FindRemedy(call.Type) is { } remedy && !AreTasksUsedLater(call))
+        {
+            context.ReportDiagnostic(Diagnostic.Create(Rule, call.Syntax.GetLocation(), remedy));
+        }
+    }
+
+    /// <summary>Whether a statement only waits for tasks in variables, whose results later code can examine.</summary>
+    private static bool AreTasksUsedLater(IOperation statement)
+    {
+        var root = statement;
+        while (root.Parent is { } parent)
+        {
+            root = parent;
+        }
+
+        var tasks = statement.DescendantsAndSelf().OfType<IInvocationOperation>().Where(call => call.TargetMethod.Name is "WhenAll" or "WhenAny")
+            .SelectMany(call => call.Descendants()).Where(each => FindRemedy(each.Type) is not null).Select(VariableOf).OfType<ISymbol>().ToList();
+        var later = root.Descendants().Where(each => each.Syntax.SpanStart >= statement.Syntax.Span.End).Select(VariableOf);
+        return tasks.Count > 0 && tasks.TrueForAll(task => task is not ILocalSymbol || later.Contains(task, SymbolEqualityComparer.Default));
+    }
+
+    private static ISymbol? VariableOf(IOperation operation) => operation switch
+    {
+        ILocalReferenceOperation local => local.Local,
+        IParameterReferenceOperation parameter => parameter.Parameter,
+        IFieldReferenceOperation field => field.Field,
+        _ => null,
+    };
+
+    /// <returns>The name of the method that throws if a write was not confirmed; null if the type is no outcome, or task or collection of outcomes.</returns>
+    private static string? FindRemedy(ITypeSymbol? type) => type switch
+    {
+        IArrayTypeSymbol array => FindRemedy(array.ElementType),
+        INamedTypeSymbol { Name: "Task" or "ValueTask" or "ImmutableArray" or "List" or "IReadOnlyList" or "IEnumerable", TypeArguments.Length: 1 } outer =>
+            FindRemedy(outer.TypeArguments[0]),
+        _ when type?.ContainingNamespace?.ToDisplayString() != "OrleansStore.Client" => null,
+        { MetadataName: "WriteOutcome" or "PutResult" } => "ThrowIfNotApplied",
+        { MetadataName: "UpdateOutcome`1" } => "ThrowIfUnknown",
         _ => null,
     };
 }
