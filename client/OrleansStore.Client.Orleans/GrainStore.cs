@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Client.Orleans.Calls;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
@@ -36,6 +38,11 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
     /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     /// <exception cref="NotSupportedException">The options have a token, and the router does not implement <see cref="IStoreRouter.WithToken"/>.</exception>
     public GrainStore(IStoreRouter router, GrainStoreOptions options, TimeProvider time)
+        : this(router, options, time, logger: null)
+    {
+    }
+
+    internal GrainStore(IStoreRouter router, GrainStoreOptions options, TimeProvider time, ILogger? logger)
     {
         ArgumentNullException.ThrowIfNull(router);
         ArgumentNullException.ThrowIfNull(options);
@@ -46,13 +53,13 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
         }
 
         _client = new RouterClient(new RouterSource(router, options, time), new RetryLoop(options, time, LockedRandom.Create()));
-        _transport = new GrainTransport(this, _client);
+        _transport = new GrainTransport(this, _client, new ClientSettings(options.JsonOptions, logger ?? NullLogger.Instance));
     }
 
     private GrainStore(GrainStore whole, string keyspace)
     {
         (_client, _keyspaces) = (new RouterClient(whole._client.Routers.InKeyspace(keyspace), whole._client.Retries), whole._keyspaces);
-        _transport = new GrainTransport(this, _client);
+        _transport = new GrainTransport(this, _client, whole._transport.Settings);
     }
 
     /// <inheritdoc/>

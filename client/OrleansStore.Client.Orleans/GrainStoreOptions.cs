@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Retries;
 
@@ -39,6 +40,9 @@ public sealed class GrainStoreOptions : IRetryOptions
     /// <summary>How often a client that is in use calls <see cref="TokenProvider"/> in the background: at least 1 s, or null for never.</summary>
     /// <remarks>The default is 1 minute, because grain calls do not report an expired token in the modes off and audit.</remarks>
     public TimeSpan? TokenRefreshInterval { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The options of <c>AsJson</c> and <c>PutJson</c> in all views of this client, unless a call has its own. Default: none.</summary>
+    public JsonSerializerOptions? JsonOptions { get; set; }
 
     /// <summary>Validates all options.</summary>
     /// <returns>One sentence per error, with the invalid value; empty if the options are valid.</returns>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansStore.Client.Orleans.Calls;
 using OrleansStore.Grains.Abstractions;
@@ -25,7 +26,8 @@ public static class GrainStoreServiceCollectionExtensions
         services.TryAddSingleton<IStore>(static provider => new GrainStore(
             provider.GetService<IStoreRouter>() ?? new ClusterRouter(provider.GetRequiredService<IGrainFactory>(), TimeProvider.System),
             provider.GetRequiredService<IOptions<GrainStoreOptions>>().Value,
-            TimeProvider.System));
+            TimeProvider.System,
+            provider.GetService<ILogger<GrainStore>>()));
         return services.AddOptions<GrainStoreOptions>().Configure(configure ?? (static _ => { }));
     }
 }

@@ -25,11 +25,11 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
 
     /// <summary>Creates the client. Connections are opened on demand.</summary>
     /// <param name="options">The endpoints and call settings. Do not modify them afterwards.</param>
-    /// <param name="time">The clock; null for the system clock.</param>
-    /// <param name="logger">Logs when an endpoint fails and recovers; null for no logging.</param>
+    /// <param name="time">The clock; null for <see cref="StoreClientOptions.Clock"/>.</param>
+    /// <param name="logger">Logs when an endpoint fails and recovers, and when a leadership begins and ends; null for no logging.</param>
     /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     public HttpStore(StoreClientOptions options, TimeProvider? time = null, ILogger<HttpStore>? logger = null)
-        : this(options, new HandlerFactory(Check(options), time ?? TimeProvider.System), time ?? TimeProvider.System, logger ?? NullLogger<HttpStore>.Instance)
+        : this(options, new HandlerFactory(Check(options), time ?? options.Clock), time ?? options.Clock, logger ?? NullLogger<HttpStore>.Instance)
     {
         if (options.LearnsEndpoints)
         {
@@ -66,7 +66,7 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
         var invoker = new HttpMessageInvoker(handler);
         var watches = new Lazy<HttpMessageInvoker>(() => createWatching is null ? invoker : new HttpMessageInvoker(createWatching()));
         var endpoints = new EndpointSet(options, time, retries.Random, logger, new EndpointProbes(invoker).IsAliveAsync);
-        _environment = new CallEnvironment(options, invoker, watches, endpoints, retries);
+        _environment = new CallEnvironment(options, invoker, watches, endpoints, retries) { Settings = new(options.JsonOptions, logger) };
         _transport = new HttpTransport(this, _environment);
     }
 

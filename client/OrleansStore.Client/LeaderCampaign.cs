@@ -1,7 +1,10 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Client.Pipeline;
+
 namespace OrleansStore.Client;
 
 /// <summary>The loop behind <c>RunAsLeaderAsync</c>: wins the lock, runs the work for one term, and campaigns again.</summary>
-internal static class LeaderCampaign
+internal static partial class LeaderCampaign
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxFailurePause = TimeSpan.FromSeconds(5);
@@ -19,16 +22,24 @@ internal static class LeaderCampaign
     {
         ArgumentNullException.ThrowIfNull(work);
         var key = StoreKey.FromText(name);
+        var logger = ClientSettings.Of(store).Logger;
         var pause = RetryPause;
         while (true)
         {
             var held = await ElectAsync(store, key, options, onOutage: null, cancellationToken).ConfigureAwait(continueOnCapturedContext: true);
             var clock = LockExtensions.SourceOf(store).LockClock;
             var electedAt = clock.GetTimestamp();
-            var end = await RunTermAsync(held, work, cancellationToken).ConfigureAwait(continueOnCapturedContext: true);
+            LogWon(logger, held.Name, held.FencingToken);
+            var end = await RunTermAsync(held, work, logger, cancellationToken).ConfigureAwait(continueOnCapturedContext: true);
             if (end == TermEnd.Finished)
             {
+                LogEnded(logger, held.Name);
                 return;
+            }
+
+            if (end == TermEnd.LockLost)
+            {
+                LogLost(logger, held.Name);
             }
 
             if (end == TermEnd.StoreFailed)
@@ -60,10 +71,26 @@ internal static class LeaderCampaign
         }
     }
 
+    [LoggerMessage(10, LogLevel.Information, "This process won the leadership of '{Name}', with fencing token {FencingToken}.")]
+    private static partial void LogWon(ILogger logger, StoreKey name, ulong fencingToken);
+
+    [LoggerMessage(11, LogLevel.Warning, "This process lost the leadership of '{Name}'. It campaigns again.")]
+    private static partial void LogLost(ILogger logger, StoreKey name);
+
+    [LoggerMessage(12, LogLevel.Information, "This process gives up the leadership of '{Name}', because its work has ended or was cancelled.")]
+    private static partial void LogEnded(ILogger logger, StoreKey name);
+
+    [LoggerMessage(13, LogLevel.Warning, "The work of the leader of '{Name}' failed temporarily. This process releases the lock and campaigns again.")]
+    private static partial void LogInterrupted(ILogger logger, Exception error, StoreKey name);
+
+    [LoggerMessage(14, LogLevel.Error, "The work of the leader of '{Name}' failed. This process releases the lock and ends its campaign.")]
+    private static partial void LogFailed(ILogger logger, Exception error, StoreKey name);
+
     // An unknown outcome is not marked as transient, because the write must not simply be repeated. It is still a symptom of an outage.
     private static bool IsTemporary(StoreException error) => error.IsTransient || error.Code == ErrorCode.OutcomeUnknown;
 
-    private static async Task<TermEnd> RunTermAsync(StoreLock held, Func<StoreLock, CancellationToken, Task> work, CancellationToken cancellationToken)
+    private static async Task<TermEnd> RunTermAsync(
+        StoreLock held, Func<StoreLock, CancellationToken, Task> work, ILogger logger, CancellationToken cancellationToken)
     {
         await using var release = held.ConfigureAwait(false);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, held.HandleLostToken);
@@ -81,7 +108,18 @@ internal static class LeaderCampaign
         }
         catch (StoreException e) when (IsTemporary(e))
         {
+            LogInterrupted(logger, e, held.Name);
             return TermEnd.StoreFailed;
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            LogEnded(logger, held.Name);
+            throw;
+        }
+        catch (Exception e)
+        {
+            LogFailed(logger, e, held.Name);
+            throw;
         }
     }
 }

@@ -55,6 +55,8 @@ public sealed class NearCache : IAsyncDisposable
     /// </remarks>
     public StoreException? WatchFailure { get; private set; }
 
+    internal IStore Store => _store;
+
     /// <summary>Creates a cache and waits until its watch has started.</summary>
     /// <param name="store">The store, keyspace or namespace. Dispose of the cache before it.</param>
     /// <param name="options">The cache settings; null for the defaults.</param>

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 using OrleansStore.Client.Pipeline;
 using static OrleansStore.Client.Arguments;
 
@@ -22,7 +22,7 @@ public static class PutManyExtensions
     /// <param name="puts">At most <see cref="MaxPuts"/> puts of different keys. Their values are not copied, so do not modify them during the call.</param>
     /// <param name="options">The condition and the timeout; null for the defaults.</param>
     /// <param name="cancellationToken">Cancels the call. Any of the puts may still take effect.</param>
-    /// <returns>One result for each put, in their order.</returns>
+    /// <returns>One result for each put, in their order. <c>ThrowIfNotApplied()</c> checks them all.</returns>
     /// <exception cref="ArgumentException">There are too many operations, a key appears twice, or an operation is not a put or names a keyspace.</exception>
     public static async ValueTask<ImmutableArray<PutResult>> PutManyAsync(
         this IStore store, IEnumerable<Operation> puts, PutManyOptions? options = null, CancellationToken cancellationToken = default)
@@ -50,8 +50,13 @@ public static class PutManyExtensions
                 }
             }
         })).ConfigureAwait(false);
-        return ImmutableCollectionsMarshal.AsImmutableArray<PutResult>(results!);
+        return [.. results.Select((result, index) => result!.WithKey(request.Puts[index].Key))];
     }
+
+    /// <inheritdoc cref="PutManyAsync(IStore, IEnumerable{Operation}, PutManyOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<ImmutableArray<PutResult>> PutManyAsync(this IStore store, IEnumerable<Operation> puts, CancellationToken cancellationToken) =>
+        store.PutManyAsync(puts, options: null, cancellationToken);
 
     private static async ValueTask<PutResult> PutAsync(IStore store, Transaction put, WriteOptions options, CancellationToken cancellationToken)
     {

@@ -7,6 +7,9 @@ public sealed class PutResult
 
     internal PutResult(StoreException error) => Error = error;
 
+    /// <summary>The key of the put, as the caller gave it.</summary>
+    public StoreKey Key { get; private init; }
+
     /// <summary>The outcome; null if there is an <see cref="Error"/>. Several puts may share a request id and a revision.</summary>
     public WriteOutcome? Outcome { get; }
 
@@ -23,6 +26,8 @@ public sealed class PutResult
     /// <summary>Whether a refusal may be caused by one record, and not apply to the others.</summary>
     internal static bool IsOfOnePut(StoreException error) => error.Code
         is ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.Forbidden or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit;
+
+    internal PutResult WithKey(StoreKey key) => Outcome is null ? new(Error!) { Key = key } : new(Outcome.WithKey(key)) { Key = key };
 
     /// <summary>Returns the result of the puts that are not sent because this one has ended the batch.</summary>
     internal PutResult ForUnsent() => new(Error is { } error

@@ -31,6 +31,10 @@ public sealed record ScanOptions : CallOptions
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public int PageSize { get; init => field = Arguments.InRange(value, 1, ScanRequest.MaxLimit, nameof(PageSize)); } = DefaultPageSize;
 
+    /// <summary>The maximum number of records that the scan returns, at least 1; null for all. A count ignores it.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
+    public int? Limit { get; init => field = value is { } limit ? Arguments.InRange(limit, 1, int.MaxValue, nameof(Limit)) : null; }
+
     /// <summary>Whether the scan begins with the highest key. <see cref="Start"/> remains the lower bound, and <see cref="End"/> the upper one.</summary>
     /// <remarks>Until the upgrade to release 0.6 is finalized, such a scan fails with a <see cref="StoreException"/>.</remarks>
     public bool Descending { get; init; }
@@ -93,6 +97,8 @@ public sealed record ScanOptions : CallOptions
     /// reachable. It is called before the records of the page, and may be null. Scans with other levels, and scans through the Orleans client, fail instead.
     /// </summary>
     public Action<int>? OnLostBuckets { get; init; }
+
+    internal int LimitedPageSize => Math.Min(PageSize, Limit ?? PageSize);
 
     /// <summary>Whether the scan has a callback. If so, it must continue on the caller's scheduler after each page.</summary>
     internal bool HasCallback => OnLostBuckets is not null || OnHistoryGap is not null;

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
 using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Retries;
 
@@ -142,6 +143,12 @@ public sealed class StoreClientOptions : IRetryOptions
     /// Empty by default.
     /// </summary>
     public IDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The options of <c>AsJson</c> and <c>PutJson</c> in all views of this client, unless a call has its own. Default: none.</summary>
+    public JsonSerializerOptions? JsonOptions { get; set; }
+
+    /// <summary>The clock of timeouts, retries and keep-alives. The default is the system clock, even if the container has another.</summary>
+    public TimeProvider Clock { get; set => field = Arguments.NotNull(value); } = TimeProvider.System;
 
     /// <summary>Returns the TLS options for a new connection, or null while the certificates and authorities above are current.</summary>
     internal Func<SslClientAuthenticationOptions?>? FindRenewedTls { get; set; }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 
 namespace OrleansStore.Client;
@@ -116,7 +117,8 @@ public static class StoreExtensions
     /// <param name="options">The serializer options; null for the defaults. Do not modify them afterwards.</param>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
-    public static IStore<T> AsJson<T>(this IStore store, JsonSerializerOptions? options = null) => store.As(JsonValueSerializer<T>.ByReflection(options));
+    public static IStore<T> AsJson<T>(this IStore store, JsonSerializerOptions? options = null) =>
+        store.As(JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(store).Json));
 
     /// <summary>Returns a view of the store whose values are of one type.</summary>
     /// <typeparam name="T">The type of the values.</typeparam>

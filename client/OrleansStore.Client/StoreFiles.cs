@@ -42,7 +42,7 @@ public sealed class StoreFiles
     /// </exception>
     public async ValueTask<StoreFileReadStream> OpenReadAsync(string path, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
         await TryOpenReadAsync(path, options, cancellationToken).ConfigureAwait(false)
-            ?? throw new StoreException(ErrorCode.NotFound, "There is no file with this path.");
+            ?? throw new StoreException(ErrorCode.NotFound, $"There is no file with the path '{path}'.");
 
     /// <summary>Opens one version of a file, or returns null if there is none. The caller disposes of the stream.</summary>
     /// <inheritdoc cref="GetInfoAsync"/>

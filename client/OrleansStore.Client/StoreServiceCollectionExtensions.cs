@@ -15,8 +15,7 @@ public static class StoreServiceCollectionExtensions
     /// The options builder, for further configuration. The options are validated when the host starts, or else when the store is first resolved.
     /// </returns>
     /// <remarks>
-    /// All errors are reported in one <see cref="OptionsValidationException"/>. A <see cref="TimeProvider"/> and loggers are taken from the container if it has
-    /// them.
+    /// All errors are reported in one <see cref="OptionsValidationException"/>. Loggers are taken from the container if it has them.
     /// </remarks>
     public static OptionsBuilder<StoreClientOptions> AddOrleansStore(this IServiceCollection services, Action<StoreClientOptions> configure)
     {
@@ -25,7 +24,7 @@ public static class StoreServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<StoreClientOptions>, StoreClientOptionsValidator>());
         services.TryAddSingleton<IStore>(static provider => new HttpStore(
             provider.GetRequiredService<IOptions<StoreClientOptions>>().Value,
-            provider.GetService<TimeProvider>(),
+            time: null,
             provider.GetService<ILogger<HttpStore>>()));
         return services.AddOptions<StoreClientOptions>().Configure(configure).ValidateOnStart();
     }

@@ -19,6 +19,8 @@ public sealed class StoreTransaction
 
     internal StoreTransaction(TransactRound round, string? keyspace) => (_round, _keyspace) = (round, keyspace);
 
+    internal IStore Store => _round.Store;
+
     private TransactRound FileRound =>
         _keyspace is null ? _round : throw new InvalidOperationException("A transaction can use only the files of its own keyspace.");
 

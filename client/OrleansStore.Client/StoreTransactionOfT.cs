@@ -12,6 +12,8 @@ public sealed class StoreTransaction<T>
 
     internal StoreTransaction(StoreTransaction transaction, IValueSerializer<T> serializer) => (_transaction, _serializer) = (transaction, serializer);
 
+    internal StoreTransaction Untyped => _transaction;
+
     /// <inheritdoc cref="StoreTransaction.GetAsync"/>
     /// <exception cref="FormatException">The value is not of this type.</exception>
     public async ValueTask<StoreItem<T>?> GetAsync(StoreKey key, CancellationToken cancellationToken = default) =>

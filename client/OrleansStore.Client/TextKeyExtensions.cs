@@ -130,7 +130,7 @@ public static partial class TextKeyExtensions
     /// <inheritdoc cref="NearCache.Invalidate"/>
     public static void Invalidate(this NearCache cache, string key) => NotNull(cache).Invalidate(StoreKey.FromText(key));
 
-    private static ScanOptions WithPrefix(ScanOptions? options, string prefix) => options is { Prefix.IsEmpty: false }
+    internal static ScanOptions WithPrefix(ScanOptions? options, string prefix) => options is { Prefix.IsEmpty: false }
         ? throw new ArgumentException("The prefix is given twice, as an argument and in the options. Give only one of them.", nameof(options))
         : (options ?? new ScanOptions()) with { Prefix = Encoding.UTF8.GetBytes(NotNull(prefix)) };
 }

@@ -24,6 +24,8 @@ public sealed class TransactionBuilder
 
     internal TransactionBuilder(IStore store) => _store = store;
 
+    internal IStore? Store => _store;
+
     /// <summary>Adds a guard. They are tried in their order, and see the state before the operations.</summary>
     public TransactionBuilder When(Guard guard)
     {

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 using static OrleansStore.Client.Arguments;
 
@@ -77,7 +78,7 @@ public static class TransactionBuilderExtensions
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static TransactionBuilder PutJson<T>(
         this TransactionBuilder builder, StoreKey key, T value, JsonSerializerOptions? options = null, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options), timeToLive);
+        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(builder).Store).Json), timeToLive);
 
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
     public static TransactionBuilder Put<T>(
@@ -94,7 +95,7 @@ public static class TransactionBuilderExtensions
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static TransactionBuilder PutJson<T>(
         this TransactionBuilder builder, string key, T value, JsonSerializerOptions? options = null, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options), timeToLive);
+        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(builder).Store).Json), timeToLive);
 
     /// <inheritdoc cref="TransactionBuilder.CommitAsync"/>
     public static ValueTask<WriteOutcome> CommitAsync(this TransactionBuilder builder, CancellationToken cancellationToken) =>

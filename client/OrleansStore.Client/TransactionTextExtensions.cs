@@ -12,6 +12,11 @@ public static class TransactionTextExtensions
     public static ValueTask<StoreItem?> GetAsync(this StoreTransaction transaction, string key, CancellationToken cancellationToken = default) =>
         NotNull(transaction).GetAsync(StoreKey.FromText(key), cancellationToken);
 
+    /// <summary>Reads the value of a record as UTF-8 text; null if there is no record.</summary>
+    /// <inheritdoc cref="StoreTransaction.GetAsync"/>
+    public static async ValueTask<string?> GetTextAsync(this StoreTransaction transaction, string key, CancellationToken cancellationToken = default) =>
+        (await transaction.GetAsync(key, cancellationToken).ConfigureAwait(false))?.GetText();
+
     /// <inheritdoc cref="StoreTransaction.ListAsync"/>
     public static ValueTask<ImmutableArray<StoreItem>> ListAsync(
         this StoreTransaction transaction, string prefix, CancellationToken cancellationToken = default) =>

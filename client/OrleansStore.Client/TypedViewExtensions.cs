@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 using static OrleansStore.Client.Arguments;
 
@@ -21,7 +22,21 @@ public static class TypedViewExtensions
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static StoreTransaction<T> AsJson<T>(this StoreTransaction transaction, JsonSerializerOptions? options = null) =>
-        transaction.As(JsonValueSerializer<T>.ByReflection(options));
+        transaction.As(JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(transaction).Store).Json));
+
+    /// <summary>Puts a value as JSON when the round has ended, by reflection.</summary>
+    [RequiresUnreferencedCode(JsonReflection.Warning)]
+    [RequiresDynamicCode(JsonReflection.Warning)]
+    public static void PutJson<T>(
+        this StoreTransaction transaction, StoreKey key, T value, JsonSerializerOptions? options = null, TimeSpan? timeToLive = null) =>
+        transaction.AsJson<T>(options).Put(key, value, timeToLive);
+
+    /// <summary>Puts a value as JSON when the round has ended, by reflection.</summary>
+    [RequiresUnreferencedCode(JsonReflection.Warning)]
+    [RequiresDynamicCode(JsonReflection.Warning)]
+    public static void PutJson<T>(
+        this StoreTransaction transaction, string key, T value, JsonSerializerOptions? options = null, TimeSpan? timeToLive = null) =>
+        transaction.AsJson<T>(options).Put(key, value, timeToLive);
 
     /// <summary>Returns a view of the cache with values of one type.</summary>
     public static NearCache<T> As<T>(this NearCache cache, IValueSerializer<T> serializer) => new(NotNull(cache), NotNull(serializer));
@@ -34,7 +49,7 @@ public static class TypedViewExtensions
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static NearCache<T> AsJson<T>(this NearCache cache, JsonSerializerOptions? options = null) =>
-        cache.As(JsonValueSerializer<T>.ByReflection(options));
+        cache.As(JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(cache).Store).Json));
 
     /// <summary>Returns the record with its value of one type.</summary>
     public static StoreItem<T> As<T>(this StoreItem item, IValueSerializer<T> serializer) => NotNull(serializer).Read(NotNull(item));
@@ -43,7 +58,7 @@ public static class TypedViewExtensions
     public static StoreItem<T> As<T>(this StoreItem item, JsonTypeInfo<T> typeInfo) =>
         item.As(new JsonValueSerializer<T>(typeInfo));
 
-    /// <summary>Returns the record with its value read as JSON, by reflection.</summary>
+    /// <summary>Returns the record with its value read as JSON, by reflection. A record does not know the JSON options of its client.</summary>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static StoreItem<T> AsJson<T>(this StoreItem item, JsonSerializerOptions? options = null) =>

@@ -41,7 +41,8 @@ public sealed record WriteOptions : CallOptions
     /// <remarks>
     /// <para>Two calls with the same key and content are one write, and the second returns the first result. This holds across processes and restarts for as
     /// long as the bucket remembers the key, 10 minutes by default. The same key with different content fails with
-    /// <see cref="ErrorCode.IdempotencyMismatch"/>.</para>
+    /// <see cref="ErrorCode.IdempotencyMismatch"/>, but only in the same bucket. A retry that generates a new record key can go to another bucket and be
+    /// applied too, so derive record keys from the id of the request.</para>
     /// <para>The key must not begin or end with a space, because transports may trim it. It must not begin with <c>s:</c> or <c>k:</c>, which are the prefixes
     /// of the text form of a <see cref="RequestId"/>.</para>
     /// </remarks>

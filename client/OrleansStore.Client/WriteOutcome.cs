@@ -35,13 +35,36 @@ public abstract record WriteOutcome
 
     /// <summary>Returns the outcome of an applied write; throws for every other outcome.</summary>
     /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/> or <see cref="ErrorCode.OutcomeUnknown"/>.</exception>
-    public Applied ThrowIfNotApplied() => this switch
+    public Applied ThrowIfNotApplied() => this as Applied ?? throw ToException();
+
+    /// <summary>Describes an outcome other than <see cref="Applied"/>.</summary>
+    internal StoreException ToException() => this is PreconditionFailed failed
+        ? new(ErrorCode.PreconditionFailed, $"{failed.Describe()}{Naming(failed.Key)}. Nothing was changed.")
+        : new(
+            ErrorCode.OutcomeUnknown, $"The write {RequestId}{Naming(((Unknown)this).Key)} may or may not take effect. Call GetOutcomeAsync.",
+            innerException: ((Unknown)this).Cause);
+
+    internal WriteOutcome WithKeyOf(Transaction transaction) => this switch
     {
-        Applied applied => applied,
-        PreconditionFailed => throw new StoreException(ErrorCode.PreconditionFailed, "A precondition of the write failed. Nothing was changed."),
-        _ => throw new StoreException(
-            ErrorCode.OutcomeUnknown, $"The write {RequestId} may or may not take effect. Call GetOutcomeAsync.", innerException: (this as Unknown)?.Cause),
+        PreconditionFailed { FailedGuard: { } guard } => WithKey(transaction.Guards.ElementAtOrDefault(guard)?.Key),
+
+        // The store does not report which branch a failed step belongs to.
+        PreconditionFailed { FailedStep: { } step } => WithKey(
+            new[] { transaction.Operations, transaction.HasOtherwise ? transaction.Otherwise : [] }.Select(branch => branch.ElementAtOrDefault(step))
+                .Where(static each => each?.Kind == OperationKind.Increment).Select(static each => each!.Key).Distinct().ToList() is [var key] ? key : null),
+        Unknown => WithKey(transaction.Operations.FirstOrDefault()?.Key),
+        _ => this,
     };
+
+    internal WriteOutcome WithKey(StoreKey? key) => this switch
+    {
+        PreconditionFailed failed => failed with { Key = key },
+        Unknown unknown => unknown with { Key = key },
+        _ => this,
+    };
+
+    private static string Naming(StoreKey? key) =>
+        key is not { } known ? "" : known.Namespace == NamespaceId.Files ? $" for file '{known.GetText()}'" : $" for key '{known}'";
 
     /// <summary>The write took effect, durably on a majority of the bucket's voters.</summary>
     public sealed record Applied : WriteOutcome
@@ -111,6 +134,22 @@ public abstract record WriteOutcome
         /// The reason: <see cref="ErrorCode.PreconditionFailed"/>, or <see cref="ErrorCode.OutOfRange"/> if an increment would have exceeded its bounds.
         /// </summary>
         public ErrorCode Reason { get; init; } = ErrorCode.PreconditionFailed;
+
+        /// <summary>The index of the increment that would have exceeded its bounds, in the branch that the guards selected; otherwise null.</summary>
+        public int? FailedStep { get; init; }
+
+        /// <summary>The key of the failed guard or increment, relative to the view that wrote; null if it is not known.</summary>
+        public StoreKey? Key { get; init; }
+
+        /// <summary>Compares the request id, the guard and the reason. The step and the key follow from the request.</summary>
+        public bool Equals(PreconditionFailed? other) => base.Equals(other) && FailedGuard == other.FailedGuard && Reason == other.Reason;
+
+        /// <inheritdoc/>
+        public override int GetHashCode() => base.GetHashCode();
+
+        internal string Describe() => Reason == ErrorCode.OutOfRange
+            ? $"The increment{(FailedStep is { } step ? $" of step {step}" : "")} would leave its bounds"
+            : FailedGuard is { } guard ? $"Condition {guard} of the write failed" : "A precondition of the write failed";
     }
 
     /// <summary>
@@ -136,5 +175,14 @@ public abstract record WriteOutcome
 
         /// <summary>The idempotency key with which the write can be repeated; null if the caller set none.</summary>
         public string? IdempotencyKey => RequestId.Key;
+
+        /// <summary>The first key of the write, for messages.</summary>
+        internal StoreKey? Key { get; init; }
+
+        /// <summary>Compares the request id and the cause.</summary>
+        public bool Equals(Unknown? other) => base.Equals(other) && Equals(Cause, other.Cause);
+
+        /// <inheritdoc/>
+        public override int GetHashCode() => base.GetHashCode();
     }
 }

@@ -19,6 +19,11 @@ public static class WriteOutcomeExtensions
     public static async Task<WriteOutcome.Applied> ThrowIfNotApplied(this Task<WriteOutcome> write) =>
         (await NotNull(write).ConfigureAwait(false)).ThrowIfNotApplied();
 
+    /// <summary>Waits for an update, and returns the record after it, or null if there is none.</summary>
+    /// <exception cref="StoreException">With <see cref="ErrorCode.OutcomeUnknown"/>. Exceptions of the update itself are passed through.</exception>
+    public static async ValueTask<StoreItem<T>?> ThrowIfUnknown<T>(this ValueTask<UpdateOutcome<T>> update) =>
+        (await update.ConfigureAwait(false)).ThrowIfUnknown();
+
     /// <summary>Creates the exception for a lock or lease request with an unknown outcome. The caller may retry, because an orphan expires.</summary>
     /// <param name="outcome">The outcome.</param>
     /// <param name="kind">"lock" or "lease".</param>

@@ -47,7 +47,7 @@ public static class ConnectionExtensions
 
         // The container disposes of the client. A view of a keyspace does not own the connections.
         services.AddSingleton(connection).TryAddSingleton(static provider => new HttpStore(
-            provider.GetRequiredService<IOptions<StoreClientOptions>>().Value, provider.GetService<TimeProvider>(), provider.GetService<ILogger<HttpStore>>()));
+            provider.GetRequiredService<IOptions<StoreClientOptions>>().Value, time: null, provider.GetService<ILogger<HttpStore>>()));
         services.TryAddSingleton(provider => connection.Select(provider.GetRequiredService<HttpStore>()));
         return services.AddOrleansStore(options => connection.Apply(options));
     }

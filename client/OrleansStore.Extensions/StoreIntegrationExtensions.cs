@@ -60,7 +60,7 @@ public static class StoreIntegrationExtensions
         builder.Services
             .AddKeyedSingleton(name, (services, _) => new HttpStore(
                 services.GetRequiredService<IOptionsMonitor<StoreClientOptions>>().Get(name),
-                services.GetService<TimeProvider>(),
+                time: null,
                 services.GetService<ILogger<HttpStore>>()))
             .AddKeyedSingleton(name, (services, _) => connection.Select(services.GetRequiredKeyedService<HttpStore>(name)));
         AddMonitoring(builder.Services, settings, $"orleansstore_{name}", services => services.GetRequiredKeyedService<IStore>(name));

@@ -39,10 +39,10 @@ public static class StoreMonitoringExtensions
         return builder.AddSource(TelemetryName);
     }
 
-    /// <summary>Collects the durations, retries and failovers of the calls of all clients.</summary>
+    /// <summary>Collects the durations, retries and failovers of the calls of all clients, and the metrics of Orleans streams.</summary>
     public static MeterProviderBuilder AddOrleansStoreInstrumentation(this MeterProviderBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.AddMeter(TelemetryName);
+        return builder.AddMeter(TelemetryName, "OrleansStore.Orleans");
     }
 }

@@ -23,9 +23,18 @@ public sealed class IgnoredOutcomeAnalyzerTests
     [InlineData("_ = await store.PutAsync(key, value);", null)]
     [InlineData("var outcome = await store.PutAsync(key, value); System.Console.WriteLine(outcome);", null)]
     [InlineData("await store.GetAsync(key);", null)]
+    [InlineData("await store.PutManyAsync(new Operation[0]);", "ThrowIfNotApplied")]
+    [InlineData("await store.PutManyAsync(new Operation[0]).ThrowIfNotApplied();", null)]
+    [InlineData("await Task.WhenAll(value.Select(async _ => await store.DeleteAsync(key)));", "ThrowIfNotApplied")]
+    [InlineData("await Task.WhenAll(store.DeleteAsync(key).AsTask()).ThrowIfNotApplied();", null)]
+    [InlineData("await Task.WhenAll(store.DeleteAsync(key).AsTask(), Task.Delay(1));", "ThrowIfNotApplied")]
+    [InlineData("var task = store.DeleteAsync(key).AsTask(); await Task.WhenAll(task);", "ThrowIfNotApplied")]
+    [InlineData("var task = store.DeleteAsync(key).AsTask(); await Task.WhenAll(task); task.Result.ThrowIfNotApplied();", null)]
     public async Task Outcome_MustBeLookedAt(string statement, string? remedy)
     {
         var program = $$"""
+            using System.Linq;
+            using System.Threading.Tasks;
             using OrleansStore;
             using OrleansStore.Client;
 

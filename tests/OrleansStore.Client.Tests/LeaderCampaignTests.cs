@@ -55,10 +55,20 @@ public sealed class LeaderCampaignTests(StoreFixture real) : IClassFixture<Store
         Assert.Equal([context, context, context], await await campaign.Task);
     }
 
-    // The first term ends with a transient error, and the second with a lost lock.
-    private async Task<List<T>> ObserveTermsAsync<T>(Func<T> observe)
+    [Fact]
+    public async Task EachTerm_IsLogged()
     {
-        using var store = real.Connect();
+        var log = new LogRecorder<HttpStore>();
+
+        await ObserveTermsAsync(() => 0, log);
+
+        Assert.Matches("won.*failed temporarily.*won.*lost.*won.*gives up", string.Concat(log.Messages.Where(message => message.Contains(_name))));
+    }
+
+    // The first term ends with a transient error, and the second with a lost lock.
+    private async Task<List<T>> ObserveTermsAsync<T>(Func<T> observe, LogRecorder<HttpStore>? log = null)
+    {
+        using var store = new HttpStore(new StoreClientOptions { Endpoints = [.. real.Addresses], Timeout = TimeSpan.FromMinutes(1) }, logger: log);
         List<T> seen = [];
         await store.RunAsLeaderAsync(_name, async (held, _) =>
         {

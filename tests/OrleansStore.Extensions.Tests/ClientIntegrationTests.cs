@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
 using OrleansStore.Client;
@@ -70,5 +71,22 @@ public sealed class ClientIntegrationTests : StoreTest
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddCommandLine([$"ConnectionStrings:orleansstore={Patient}", .. settings]);
         return builder;
+    }
+
+    [Fact]
+    public void Clients_IgnoreTheClockOfTheContainer_ButUseThatOfTheirOptions()
+    {
+        var (clock, builder) = (new FakeTimeProvider(), Host.CreateEmptyApplicationBuilder(null));
+        builder.Services.AddSingleton<TimeProvider>(clock).AddOrleansStore(Patient);
+        builder.AddKeyedOrleansStoreClient("keyed", settings => settings.ConnectionString = Patient);
+        builder.AddKeyedOrleansStoreClient("explicit", settings => settings.ConnectionString = Patient).Configure(options => options.Clock = clock);
+        using var host = builder.Build();
+        using var plain = new ServiceCollection().AddSingleton<TimeProvider>(clock)
+            .AddOrleansStore(options => options.Endpoints.Add(Store.Address)).Services.BuildServiceProvider();
+
+        Assert.All([ClockOf(plain), ClockOf(host.Services), ClockOf(host.Services, "keyed")], each => Assert.Same(TimeProvider.System, each));
+        Assert.Same(clock, ClockOf(host.Services, "explicit"));
+
+        static TimeProvider ClockOf(IServiceProvider services, string? key = null) => ((ILockSource)services.GetRequiredKeyedService<IStore>(key)).LockClock;
     }
 }

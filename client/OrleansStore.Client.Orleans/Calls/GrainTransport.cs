@@ -8,9 +8,12 @@ namespace OrleansStore.Client.Orleans.Calls;
 /// <summary>Translates the requests of one keyspace to calls of a router.</summary>
 /// <param name="store">The store that owns this transport.</param>
 /// <param name="client">The router.</param>
-internal sealed class GrainTransport(IForwardingStore store, RouterClient client) : ITransport
+/// <param name="settings">The settings of the client.</param>
+internal sealed class GrainTransport(IForwardingStore store, RouterClient client, ClientSettings settings) : ITransport
 {
     private readonly GrainCoordination _coordination = new(store, client);
+
+    public ClientSettings Settings => settings;
 
     public FileScope Files { get; } = new(new GrainFiles(client));
 
@@ -32,13 +35,14 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
     public IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<ReadOnlyMemory<byte>?, StoreItem>(
-            (start, end) => ReadPageAsync(options, start ?? default, end), keepsContext: true, cancellationToken),
+            (start, end) => ReadPageAsync(options, start ?? default, end), keepsContext: true, cancellationToken, options.Limit),
         Request.Watch watch => (IAsyncEnumerable<T>)new GrainWatch(client.Routers, client.Retries, watch.Target).RunAsync(cancellationToken),
         _ => _coordination.StreamAsync(request, cancellationToken),
     };
 
     private static ScanRequest ScanOf(ScanOptions options) => new(
-        NamespaceId.Default, options.Prefix, options.Start, options.End, options.PageSize, ScanRequest.MaxPageBytes, options.IncludeValues, options.Consistency)
+        NamespaceId.Default, options.Prefix, options.Start, options.End, options.LimitedPageSize, ScanRequest.MaxPageBytes, options.IncludeValues,
+        options.Consistency)
     {
         Moment = options.Moment,
         IsDescending = options.Descending,

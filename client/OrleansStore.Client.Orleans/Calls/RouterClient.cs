@@ -36,7 +36,7 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
                 ? router.ExecuteAsync(new CommitFiles(write.transaction, write.ticket.Identity), time)
                 : router.WriteAsync(write.transaction, write.ticket.Identity, time),
             static (write, result) => Verdicts.OfWrite(write.transaction.Guards.Length, write.ticket.Id, result),
-            left, seen, timeToLive: null, ticket, cancellationToken));
+            left, seen, timeToLive: null, ticket, cancellationToken), transaction);
 
     /// <summary>Runs a write in an envelope, which is created for each attempt from the identity of the write.</summary>
     public ValueTask<WriteOutcome> WriteAsync(

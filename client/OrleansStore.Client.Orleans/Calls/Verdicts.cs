@@ -47,7 +47,10 @@ internal static class Verdicts
                 Succeeded = result.Succeeded,
                 Results = [.. result.Steps.Select(StoreItems.Of)],
             }),
-        WriteStatus.OutOfRange => Attempt<WriteOutcome>.Answered(new WriteOutcome.PreconditionFailed(id, failedGuard: null) { Reason = ErrorCode.OutOfRange }),
+        WriteStatus.OutOfRange => Attempt<WriteOutcome>.Answered(
+            new WriteOutcome.PreconditionFailed(id, failedGuard: null) { Reason = ErrorCode.OutOfRange, FailedStep = result.FailedStep }),
+        WriteStatus.NotANumber when result.FailedStep is { } step => Refused<WriteOutcome>(
+            ErrorCode.NotANumber, $"The record that step {step} increments is not a whole number without spaces or a line end. Nothing was changed."),
         WriteStatus.PreconditionFailed =>
             Attempt<WriteOutcome>.Answered(new WriteOutcome.PreconditionFailed(id, result.FailedGuard ?? (guardCount == 1 ? 0 : null))),
         _ => OfFailedWrite<WriteOutcome>(result.Status, result.RetryAfter),

@@ -1,6 +1,7 @@
 using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Diagnostics;
 using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http;
@@ -14,6 +15,8 @@ namespace OrleansStore.Client.Http;
 internal sealed record CallEnvironment(
     StoreClientOptions Options, HttpMessageInvoker Invoker, Lazy<HttpMessageInvoker> Watches, EndpointSet Endpoints, RetryLoop Retries)
 {
+    public ClientSettings Settings { get; init; } = ClientSettings.Default;
+
     public TimerPool Timers { get; } = new(Retries.Time);
 
     public ClientTelemetry Telemetry { get; } = new();

@@ -19,6 +19,8 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
     public FileScope Files { get; } = new(new HttpFiles(environment));
 
+    public ClientSettings Settings => environment.Settings;
+
     public bool SupportsBatches => true;
 
     private HttpBatches Batches => field ??= new(environment, _tickets);
@@ -51,7 +53,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
     public IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<string, StoreItem>(
-            (cursor, end) => ReadPageAsync(options, cursor, end), options.HasCallback, cancellationToken),
+            (cursor, end) => ReadPageAsync(options, cursor, end), options.HasCallback, cancellationToken, options.Limit),
         Request.Watch watch => (IAsyncEnumerable<T>)new WatchRun(environment, HttpLimits.Check(watch.Target)).RunAsync(cancellationToken),
         Request.ListLocks list => (IAsyncEnumerable<T>)Pages.ReadAsync<string, ListedLock>(
             (cursor, end) => environment.RunAsync(LockCalls.List(list.Prefix, cursor), timeout: null, end), keepsContext: false, cancellationToken),
@@ -71,7 +73,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
                 ?? (WriteCall)new TransactionCall(commit.Transaction, ticket);
             call.OmitsRevision = omitsRevision;
             return new HttpAttempts<WriteOutcome>(environment, call, commit.Options?.Seen).RunAsync(left, timeToLive: null, cancellationToken);
-        });
+        }, commit.Transaction);
     }
 
     private ValueTask<DeletePrefixOutcome> DeletePrefixAsync(Request.DeletePrefix delete, CancellationToken cancellationToken) =>
@@ -80,7 +82,8 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
     private async ValueTask<(IReadOnlyList<StoreItem> Items, string? Next)> ReadPageAsync(
         ScanOptions options, string? cursor, CancellationToken cancellationToken)
     {
-        var page = await environment.RunAsync(new ScanCall(options, cursor), options, cancellationToken).ConfigureAwait(options.HasCallback);
+        var call = new ScanCall(options, cursor) { NewFeature = options.Descending ? "descending scans" : null };
+        var page = await environment.RunAsync(call, options, cancellationToken).ConfigureAwait(options.HasCallback);
         if (page.Gap is { } gap)
         {
             options.OnHistoryGap?.Invoke(gap);

@@ -40,6 +40,9 @@ internal abstract class StoreCall<TResult>
     /// <summary>How long the server may work on each attempt without a response, in addition to the timeout.</summary>
     public TimeSpan WorkTime { get; init; }
 
+    /// <summary>The feature that the request needs, if a supported release of the store lacks it; otherwise null.</summary>
+    public string? NewFeature { get; init; }
+
     /// <summary>Whether a valid response can exceed the size limit. Responses to writes are treated as short, so an oversized one counts as invalid.</summary>
     protected abstract bool HasLongAnswers { get; }
 
@@ -114,7 +117,7 @@ internal abstract class StoreCall<TResult>
             : NotUnderstood(response, null);
     }
 
-    private static Attempt<TResult> Judge(Problem problem, HttpResponseMessage response)
+    private Attempt<TResult> Judge(Problem problem, HttpResponseMessage response)
     {
         switch (problem.Code)
         {
@@ -127,6 +130,9 @@ internal abstract class StoreCall<TResult>
                 return Attempt<TResult>.NotServed(Blame.Undecided, Transient(problem), RetryAfter(response));
             case ErrorCode.OutcomeUnknown:
                 return Attempt<TResult>.Lost(Blame.Slow, Transient(problem));
+            case var _ when NewFeature is not null && problem.IsUnknownRequest:
+                return Attempt<TResult>.Refused(
+                    new StoreException(ErrorCode.NotUpgraded, $"The datacenter runs a release without {NewFeature}. Upgrade all datacenters first."));
             default:
                 return Attempt<TResult>.Refused(new StoreException(problem.Code, problem.Detail));
         }

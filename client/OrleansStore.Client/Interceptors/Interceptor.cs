@@ -11,6 +11,8 @@ internal abstract class Interceptor(IStore store) : IForwardingStore, ITransport
 
     public TimeProvider LeaseClock => LeaseExtensions.SourceOf(store).LeaseClock;
 
+    public ClientSettings Settings => Next.Settings;
+
     public virtual FileScope Files => Next.Files;
 
     /// <summary>False unless the view handles batches itself, so that none can bypass it.</summary>

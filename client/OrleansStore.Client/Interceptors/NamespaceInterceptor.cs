@@ -69,7 +69,9 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
             transaction.HasOtherwise ? [.. transaction.Otherwise.Select(operation => Qualify(operation).In(operation.Keyspace))] : default,
             StoreLimits.MaxValueBytes);
         var outcome = await Next.ExecuteAsync(commit with { Transaction = qualified }, cancellationToken).ConfigureAwait(false);
-        return outcome is WriteOutcome.Applied { Results.IsEmpty: false } applied ? applied with { Results = [.. applied.Results.Select(Strip)] } : outcome;
+        return outcome is WriteOutcome.Applied { Results.IsEmpty: false } applied
+            ? applied with { Results = [.. applied.Results.Select(Strip)] }
+            : outcome.WithKeyOf(transaction);
     }
 
     private async IAsyncEnumerable<StoreItem> ScanOwnAsync(ScanOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)

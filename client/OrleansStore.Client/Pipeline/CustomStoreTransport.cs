@@ -40,7 +40,7 @@ internal sealed class CustomStoreTransport(IStore store) : ITransport
     private async ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken)
     {
         var count = 0L;
-        await foreach (var _ in store.ScanAsync(options with { IncludeValues = false }, cancellationToken).ConfigureAwait(false))
+        await foreach (var _ in store.ScanAsync(options with { IncludeValues = false, Limit = null }, cancellationToken).ConfigureAwait(false))
         {
             count++;
         }

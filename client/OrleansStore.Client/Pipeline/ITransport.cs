@@ -10,6 +10,8 @@ internal interface ITransport
     /// <summary>Whether it serves <see cref="Request.GetBatch"/> and <see cref="Request.PutBatch"/>. Otherwise each key needs its own request.</summary>
     bool SupportsBatches => false;
 
+    ClientSettings Settings => ClientSettings.Default;
+
     /// <summary>Executes a request, with all its retries.</summary>
     /// <exception cref="NotSupportedException">This transport does not serve the request.</exception>
     ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken);

@@ -33,7 +33,9 @@ internal sealed class WriteTickets(RetryLoop retries)
     /// <param name="key">The caller's idempotency key; null to issue an id.</param>
     /// <param name="timeout">The timeout of the whole write; null for the client's default.</param>
     /// <param name="commit">Runs the write with an id and a timeout. It is called again only if no attempt of the first run was accepted.</param>
-    public async ValueTask<WriteOutcome> CommitAsync(string? key, TimeSpan? timeout, Func<WriteTicket, TimeSpan, ValueTask<WriteOutcome>> commit)
+    /// <param name="transaction">The transaction whose key a failed outcome names; null for other writes.</param>
+    public async ValueTask<WriteOutcome> CommitAsync(
+        string? key, TimeSpan? timeout, Func<WriteTicket, TimeSpan, ValueTask<WriteOutcome>> commit, Transaction? transaction = null)
     {
         var (started, limit) = (Now, timeout ?? retries.Options.Timeout);
         for (var (ticket, left) = (key is null ? Take() : new WriteTicket(RequestId.ForKey(key)), limit); ; ticket = TakeKey())
@@ -41,7 +43,8 @@ internal sealed class WriteTickets(RetryLoop retries)
             WriteOutcome? outcome = null;
             try
             {
-                return outcome = await commit(ticket, left).ConfigureAwait(false);
+                outcome = await commit(ticket, left).ConfigureAwait(false);
+                return transaction is null ? outcome : outcome.WithKeyOf(transaction);
             }
             catch (StoreException e) when (e.Code == ErrorCode.RequestExpired && ticket.IsOfSession && Now - started < limit)
             {

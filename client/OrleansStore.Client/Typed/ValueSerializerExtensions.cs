@@ -17,7 +17,7 @@ internal static class ValueSerializerExtensions
     [return: NotNullIfNotNull(nameof(item))]
     public static StoreItem<T>? Read<T>(this IValueSerializer<T> serializer, StoreItem? item) => item is null
         ? null
-        : new StoreItem<T>(item.Key, item.Revision, serializer.Deserialize(item.Value.Span))
+        : new StoreItem<T>(item.Key, item.Revision, serializer.Deserialize(item.Key, item.Value.Span))
         {
             ExpiresAt = item.ExpiresAt,
             Lease = item.Lease,
@@ -26,10 +26,22 @@ internal static class ValueSerializerExtensions
 
     public static StoreItem<T>? Read<T>(this IValueSerializer<T> serializer, StoreRecord? record) => record is null
         ? null
-        : new StoreItem<T>(record.Key, record.ModifyRevision, serializer.Deserialize(record.Value.Span))
+        : new StoreItem<T>(record.Key, record.ModifyRevision, serializer.Deserialize(record.Key, record.Value.Span))
         {
             ExpiresAt = record.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.UnixMilliseconds) : null,
             Lease = record.Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : null,
             Flags = record.Flags,
         };
+
+    private static T Deserialize<T>(this IValueSerializer<T> serializer, StoreKey key, ReadOnlySpan<byte> value)
+    {
+        try
+        {
+            return serializer.Deserialize(value);
+        }
+        catch (FormatException error) when (serializer is JsonValueSerializer<T>)
+        {
+            throw new FormatException($"Key '{key}' cannot be read. {error.Message}", error.InnerException);
+        }
+    }
 }

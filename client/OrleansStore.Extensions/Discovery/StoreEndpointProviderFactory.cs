@@ -19,7 +19,6 @@ internal sealed class StoreEndpointProviderFactory(
     private readonly StoreServices _registry = (container.GetService<HttpStore>() ?? container.GetService<IStore>() as HttpStore)?.Services
         ?? throw new InvalidOperationException("Service discovery needs the HTTP client of the store. Call AddOrleansStore.");
 
-    private readonly TimeProvider _time = container.GetService<TimeProvider>() ?? TimeProvider.System;
     private readonly Dictionary<string, WatchedService> _services = new(StringComparer.OrdinalIgnoreCase);
     private readonly CancellationTokenSource _stopping = new();
 
@@ -42,7 +41,7 @@ internal sealed class StoreEndpointProviderFactory(
             if (!_services.TryGetValue(name, out var service))
             {
                 _services[name] = service = _services.Count < MaxServices
-                    ? new WatchedService(_registry, name, _time, log, _stopping.Token)
+                    ? new WatchedService(_registry, name, TimeProvider.System, log, _stopping.Token)
                     : throw new InvalidOperationException($"More than {MaxServices} hosts were looked up as services. Exclude some with the option IsService.");
             }
 

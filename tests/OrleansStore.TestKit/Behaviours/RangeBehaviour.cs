@@ -11,6 +11,46 @@ public abstract class RangeBehaviour
     /// <summary>The store, which has several buckets; owned by the derived class.</summary>
     protected abstract IStore Store { get; }
 
+    [Theory]
+    [InlineData(false, "a b|b0 c")]
+    [InlineData(true, "c b0|b a")]
+    public async Task Pages_FollowTheirCursor_WhichCannotLeaveTheRange(bool isDescending, string expected)
+    {
+        await FillAsync("a", "b", "b0", "c");
+        var options = new ScanOptions { Descending = isDescending };
+
+        var first = await Store.ScanPageAsync(_prefix, 2, cursor: null, options);
+        var second = await Store.ScanPageAsync(_prefix, 2, first.NextCursor, options);
+
+        Assert.Equal((expected, null), ($"{NamesOf(first)}|{NamesOf(second)}", second.NextCursor));
+        Assert.Equal(3, await Store.ScanAsync(_prefix, options with { Limit = 3, PageSize = 2 }).CountAsync());
+        await RefusedAsync("other/", first.NextCursor, options);
+        await RefusedAsync(_prefix, first.NextCursor, options with { Descending = !isDescending });
+        await Task.WhenAll(((string[])["?", "YQ", "ZA", "YR", "a", " "]).Select(cursor => RefusedAsync("", cursor, options)));
+
+        string NamesOf(StorePage<StoreItem> page) => string.Join(' ', page.Items.Select(item => item.Key.GetText()[_prefix.Length..]));
+
+        Task RefusedAsync(string prefix, string? cursor, ScanOptions scan) =>
+            Assert.ThrowsAsync<ArgumentException>(nameof(cursor), async () => await Store.ScanPageAsync(prefix, 2, cursor, scan));
+    }
+
+    [Fact]
+    public async Task FailedWrites_NameTheirKeyAndStep_AlsoInBatches()
+    {
+        var (tea, cake) = ($"{_prefix}tea", $"{_prefix}cake");
+        await Store.PutManyAsync([Operation.Put(tea, "5")]).ThrowIfNotApplied();
+
+        var soldOut = Assert.IsType<WriteOutcome.PreconditionFailed>(await Store.Transact().Increment(tea, -1).Increment(cake, -1, min: 0).CommitAsync());
+        Assert.Equal((true, false), (await Store.ExistsAsync(tea), await Store.ExistsAsync(cake)));
+        var batch = await Store.PutManyAsync([Operation.Put(cake, "1"), Operation.Put(tea, "1")], new() { OnlyIfAbsent = true });
+        var writes = Task.WhenAll(Store.PutAsync(cake, "2").AsTask(), Store.PutAsync(tea, "2", WriteCondition.NotExists).AsTask());
+
+        Assert.Equal((1, cake), (soldOut.FailedStep, soldOut.Key?.GetText()));
+        Assert.Contains($"step 1 would leave its bounds for key '{cake}'", Assert.Throws<StoreException>(soldOut.ThrowIfNotApplied).Message);
+        Assert.Contains($"'{tea}'", Assert.Throws<StoreException>(() => batch.ThrowIfNotApplied()).Message);
+        Assert.Contains($"'{tea}'", (await Assert.ThrowsAsync<StoreException>(writes.ThrowIfNotApplied)).Message);
+    }
+
     [Fact]
     public async Task Count_AddsAllBuckets_AndExcludesTheEnd()
     {

@@ -12,6 +12,13 @@ internal sealed record Problem(ErrorCode Code, string Detail, int? FailedGuard, 
     // The store sends this with status 429 instead of a 401, after many bad credentials from one address.
     private const string TooManyFailures = "too-many-failures";
 
+    /// <summary>The index of the operation that failed, which the store names only in the detail; null if it names none.</summary>
+    public int? FailedStep => Detail.Split("operation is step ") is [_, var rest] && ushort.TryParse(rest.Split(' ')[0], out var step) ? step : null;
+
+    /// <summary>Whether the store does not know the path or a parameter of the request.</summary>
+    public bool IsUnknownRequest => (Code == ErrorCode.NotFound && Detail.Contains("no such path", StringComparison.Ordinal))
+        || (Code == ErrorCode.BadRequest && Detail.Contains("unknown parameter", StringComparison.Ordinal));
+
     /// <summary>Reads problem details.</summary>
     /// <returns>Null if the body is not problem details or has an unknown code. The response then did not come from a compatible store.</returns>
     public static Problem? TryRead(ReadOnlySpan<byte> body) => ContractJson.TryRead<ProblemSummary>(body) switch

@@ -109,14 +109,16 @@ internal sealed class HttpFiles(CallEnvironment environment) : IFileTransport
         environment.RunAsync(RecordCalls.DeletePrefix(step, "file-delete-prefix", "/v1/files"), options, cancellationToken);
 
     public ValueTask<DirectoryVersioning> GetVersioningAsync(string directory, CancellationToken cancellationToken) => environment.RunAsync(
-        new JsonCall<DirectoryVersioning>(Get("get-versioning", FileTarget.Of(directory, "file-versioning")), ReadSettings), timeout: null, cancellationToken);
+        new JsonCall<DirectoryVersioning>(Get("get-versioning", FileTarget.Of(directory, "file-versioning")), ReadSettings) { NewFeature = "file versions" },
+        timeout: null, cancellationToken);
 
     public ValueTask<DirectoryVersioning> SetVersioningAsync(
         string directory, DirectoryVersioning settings, FileChangeOptions options, CancellationToken cancellationToken)
     {
         var target = FileTarget.Of(directory, "file-versioning").ToString();
         var request = new JsonRequest("set-versioning", HttpMethod.Put, target, ContractJson.Write(settings.ToBody()));
-        return environment.RunAsync(new FileChangeCall<DirectoryVersioning>(request, options, ReadSettings), options, cancellationToken);
+        var call = new FileChangeCall<DirectoryVersioning>(request, options, ReadSettings) { NewFeature = "file versions" };
+        return environment.RunAsync(call, options, cancellationToken);
     }
 
     public ValueTask<StoreFileInfo> ProtectAsync(string path, FileProtection protection, FileChangeOptions options, CancellationToken cancellationToken)

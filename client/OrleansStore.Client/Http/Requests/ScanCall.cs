@@ -36,7 +36,7 @@ internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<S
     }
 
     private static string Target(ScanOptions options, string? cursor) =>
-        string.Create(CultureInfo.InvariantCulture, $"/v1/kv?limit={options.PageSize}{QueryOf(options, options.IncludeValues)}")
+        string.Create(CultureInfo.InvariantCulture, $"/v1/kv?limit={options.LimitedPageSize}{QueryOf(options, options.IncludeValues)}")
         + (options.Descending ? "&order=descending" : "")
         + (cursor is null ? "" : $"&cursor={Uri.EscapeDataString(cursor)}");
 

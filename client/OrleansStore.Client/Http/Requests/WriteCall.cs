@@ -54,8 +54,9 @@ internal abstract class WriteCall(WriteTicket ticket, int guards) : StoreCall<Wr
     {
         answer = problem.Code == ErrorCode.PreconditionFailed
             ? new WriteOutcome.PreconditionFailed(Id, problem.FailedGuard ?? (guards == 1 ? 0 : null))
-            : problem.Code == ErrorCode.OutOfRange ? new WriteOutcome.PreconditionFailed(Id, failedGuard: null) { Reason = ErrorCode.OutOfRange }
-            : null;
+            : problem.Code == ErrorCode.OutOfRange
+                ? new WriteOutcome.PreconditionFailed(Id, failedGuard: null) { Reason = ErrorCode.OutOfRange, FailedStep = problem.FailedStep }
+                : null;
         return answer is not null;
     }
 }
