@@ -22,31 +22,31 @@ internal static class ConfiguredProviders
     internal sealed class ClusteringBuilder : IProviderBuilder<ISiloBuilder>, IProviderBuilder<IClientBuilder>
     {
         public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) =>
-            builder.UseOrleansStoreClustering(new ProviderSection(builder.Configuration, configurationSection).Apply);
+            builder.UseOrleansStoreClustering(new ProviderSection(builder.Configuration, configurationSection, builder.Services).Apply);
 
         public void Configure(IClientBuilder builder, string? name, IConfigurationSection configurationSection) =>
-            builder.UseOrleansStoreClustering(new ProviderSection(builder.Configuration, configurationSection).Apply);
+            builder.UseOrleansStoreClustering(new ProviderSection(builder.Configuration, configurationSection, builder.Services).Apply);
     }
 
     internal sealed class StorageBuilder : IProviderBuilder<ISiloBuilder>
     {
         public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) =>
-            builder.AddOrleansStoreGrainStorage(name!, new ProviderSection(builder.Configuration, configurationSection).Apply);
+            builder.AddOrleansStoreGrainStorage(name!, new ProviderSection(builder.Configuration, configurationSection, builder.Services).Apply);
     }
 
     internal sealed class RemindersBuilder : IProviderBuilder<ISiloBuilder>
     {
         public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) =>
-            builder.UseOrleansStoreReminders(new ProviderSection(builder.Configuration, configurationSection).Apply);
+            builder.UseOrleansStoreReminders(new ProviderSection(builder.Configuration, configurationSection, builder.Services).Apply);
     }
 
     internal sealed class StreamsBuilder : IProviderBuilder<ISiloBuilder>, IProviderBuilder<IClientBuilder>
     {
         public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) =>
-            builder.AddOrleansStoreStreams(name!, new ProviderSection(builder.Configuration, configurationSection).ApplyToStreams);
+            builder.AddOrleansStoreStreams(name!, new ProviderSection(builder.Configuration, configurationSection, builder.Services).ApplyToStreams);
 
         public void Configure(IClientBuilder builder, string? name, IConfigurationSection configurationSection) =>
-            builder.AddOrleansStoreStreams(name!, new ProviderSection(builder.Configuration, configurationSection).ApplyToStreams);
+            builder.AddOrleansStoreStreams(name!, new ProviderSection(builder.Configuration, configurationSection, builder.Services).ApplyToStreams);
     }
 
     internal sealed class DirectoryBuilder : IProviderBuilder<ISiloBuilder>
@@ -56,6 +56,6 @@ internal static class ConfiguredProviders
         // Orleans calls its default storage "Default" but its default directory "default", and would silently leave a directory "Default" unused.
         public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection) => builder.AddOrleansStoreGrainDirectory(
             DefaultName.Equals(name, StringComparison.OrdinalIgnoreCase) ? DefaultName : name!,
-            new ProviderSection(builder.Configuration, configurationSection).Apply);
+            new ProviderSection(builder.Configuration, configurationSection, builder.Services).Apply);
     }
 }

@@ -13,4 +13,7 @@ public class OrleansStoreProviderOptions
 
     /// <summary>The keyspace of the provider's records, which must exist. The default is null, for the default keyspace.</summary>
     public string? Keyspace { get; set; }
+
+    /// <summary>The key of the container's <see cref="IStore"/>; null for the one without a key.</summary>
+    internal string? ServiceKey { get; set; }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansStore.Client;
 using OrleansStore.Client.Connections;
 
@@ -8,7 +9,8 @@ namespace OrleansStore.Orleans;
 /// <summary>The settings of one provider in the configuration.</summary>
 /// <param name="configuration">The whole configuration, which has the named connection strings.</param>
 /// <param name="section">The section of the provider, such as <c>Orleans:Clustering</c>.</param>
-internal sealed class ProviderSection(IConfiguration configuration, IConfigurationSection section)
+/// <param name="services">The services, which may have a keyed client.</param>
+internal sealed class ProviderSection(IConfiguration configuration, IConfigurationSection section, IServiceCollection services)
 {
     private static readonly string[] Names = ["ProviderType", "ConnectionString", "ConnectionName", "ServiceKey", "Keyspace"];
     private static readonly string[] StreamNames = [.. Names, "SharedName", "QueueCount", "Retention", "SendTimeout", "CacheBytes"];
@@ -48,7 +50,8 @@ internal sealed class ProviderSection(IConfiguration configuration, IConfigurati
 
         try
         {
-            var connection = FindConnectionString() is { } text ? new StoreConnectionString(text) : null;
+            options.ServiceKey = FindServiceKey();
+            var connection = options.ServiceKey is null && FindConnectionString() is { } text ? new StoreConnectionString(text) : null;
             options.Client = connection?.Apply(new StoreClientOptions());
             options.Keyspace = this["Keyspace"] ?? connection?.Keyspace;
         }
@@ -57,6 +60,9 @@ internal sealed class ProviderSection(IConfiguration configuration, IConfigurati
             throw new OrleansConfigurationException($"The section {section.Path} selects no store. {error.Message}", error);
         }
     }
+
+    private string? FindServiceKey() => (this["ConnectionString"] ?? this["ConnectionName"]) is null && this["ServiceKey"] is { } key
+        && services.Any(service => service.ServiceType == typeof(IStore) && key.Equals(service.ServiceKey)) ? key : null;
 
     // Aspire passes the name of its resource as ServiceKey, and the connection string under that name.
     private string? FindConnectionString() => this["ConnectionString"]

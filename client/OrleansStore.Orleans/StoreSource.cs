@@ -23,7 +23,7 @@ internal sealed class StoreSource : IConfigurationValidator, IDisposable
             {
                 var store = options.Client is { } client
                     ? _ownClient = new HttpStore(client, logger: services.GetService<ILogger<HttpStore>>())
-                    : FindRegistered(services, provider, allowsGrainStore);
+                    : CheckRegistered(services.GetKeyedService<IStore>(options.ServiceKey), provider, allowsGrainStore);
                 return options.Keyspace is { } keyspace ? store.InKeyspace(keyspace) : store;
             }
             catch (ArgumentException error)
@@ -39,7 +39,7 @@ internal sealed class StoreSource : IConfigurationValidator, IDisposable
 
     public void Dispose() => _ownClient?.Dispose();
 
-    private static IStore FindRegistered(IServiceProvider services, string provider, bool allowsGrainStore) => services.GetService<IStore>() switch
+    private static IStore CheckRegistered(IStore? registered, string provider, bool allowsGrainStore) => registered switch
     {
         null => throw new OrleansConfigurationException(
             $"No store is configured for {provider}. Set Client in its options to StoreClientOptions.For(address), "

@@ -49,6 +49,20 @@ public sealed class ConfigurationTests(StoreSilo store)
         Assert.Empty(await Assert.IsType<GatewayList>(host.Services.GetRequiredService<IGatewayListProvider>()).GetGateways());
     }
 
+    [Fact]
+    public async Task ServiceKey_SelectsAKeyedClient()
+    {
+        var (builder, service) = (Host.CreateEmptyApplicationBuilder(null), StoreSilo.NewName());
+        builder.Configuration.AddCommandLine(
+            ["Orleans:GrainStorage:Default:ProviderType=OrleansStore", "Orleans:GrainStorage:Default:ServiceKey=archive"]);
+        builder.UseOrleans(silo => silo.UseLocalhostClustering(serviceId: service)).Services.AddKeyedSingleton("archive", store.Http.Namespace("archive"));
+        using var host = builder.Build();
+
+        await host.Services.GetRequiredService<IGrainStorage>().WriteStateAsync("s", GrainId.Create("cart", "1"), Cart.State("tea"));
+
+        Assert.Single(await store.ListKeysAsync($"~archive/orleans/state/{service}/"));
+    }
+
     [Theory]
     [InlineData("Keyspace=own", null, "own")]
     [InlineData("ServiceKey=first", 1, "shared")]
@@ -99,7 +113,7 @@ public sealed class ConfigurationTests(StoreSilo store)
             .AddCommandLine([.. settings.Split(' ').Select(static setting => $"Orleans:Reminders:{setting}")])
             .Build();
         var options = new OrleansStoreProviderOptions();
-        new ProviderSection(configuration, configuration.GetSection("Orleans:Reminders")).Apply(options);
+        new ProviderSection(configuration, configuration.GetSection("Orleans:Reminders"), new ServiceCollection()).Apply(options);
         return options;
     }
 }

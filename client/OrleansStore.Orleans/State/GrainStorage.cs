@@ -72,6 +72,9 @@ internal class GrainStorage(ProviderStore store, string serviceId, string name, 
         Reset(grainState);
     }
 
+    public async Task<bool> HasRecordsAsync() =>
+        await store.ScanAsync(StoreKey.FromText(_prefix), new ScanOptions { PageSize = 1, IncludeValues = false }, CancellationToken.None).AnyAsync();
+
     private static string ETagOf(Revision revision, bool hasFile) => hasFile ? $"{revision}{FileSuffix}" : revision.ToString();
 
     private static bool HasFile(string? etag) => etag?.EndsWith(FileSuffix, StringComparison.Ordinal) == true;

@@ -17,6 +17,7 @@ internal sealed class StreamAdapter : IQueueAdapterFactory, IQueueAdapter, IQueu
     private readonly IServiceProvider _services;
     private readonly Serializer _serializer;
     private readonly HashRingBasedStreamQueueMapper _mapper;
+    private readonly QueueMetrics _metrics;
     private readonly QueueSender[] _senders;
     private readonly CancellationTokenSource _disposed = new();
 
@@ -27,12 +28,8 @@ internal sealed class StreamAdapter : IQueueAdapterFactory, IQueueAdapter, IQueu
     {
         (_settings, _services, _serializer) = (settings, services, services.GetRequiredService<Serializer>());
         _mapper = new HashRingBasedStreamQueueMapper(new HashRingStreamQueueMapperOptions { TotalQueueCount = settings.QueueCount }, Name);
-        var grains = services.GetRequiredService<IGrainFactory>();
-        _senders =
-        [
-            .. Enumerable.Range(0, settings.QueueCount).Select(queue => new QueueSender(
-                append => grains.GetGrain<IQueueGrain>(queue, Name).AppendAsync(append, settings.QueueCount), settings.SendTimeout, Clock, _disposed.Token)),
-        ];
+        _metrics = new QueueMetrics(Name, Clock);
+        _senders = [.. Enumerable.Range(0, settings.QueueCount).Select(CreateSender)];
     }
 
     public string Name => _settings.Name;
@@ -41,7 +38,8 @@ internal sealed class StreamAdapter : IQueueAdapterFactory, IQueueAdapter, IQueu
 
     public StreamProviderDirection Direction => StreamProviderDirection.ReadWrite;
 
-    private TimeProvider Clock => _services.GetService<TimeProvider>() ?? TimeProvider.System;
+    // The container's clock may be that of a test, which would stop all retries and checkpoints.
+    private static TimeProvider Clock => TimeProvider.System;
 
     public Task<IQueueAdapter> CreateAdapter() => Task.FromResult<IQueueAdapter>(this);
 
@@ -66,16 +64,41 @@ internal sealed class StreamAdapter : IQueueAdapterFactory, IQueueAdapter, IQueu
         await _senders[_mapper.GetQueueForStream(streamId).GetNumericId()].SendAsync(EventBatch.Encode(streamId, payloads, context));
     }
 
-    public IQueueCache CreateQueueCache(QueueId queueId) => _newCaches[queueId] = new EventCache(
-        _settings.CacheBytes, _services.GetOptionsByName<StreamPullingAgentOptions>(Name).BatchContainerBatchSize > 1, _serializer, Clock);
+    public IQueueCache CreateQueueCache(QueueId queueId)
+    {
+        var deliversBatches = _services.GetOptionsByName<StreamPullingAgentOptions>(Name).BatchContainerBatchSize > 1;
+        var cache = new EventCache(_settings.CacheBytes, deliversBatches, _serializer, Clock);
+
+        // The caller is the pulling agent. SubscriberCallFilter finds the cache in its context.
+        _services.GetRequiredService<IGrainContextAccessor>().GrainContext.SetComponent(cache);
+        return _newCaches[queueId] = cache;
+    }
 
     public IQueueAdapterReceiver CreateReceiver(QueueId queueId)
     {
         var cache = _newCaches.TryRemove(queueId, out var created) ? created : throw new InvalidOperationException($"Queue {queueId} has no cache.");
         var log = new QueueLog(_services.GetRequiredKeyedService<QueueSet>(Name), (int)queueId.GetNumericId());
         var logger = _services.GetRequiredService<ILogger<QueueReceiver>>();
-        return new QueueReceiver(log, cache, _settings.ServiceId, _settings.Retention, Clock, logger, _disposed.Token);
+        return new QueueReceiver(log, cache, _settings.ServiceId, _settings.Retention, Clock, logger, _metrics, _disposed.Token);
     }
 
-    public void Dispose() => _disposed.Cancel();
+    public void Dispose()
+    {
+        _disposed.Cancel();
+        _metrics.Dispose();
+    }
+
+    private QueueSender CreateSender(int queue)
+    {
+        var grains = _services.GetRequiredService<IGrainFactory>();
+        var silo = _services.GetKeyedService<StreamLifecycle>(Name);
+        var writer = silo is null ? null : new QueueWriter(_services.GetRequiredKeyedService<QueueSet>(Name), queue, Clock);
+
+        // The last silo cannot activate the grain while it stops. The receipt of an append makes it safe to repeat an abandoned call directly.
+        return new QueueSender(
+            append => silo is { Stopping.IsCancellationRequested: true }
+                ? writer!.AppendAsync([append])
+                : grains.GetGrain<IQueueGrain>(queue, Name).AppendAsync(append, _settings.QueueCount).WaitAsync(silo?.Stopping ?? CancellationToken.None),
+            _settings.SendTimeout, Clock, _disposed.Token);
+    }
 }

@@ -9,7 +9,7 @@ namespace OrleansStore.Orleans.Tests.Streams;
 [Trait("Category", "Unit")]
 public sealed class EventCacheTests
 {
-    private const int MaxBytes = 2000;
+    private const int MaxBytes = 8000;
 
     private static readonly StreamId[] Streams = [StreamId.Create("n", "a"), StreamId.Create("n", "b"), StreamId.Create("n", "c")];
 
@@ -45,7 +45,7 @@ public sealed class EventCacheTests
             if (random.Next(4) == 0 && _cache.Replays.Next is { } after)
             {
                 var page = _stored.Where(each => each.Number > after).Take(20).ToList();
-                _cache.Replays.Serve(after, _cache.Received, new EventPage(page, Expired: 0, IsLast: page.Count < 20), _cache.CursorsBehind);
+                _cache.Replay(after, _cache.Received, new EventPage(page, Expired: 0, IsLast: page.Count < 20));
             }
 
             Assert.InRange(_cache.Bytes, 0, MaxBytes + _stored[0].MemoryBytes);
@@ -124,13 +124,61 @@ public sealed class EventCacheTests
         Assert.Equal(7, ((EventCursor)_cache.GetCacheCursor(Streams[0], before.GetCurrent(out _).SequenceToken)).After);
     }
 
+    [Fact]
+    public void Checkpoint_WaitsForAHandshake()
+    {
+        var held = _cache.BeginHandshake();
+        Add(0);
+        Assert.Equal(0, _cache.AdvanceCheckpoint());
+
+        _cache.EndHandshake(held);
+
+        Assert.Equal(0, _cache.AdvanceCheckpoint());
+        _cache.BeginPull();
+        Assert.Equal(1, _cache.AdvanceCheckpoint());
+    }
+
+    [Theory]
+    [InlineData(true, 1, 0)]
+    [InlineData(false, 2, 1)]
+    public void SkippedEvent_IsRepeatedAfterAnOutage_AndOtherwiseHoldsTheCheckpointAsRefused(bool isOutage, long next, int refused)
+    {
+        var cursor = Open(0);
+        Add(0);
+        Add(0);
+        cursor.MoveNext();
+
+        cursor.RecordFailedAttempt(new DeliveryFailure(Guid.Empty, null, isOutage));
+        cursor.RecordFailedAttempt(new DeliveryFailure(Guid.Empty, null, IsOutage: false));
+        cursor.RecordDeliveryFailure();
+
+        Assert.Equal((true, next), (cursor.MoveNext(), cursor.GetCurrent(out _).SequenceToken.SequenceNumber));
+        Assert.Equal((refused, 0), (_cache.Refused.Count, _cache.AdvanceCheckpoint()));
+    }
+
+    [Fact]
+    public void Rewind_SkipsThePagesThatLackItsStream_OnceAnotherHasReadThem()
+    {
+        _cache = new EventCache(1 << 20, deliversBatches: false, serializer: null!, _clock);
+        _cache.Start(checkpoint: 30);
+        foreach (var (after, stream) in new[] { (20, 1), (0, 0), (10, 0) })
+        {
+            _cache.Replay(after, 30, new EventPage([new StoredEvent(after + 10, Streams[stream], [], [])], Expired: 0, IsLast: false));
+        }
+
+        ((EventCursor)_cache.GetCacheCursor(Streams[2], new EventSequenceTokenV2(5))).MoveNext();
+        Assert.Null(_cache.Replays.Next);
+        ((EventCursor)_cache.GetCacheCursor(Streams[1], new EventSequenceTokenV2(5))).MoveNext();
+        Assert.Equal(20, _cache.Replays.Next);
+    }
+
     private EventCache NewCache(bool deliversBatches = false) => new(MaxBytes, deliversBatches, serializer: null!, _clock);
 
     private EventCursor Open(int stream) => (EventCursor)_cache.GetCacheCursor(Streams[stream], null);
 
     private void Add(int stream, int gap = 1)
     {
-        _stored.Add(new StoredEvent(_cache.Received + gap, Streams[stream], [], []));
+        _stored.Add(new StoredEvent(_cache.Received + gap, Streams[stream], [1], []));
         _cache.AddToCache(_cache.TakeNotices(new Queue<StoredEvent>([_stored[^1]]), 1));
         _cache.BeginPull();
         _clock.Advance(EventCache.MaxEvictionDelay);

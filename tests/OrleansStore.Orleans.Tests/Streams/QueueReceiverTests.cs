@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging.Abstractions;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Client;
 using OrleansStore.Orleans.Records;
@@ -18,13 +18,17 @@ public sealed class QueueReceiverTests : IDisposable
     private readonly QueueSet _queues;
     private readonly EventCache _cache;
     private readonly QueueReceiver _receiver;
+    private readonly QueueMetrics _metrics;
+    private readonly LogRecorder<QueueReceiver> _log = new();
     private int _requests;
+    private bool _isDown;
 
     public QueueReceiverTests(StoreSilo silo)
     {
         (_store, _cache) = (silo.Http, new EventCache(1 << 20, deliversBatches: false, serializer: null!, _clock));
         _queues = new QueueSet(new ProviderStore("The provider", CountRequest), "shop", StoreSilo.NewName(), 1);
-        _receiver = new QueueReceiver(new QueueLog(_queues, 0), _cache, "shop", TimeSpan.FromDays(1), _clock, NullLogger.Instance, default);
+        _metrics = new QueueMetrics(nameof(QueueReceiverTests), _clock);
+        _receiver = new QueueReceiver(new QueueLog(_queues, 0), _cache, "shop", TimeSpan.FromDays(1), _clock, _log, _metrics, default);
     }
 
     [Fact]
@@ -59,12 +63,42 @@ public sealed class QueueReceiverTests : IDisposable
         Assert.Equal([1, 2, 3], _received);
     });
 
-    public void Dispose() => _receiver.Dispose();
+    [Fact]
+    public Task FailingSubscriber_IsNamedAndMeasured_AndNotBlamedForAnOutage() => RunAsync(async () =>
+    {
+        var (cursor, lag) = ((EventCursor)_cache.GetCacheCursor(StreamId.Create("n", "k"), null), 0.0);
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == "orleansstore.streams.lag")
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<double>((_, value, tags, _) => lag = tags is [{ Value: nameof(QueueReceiverTests) }, _] ? value : lag);
+        listener.Start();
+        await AppendAsync(1);
+        cursor.RecordFailedAttempt(new DeliveryFailure(Guid.Empty, null, IsOutage: false));
+
+        await PullUntilAsync(() => _log.Messages.Any(message => message.Contains("subscriber of stream n/k")));
+        listener.RecordObservableInstruments();
+        Assert.Equal((true, false), (lag > 10, cursor.Failure!.IsOutage));
+
+        _isDown = true;
+        await PullUntilAsync(() => cursor.Failure.IsOutage);
+        _isDown = false;
+    });
+
+    public void Dispose()
+    {
+        _receiver.Dispose();
+        _metrics.Dispose();
+    }
 
     private IStore CountRequest()
     {
         _requests++;
-        return _store;
+        return _isDown ? throw new StoreException() : _store;
     }
 
     private Task AppendAsync(byte item) =>

@@ -111,7 +111,7 @@ public sealed class QueueTests(StoreSilo silo)
     public async Task Trim_DeletesSeveralPages_AndThenMakesNoRequestUntilABatchIsDue()
     {
         var writer = new QueueWriter(Queues(), 0, _clock);
-        for (var i = 0; i < 7; i++)
+        for (var i = 0; i < 11; i++)
         {
             await writer.AppendAsync([new Append(Guid.NewGuid(), EventBatch.Encode(StreamId.Create("n", "k"), [new byte[1_000_000]], []))]);
         }
@@ -126,7 +126,7 @@ public sealed class QueueTests(StoreSilo silo)
         requests = 0;
         await log.TrimAsync(1_999_999, default);
 
-        Assert.Equal((0, 1_000_006), (requests, await log.ReadExpiredAsync(default)));
+        Assert.Equal((0, 1_000_010), (requests, await log.ReadExpiredAsync(default)));
         Assert.Equal([1], await ReadAsync());
 
         IStore Count()

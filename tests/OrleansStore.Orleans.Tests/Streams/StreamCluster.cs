@@ -11,6 +11,7 @@ namespace OrleansStore.Orleans.Tests.Streams;
 internal sealed class StreamCluster : IAsyncDisposable
 {
     public const string Batched = "batched";
+    public const string Patient = "patient";
     public const string Skipping = "skipping";
 
     private StreamCluster(string service, Action<string, OrleansStoreStreamOptions> configure, string[] providers)
@@ -19,8 +20,9 @@ internal sealed class StreamCluster : IAsyncDisposable
         (builder.Options.ServiceId, builder.Options.ConfigureFileLogging) = (service, false);
         builder.ConfigureSilo((_, silo) => silo.Services
             .AddSingleton<Action<StreamId, long>>(Receive)
+            .AddSingleton(SavedTokens)
             .Configure<SiloMessagingOptions>(messaging => messaging.WaitForMessageToBeQueuedForOutboundTime = TimeSpan.Zero)
-            .ConfigureAll<StreamPullingAgentOptions>(agent => agent.MaxEventDeliveryTime = TimeSpan.FromMinutes(10))
+            .Configure<StreamPullingAgentOptions>(Patient, agent => agent.MaxEventDeliveryTime = TimeSpan.FromHours(1))
             .Configure<StreamPullingAgentOptions>(Skipping, agent => agent.MaxEventDeliveryTime = TimeSpan.FromSeconds(1))
             .Configure<StreamPullingAgentOptions>(Batched, agent => agent.BatchContainerBatchSize = 4));
         foreach (var provider in providers)
@@ -40,6 +42,9 @@ internal sealed class StreamCluster : IAsyncDisposable
 
     /// <summary>The events that the implicit subscribers of the namespace <c>numbers</c> have received.</summary>
     public ConcurrentQueue<(StreamId Stream, long Number)> Deliveries { get; } = new();
+
+    /// <summary>The tokens with which the subscribers of the namespace <c>resuming</c> resume.</summary>
+    public ConcurrentDictionary<StreamId, StreamSequenceToken?> SavedTokens { get; } = new();
 
     /// <summary>The implicit subscribers throw when they get this event.</summary>
     public long RefusedNumber { get; set; } = -1;

@@ -248,7 +248,7 @@ public sealed class StreamTests(StreamFixture store)
     }
 
     [Fact]
-    public async Task UnreadableEvent_IsReportedAndSkipped()
+    public async Task UnreadableEvent_IsReported_AndKeptAsADeadLetter()
     {
         var stream = _cluster.Stream<string>(StreamCluster.Skipping);
         var inbox = await SubscribeAsync(stream);
@@ -258,6 +258,13 @@ public sealed class StreamTests(StreamFixture store)
 
         await inbox.ExpectAsync("text");
         Assert.IsType<StreamEventDeliveryFailureException>(Assert.Single(inbox.Errors));
+        var letters = _cluster.Host.Silos[0].ServiceProvider.GetRequiredKeyedService<StreamDeadLetters>(StreamCluster.Skipping);
+        await Until.TrueAsync("the dead letter is stored", async () => await letters.ListAsync().AnyAsync());
+        var letter = await letters.ListAsync().SingleAsync();
+        var handle = Assert.Single(await stream.GetAllSubscriptionHandles());
+        Assert.Equal((stream.StreamId, handle.HandleId, 1), (letter.StreamId, letter.SubscriptionId, letter.GetEvent<int>()));
+        await letters.DeleteAsync(letter);
+        Assert.Empty(await letters.ListAsync().ToListAsync());
     }
 
     private static long[] Numbers(int first, int count) => [.. Enumerable.Range(first, count).Select(number => (long)number)];

@@ -22,5 +22,8 @@ internal sealed class QueueKeys(string prefix)
 
     public StoreKey Checkpoint(string serviceId) => StoreKey.FromText($"{prefix}checkpoints/{KeySegment.Of(serviceId)}");
 
+    /// <summary>The prefix of a service's dead letters. The number of the event, a slash and the id of the subscription follow.</summary>
+    public string DeadLetters(string serviceId) => $"{prefix}dead-letters/{KeySegment.Of(serviceId)}/";
+
     public override string ToString() => prefix;
 }

@@ -8,14 +8,16 @@ namespace OrleansStore.Orleans.Streams.Log;
 /// <remarks>The first batch of a queue is a tombstone. The events up to its number have expired, and all later ones exist.</remarks>
 internal sealed class QueueLog(QueueSet queues, int queue)
 {
-    private const int PageBytes = 4 << 20;
     private const int PageBatches = 500;
+    private const int RecordOverheadBytes = 128;
 
     private readonly ProviderStore _store = queues.Store;
     private readonly QueueKeys _keys = queues.KeysOf(queue);
 
     // No batch after the tombstone has a lower number. This saves the requests of a trim that would find nothing.
     private long _oldest = 1;
+
+    public int Queue => queue;
 
     /// <summary>Returns the number up to which a service has delivered all events; 0 at its first start.</summary>
     public async Task<long> ReadCheckpointAsync(string serviceId, CancellationToken cancellationToken)
@@ -27,6 +29,20 @@ internal sealed class QueueLog(QueueSet queues, int queue)
     /// <summary>The write needs no condition: if a former receiver moves the checkpoint back, events are only delivered again.</summary>
     public async Task WriteCheckpointAsync(string serviceId, long number, CancellationToken cancellationToken) =>
         await _store.TryCommitAsync([], [NumberRecord.Put(_keys.Checkpoint(serviceId), number)], cancellationToken);
+
+    public async Task WriteDeadLetterAsync(string serviceId, StoredEvent refused, Guid subscription, CancellationToken cancellationToken)
+    {
+        var key = StoreKey.FromText($"{_keys.DeadLetters(serviceId)}{NumberRecord.ToText(refused.Number)}/{subscription:N}");
+        var batch = EventBatch.Encode(refused.Stream, [refused.Payload], refused.Context);
+        await _store.TryCommitAsync([], [ProviderStore.Put(key, batch.Bytes, EventBatch.ContentType)], cancellationToken);
+    }
+
+    public IAsyncEnumerable<(StoreKey Key, StoredEvent Event, Guid Subscription)> ReadDeadLettersAsync(string serviceId, CancellationToken cancellationToken) =>
+        _store.ScanAsync(StoreKey.FromText(_keys.DeadLetters(serviceId)), cancellationToken: cancellationToken).Select(static item =>
+            item.Key.GetText().Split('/') is [.., var digits, var id] && long.TryParse(digits, out var number) && Guid.TryParse(id, out var subscription)
+            && EventBatch.TryDecode(item.Value.Span, number) is [var refused]
+                ? (item.Key, refused, subscription)
+                : throw NumberRecord.Unreadable(item.Key));
 
     /// <summary>Returns the number up to which the events have been deleted.</summary>
     public async Task<long> ReadExpiredAsync(CancellationToken cancellationToken)
@@ -105,12 +121,15 @@ internal sealed class QueueLog(QueueSet queues, int queue)
 
     private async Task<(List<StoreItem> Batches, bool IsLast)> ListAsync(ScanOptions options, CancellationToken cancellationToken)
     {
-        var (batches, bytes) = (new List<StoreItem>(), 0);
+        var (batches, bytes, largest) = (new List<StoreItem>(), 0, 0);
         await foreach (var batch in _store.ScanAsync(_keys.Batches, options, cancellationToken))
         {
             batches.Add(batch);
-            bytes += batch.ValueBytes;
-            if (batches.Count == options.PageSize || bytes >= PageBytes)
+            var size = batch.Key.Bytes.Length + batch.ValueBytes + RecordOverheadBytes;
+            (bytes, largest) = (bytes + size, Math.Max(largest, size));
+
+            // Stop before the store's page ends. One more batch would fetch a whole further page.
+            if (batches.Count == options.PageSize || bytes + largest > ScanRequest.MaxPageBytes)
             {
                 return (batches, false);
             }

@@ -29,11 +29,15 @@ internal sealed class Delivery : IBatchContainer, IOnDeserialized
     [NonSerialized]
     private Serializer _serializer;
 
-    public Delivery(StoredEvent stored, int index, Serializer serializer)
+    public Delivery(EventCursor cursor, StoredEvent stored, StreamSequenceToken token, Serializer serializer)
     {
         (_payload, _context, _serializer) = (stored.Payload, stored.Context, serializer);
-        (StreamId, SequenceToken) = (stored.Stream, new EventSequenceTokenV2(stored.Number, index));
+        (Cursor, StreamId, SequenceToken) = (cursor, stored.Stream, token);
     }
+
+    /// <summary>The cursor that returned the event; null in another process.</summary>
+    [field: NonSerialized]
+    public EventCursor? Cursor { get; }
 
     [Id(2)]
     public StreamId StreamId { get; }

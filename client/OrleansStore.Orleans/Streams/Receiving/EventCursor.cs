@@ -8,15 +8,16 @@ namespace OrleansStore.Orleans.Streams.Receiving;
 /// <param name="cache">The cache.</param>
 /// <param name="stream">The stream.</param>
 /// <param name="after">The cursor returns the events above this number.</param>
-/// <param name="placeholder">An empty first delivery, for a pulling agent that skips the event of its token; or null.</param>
-internal sealed class EventCursor(EventCache cache, CachedStream stream, long after, Delivery? placeholder) : IQueueCacheCursor
+/// <param name="placeholder">The token of an empty first delivery, for a pulling agent that skips the event of its token; or null.</param>
+internal sealed class EventCursor(EventCache cache, CachedStream stream, long after, StreamSequenceToken? placeholder) : IQueueCacheCursor
 {
-    private readonly Queue<StoredEvent> _loaded = new();
-    private Delivery? _placeholder = placeholder;
+    private readonly List<StoredEvent> _inFlight = [];
+    private Queue<StoredEvent> _loaded = new();
+    private StreamSequenceToken? _placeholder = placeholder;
     private Delivery? _current;
-    private long? _firstInFlight;
     private long? _expired;
     private bool _hasMoved;
+    private bool _hasGivenUp;
 
     public CachedStream Stream => stream;
 
@@ -26,30 +27,47 @@ internal sealed class EventCursor(EventCache cache, CachedStream stream, long af
     public bool IsBehind => After < stream.Evicted;
 
     /// <summary>The subscriber needs no received event up to this number.</summary>
-    public long Delivered => (_firstInFlight - 1)
+    public long Delivered => (_inFlight.FirstOrDefault()?.Number - 1)
         ?? (_loaded.TryPeek(out var next) ? next.Number - 1 : IsBehind ? After : (stream.FindAfter(After)?.Number - 1) ?? long.MaxValue);
 
     /// <summary>The timestamp of the first notice that the agent has not passed on to this cursor.</summary>
     public long? IgnoredSince { get; private set; }
 
+    /// <summary>The number of the last event that the subscriber has processed; null if it is unknown.</summary>
+    public long? LastProcessed { get; set; }
+
+    /// <summary>Why the events in flight have not been delivered; null if no attempt has failed.</summary>
+    public DeliveryFailure? Failure { get; private set; }
+
     public bool MoveNext()
     {
+        if (_hasGivenUp)
+        {
+            KeepUndelivered();
+        }
+
         // The agent moves on when it has delivered an event. If it collects batches, only a move after the end of the events proves a delivery.
         if (!cache.DeliversBatches || _current is null)
         {
-            _firstInFlight = null;
+            _inFlight.Clear();
         }
 
-        (_current, _placeholder, _hasMoved) = (_placeholder, null, true);
+        (_current, _placeholder, _hasMoved) = (_placeholder is null ? null : cache.CreatePlaceholder(this, _placeholder), null, true);
         if (_current is not null || _expired is not null)
         {
             return true;
         }
 
+        if (IsBehind && _loaded.Count == 0 && cache.Index.Skip(stream.Id, After) is var skipped && skipped > After)
+        {
+            After = skipped;
+            cache.Replays.Cancel(this);
+        }
+
         if ((_loaded.TryDequeue(out var loaded) ? loaded : IsBehind ? null : stream.FindAfter(After)) is { } next)
         {
-            (After, _current) = (Math.Max(After, next.Number), cache.CreateDelivery(next));
-            _firstInFlight ??= next.Number;
+            (After, _current) = (Math.Max(After, next.Number), cache.CreateDelivery(this, next));
+            _inFlight.Add(next);
             return true;
         }
 
@@ -57,7 +75,7 @@ internal sealed class EventCursor(EventCache cache, CachedStream stream, long af
         {
             cache.Replays.Request(this);
         }
-        else if (_firstInFlight is not null)
+        else if (_inFlight.Count > 0)
         {
             cache.Wake(stream.Id);
         }
@@ -115,10 +133,34 @@ internal sealed class EventCursor(EventCache cache, CachedStream stream, long af
 
     public void Refresh(StreamSequenceToken token) => IgnoredSince = null;
 
-    public void RecordDeliveryFailure()
+    public void RecordSuccess()
     {
-        // Orleans reports the failure to the subscriber and moves on. If it is shutting down instead, the event stays in flight.
+        (LastProcessed, Failure) = (_inFlight.FindLast(static each => each.Payload.Length > 0)?.Number ?? LastProcessed, null);
+        _inFlight.Clear();
     }
 
+    public void RecordFailedAttempt(DeliveryFailure failure) => Failure = failure with { IsOutage = failure.IsOutage || Failure is { IsOutage: true } };
+
+    public void RecordOutage() => Failure = Failure is null ? null : Failure with { IsOutage = true };
+
+    /// <summary>Orleans also calls this if it shuts down or the subscriber is gone. Only its next move shows that it skips the events.</summary>
+    public void RecordDeliveryFailure() => _hasGivenUp = true;
+
     public void Dispose() => cache.Remove(this);
+
+    private void KeepUndelivered()
+    {
+        var failure = Failure ?? new DeliveryFailure(Guid.Empty, Error: null, IsOutage: false);
+        if (failure.IsOutage)
+        {
+            _loaded = new Queue<StoredEvent>(_inFlight.Concat(_loaded));
+        }
+        else
+        {
+            _inFlight.FindAll(static each => each.Payload.Length > 0).ForEach(each => cache.Refused.Enqueue((each, failure)));
+        }
+
+        _inFlight.Clear();
+        (Failure, _hasGivenUp) = (null, false);
+    }
 }

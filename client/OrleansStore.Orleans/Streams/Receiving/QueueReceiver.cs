@@ -7,7 +7,7 @@ namespace OrleansStore.Orleans.Streams.Receiving;
 
 /// <summary>Performs the IO for the cache of one queue. All its loops run on the scheduler of the pulling agent, so they need no locks.</summary>
 internal sealed partial class QueueReceiver(
-    QueueLog log, EventCache cache, string serviceId, TimeSpan retention, TimeProvider clock, ILogger logger, CancellationToken disposed)
+    QueueLog log, EventCache cache, string serviceId, TimeSpan retention, TimeProvider clock, ILogger logger, QueueMetrics metrics, CancellationToken disposed)
     : IQueueAdapterReceiver, IDisposable
 {
     private const int MaxIncomingBytes = 1 << 20;
@@ -16,6 +16,7 @@ internal sealed partial class QueueReceiver(
     private static readonly TimeSpan MaxPullWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxQuietLag = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(disposed);
     private readonly Queue<StoredEvent> _incoming = new();
@@ -24,13 +25,14 @@ internal sealed partial class QueueReceiver(
     private long _incomingBytes;
     private long? _lastRead;
     private long _storedCheckpoint;
+    private long? _lagWarned;
 
     public Task Initialize(TimeSpan timeout)
     {
         _loops = Task.WhenAll(
             RepeatAsync("read new events", FollowAsync),
             RepeatAsync("read earlier events", ReplayAsync),
-            RepeatAsync("store its checkpoint", StoreCheckpointAsync),
+            RepeatAsync("store its checkpoint and dead letters", RecordProgressAsync),
             RepeatAsync("delete old events", token => log.TrimAsync(Math.Min(cache.Checkpoint, QueueKeys.NumberAt(clock.GetUtcNow() - retention)), token)));
         return Task.CompletedTask;
     }
@@ -64,8 +66,9 @@ internal sealed partial class QueueReceiver(
         await _stop.CancelAsync();
         await _loops;
         Dispose();
+        metrics.Remove(log.Queue);
         using var deadline = new CancellationTokenSource(timeout, clock);
-        await StoreCheckpointAsync(deadline.Token);
+        await StoreCheckpointAsync(isProbe: false, deadline.Token);
     }
 
     public void Dispose() => _stop.Dispose();
@@ -78,6 +81,14 @@ internal sealed partial class QueueReceiver(
 
     [LoggerMessage(12, LogLevel.Debug, "The watch of stream queue {Queue} fell behind the store's history. The receiver reads the records instead.")]
     private static partial void LogWatchBehind(ILogger logger, QueueLog queue);
+
+    [LoggerMessage(
+        13, LogLevel.Warning, "Stream queue {Queue} is {Lag} behind, and waits for a subscriber of stream {Stream}. A restart repeats all later events.")]
+    private static partial void LogLag(ILogger logger, QueueLog queue, TimeSpan lag, StreamId stream);
+
+    [LoggerMessage(
+        14, LogLevel.Error, "Subscription {Subscription} kept refusing event {Number} of stream {Stream}. The event is kept; read it with StreamDeadLetters.")]
+    private static partial void LogDeadLetter(ILogger logger, Exception? error, Guid subscription, long number, StreamId stream);
 
     private async Task RepeatAsync(string action, Func<CancellationToken, Task> step)
     {
@@ -153,14 +164,49 @@ internal sealed partial class QueueReceiver(
 
             var received = cache.Received;
             var page = await log.ReadAsync(after, cancellationToken);
-            cache.Replays.Serve(after, received, page, cache.CursorsBehind);
+            cache.Replay(after, received, page);
         }
     }
 
-    private async Task StoreCheckpointAsync(CancellationToken cancellationToken)
+    private async Task RecordProgressAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // A subscriber's exception need not reveal an outage of the store, so the store is tested while a delivery fails.
+            await StoreCheckpointAsync(isProbe: cache.HasFailingDelivery, cancellationToken);
+            while (cache.Refused.TryPeek(out var refused))
+            {
+                await log.WriteDeadLetterAsync(serviceId, refused.Event, refused.Failure.Subscription, cancellationToken);
+                cache.Refused.Dequeue();
+                metrics.CountDeadLetter(log.Queue);
+                LogDeadLetter(logger, refused.Failure.Error, refused.Failure.Subscription, refused.Event.Number, refused.Event.Stream);
+            }
+        }
+        catch (OrleansException)
+        {
+            cache.RecordOutage();
+            throw;
+        }
+        finally
+        {
+            ReportLag();
+        }
+    }
+
+    private void ReportLag()
+    {
+        var lag = metrics.RecordLag(log.Queue, cache.OldestPending ?? _incoming.FirstOrDefault()?.Number);
+        if (lag > MaxQuietLag && (_lagWarned is null || clock.GetElapsedTime(_lagWarned.Value) > WarningInterval) && cache.SlowestStream is { } stream)
+        {
+            LogLag(logger, log, lag, stream);
+            _lagWarned = clock.GetTimestamp();
+        }
+    }
+
+    private async Task StoreCheckpointAsync(bool isProbe, CancellationToken cancellationToken)
     {
         var checkpoint = cache.AdvanceCheckpoint();
-        if (checkpoint > _storedCheckpoint)
+        if (isProbe || checkpoint > _storedCheckpoint)
         {
             await log.WriteCheckpointAsync(serviceId, checkpoint, cancellationToken);
             _storedCheckpoint = checkpoint;

@@ -23,12 +23,11 @@ internal sealed class ReplayRequests(int cacheBytes, Action<StreamId> wake)
 
     /// <summary>Passes a page to the cursors.</summary>
     /// <param name="after">The number after which the page begins.</param>
-    /// <param name="received">The last number that the cache had received before the page was read.</param>
+    /// <param name="last">The last number that the page covers.</param>
     /// <param name="page">The page.</param>
     /// <param name="cursorsBehind">The number of cursors that share the memory.</param>
-    public void Serve(long after, long received, EventPage page, int cursorsBehind)
+    public void Serve(long after, long last, EventPage page, int cursorsBehind)
     {
-        var last = page.IsLast ? received : Math.Min(received, page.Events[^1].Number);
         var streams = page.Events.ToLookup(static each => each.Stream);
         foreach (var cursor in _turns.Keys.Where(cursor => cursor.After >= after && cursor.After < last).ToList())
         {

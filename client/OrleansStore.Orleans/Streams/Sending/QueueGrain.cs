@@ -22,7 +22,7 @@ internal sealed class QueueGrain : Grain, IQueueGrain
         queues.CheckCount(queueCount, "the sender");
         if (_commits is null)
         {
-            var clock = ServiceProvider.GetService<TimeProvider>() ?? TimeProvider.System;
+            var clock = TimeProvider.System;
             _commits = new GroupCommit<Append>(new QueueWriter(queues, queue, clock).AppendAsync, QueueWriter.MaxAppends, MaxWait, clock);
         }
 
