@@ -50,8 +50,7 @@ internal static class DependencyRule
         ["Samples.QuickStart"] = ["Abstractions", "Client"],
         ["Samples.Coordination"] = ["Abstractions", "Client"],
         ["Samples.Counter"] = ["Abstractions", "Client"],
-        ["Samples.Outbox"] = ["Abstractions", "Client"],
-        ["Samples.Scan"] = ["Abstractions", "Client"],
+        ["Samples.Orders"] = ["Abstractions", "Client", "Extensions", "Testing", "Http"],
         ["Verification"] = ["Abstractions", "Client", "Contract"],
         ["Cli"] = ["Abstractions", "Client", "Contract", "Verification", "Storage", "Archive"],
     };

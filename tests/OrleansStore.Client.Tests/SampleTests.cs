@@ -10,8 +10,6 @@ public sealed class SampleTests(StoreFixture real) : IClassFixture<StoreFixture>
     [Theory]
     [InlineData("QuickStart", "written", "read: hello", "not written: the condition failed", "outcome: Applied")]
     [InlineData("Counter", "visits: 20")]
-    [InlineData("Outbox", "order and message at revision *", "sending: order 1 was placed")]
-    [InlineData("Scan", "city/athens: 6 bytes", "city/berlin: 6 bytes", "city/cairo: 5 bytes")]
     [InlineData("Coordination watch", "settings/color is red", "settings/color is green", "settings/color is gone; 0 settings are left")]
     [InlineData("Coordination lock", "a second caller does not get the lock", "the former holder changed nothing: sent")]
     [InlineData("Coordination lease", "services/api/1 is ready", "services/api/1 ended with its lease")]
