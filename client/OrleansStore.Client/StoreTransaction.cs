@@ -86,8 +86,23 @@ public sealed class StoreTransaction
         _round.Write(operation.Kind is OperationKind.Put or OperationKind.Delete
             ? operation.In(operation.Keyspace ?? _keyspace)
             : throw new ArgumentException(
-                $"TransactAsync accepts puts and deletes, not {operation.Kind}. Read the record and compute its value.", nameof(operation)));
+                $"TransactAsync accepts puts and deletes, not {operation.Kind}. Call Increment, or read the record and compute its value.", nameof(operation)));
     }
+
+    /// <summary>Adds to a number when the round has ended. A missing record counts as 0. It does not conflict unless the round reads the key.</summary>
+    /// <remarks>
+    /// A result outside the bounds fails the transaction with <see cref="ErrorCode.PreconditionFailed"/>. A later put or delete of the key replaces the
+    /// increment and its bounds.
+    /// </remarks>
+    /// <param name="key">The key.</param>
+    /// <param name="by">The amount, which may be negative.</param>
+    /// <param name="min">The lowest allowed result.</param>
+    /// <param name="max">The highest allowed result.</param>
+    /// <exception cref="ArgumentException">A parameter is out of its range, or the round writes too many keys.</exception>
+    /// <exception cref="StoreException">The round has written a value that is not a number, or that would leave the bounds.</exception>
+    /// <exception cref="OverflowException">The sum of the round's increments of this key exceeds 64 bits.</exception>
+    public void Increment(StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue) =>
+        _round.Increment(Operation.Increment(key, by, min, max).In(_keyspace));
 
     /// <summary>Removes a record when the round has ended. A missing record is not a failure.</summary>
     /// <param name="key">The key.</param>
@@ -95,6 +110,7 @@ public sealed class StoreTransaction
     public void Delete(StoreKey key) => _round.Write(Operation.Delete(key).In(_keyspace));
 
     /// <summary>Adds a condition that must hold when the round commits. If it does not hold, the round is repeated.</summary>
+    /// <remarks>If the same condition fails again and the reads are unchanged, the transaction fails with <see cref="ErrorCode.PreconditionFailed"/>.</remarks>
     /// <param name="guard">The condition. It counts as a read.</param>
     /// <exception cref="ArgumentException">The round reads too much.</exception>
     public void When(Guard guard)

@@ -32,7 +32,8 @@ public static class TransactExtensions
     /// <returns>The result of the round that committed. All its reads were valid at one instant, even if it wrote nothing.</returns>
     /// <exception cref="StoreException">
     /// With <see cref="ErrorCode.Throttled"/> after <see cref="MaxRounds"/> conflicting rounds, and with other transient codes, nothing was written. With
-    /// <see cref="ErrorCode.OutcomeUnknown"/>, the last round may or may not take effect.
+    /// <see cref="ErrorCode.OutcomeUnknown"/>, the last round may or may not take effect. With <see cref="ErrorCode.PreconditionFailed"/>, a condition or the
+    /// bound of an increment failed although the reads were unchanged, and nothing was written.
     /// </exception>
     public static ValueTask<T> TransactAsync<T>(
         this IStore store,

@@ -17,6 +17,10 @@ public static class TransactionTextExtensions
     public static async ValueTask<string?> GetTextAsync(this StoreTransaction transaction, string key, CancellationToken cancellationToken = default) =>
         (await transaction.GetAsync(key, cancellationToken).ConfigureAwait(false))?.GetText();
 
+    /// <inheritdoc cref="StoreTransaction.Increment"/>
+    public static void Increment(this StoreTransaction transaction, string key, long by = 1, long min = long.MinValue, long max = long.MaxValue) =>
+        NotNull(transaction).Increment(StoreKey.FromText(key), by, min, max);
+
     /// <inheritdoc cref="StoreTransaction.ListAsync"/>
     public static ValueTask<ImmutableArray<StoreItem>> ListAsync(
         this StoreTransaction transaction, string prefix, CancellationToken cancellationToken = default) =>

@@ -17,6 +17,9 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     // The key of the last guard that failed.
     private RoundKey? _contested;
 
+    // Why the latest commit was rejected, with the guard if one failed.
+    private (WriteOutcome.PreconditionFailed Outcome, Guard? Guard)? _rejection;
+
     /// <exception cref="StoreException">No round was performed, or it is not known whether the last one was.</exception>
     public async ValueTask<T> RunAsync(CancellationToken cancellationToken)
     {
@@ -45,6 +48,11 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             isTransient: true);
     }
 
+    private static bool AreEqual(Guard? left, Guard? right) => left is not null && right is not null
+        && (left.Kind, left.Keyspace, left.Key, left.Field, left.Number) == (right.Kind, right.Keyspace, right.Key, right.Field, right.Number)
+        && left.Operator == right.Operator && left.Revisions.AsSpan().SequenceEqual(right.Revisions.AsSpan())
+        && left.Value.Span.SequenceEqual(right.Value.Span);
+
     private async ValueTask<(bool IsPerformed, T? Result)> TryRoundAsync(TransactRound round, CancellationToken cancellationToken)
     {
         T result;
@@ -67,7 +75,10 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
 
         try
         {
-            return (await TryEndAsync(round, round.End(isAbandoned: false), round.FirstChangedFile, cancellationToken).ConfigureAwait(false), result);
+            (var earlier, _rejection) = (_rejection?.Guard, null);
+            var isPerformed = await TryEndAsync(round, round.End(isAbandoned: false), round.FirstChangedFile, cancellationToken).ConfigureAwait(false);
+            await ThrowIfRejectionIsFinalAsync(round, earlier, cancellationToken).ConfigureAwait(false);
+            return (isPerformed, result);
         }
         catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && round.HasOnlyKeptLeases())
         {
@@ -80,7 +91,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             return (false, default);
         }
         catch (Exception refusal) when (round.MayBeMisled()
-            && refusal is ArgumentException or StoreException { Code: ErrorCode.NotFound or ErrorCode.LeaseEnded or ErrorCode.QuotaExceeded })
+            && refusal is ArgumentException
+                or StoreException { Code: ErrorCode.NotFound or ErrorCode.LeaseEnded or ErrorCode.QuotaExceeded or ErrorCode.NotANumber })
         {
             // Nothing was written, and current records may lead the function to other writes.
             if (await AreUnchangedAsync(round, round.End(isAbandoned: true), refusal, cancellationToken).ConfigureAwait(false))
@@ -89,6 +101,20 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             }
 
             return (false, default);
+        }
+    }
+
+    private async ValueTask ThrowIfRejectionIsFinalAsync(TransactRound round, Guard? earlier, CancellationToken cancellationToken)
+    {
+        // A function may build its guard from a read outside the round, so only the same guard that fails again is no conflict.
+        if (_rejection is var (outcome, guard) && (outcome.Reason == ErrorCode.OutOfRange || (AreEqual(guard, earlier) && round.HasAdded(guard!))))
+        {
+            // The index of a guard would count those of the reads, which the caller does not know.
+            var failure = (guard is null ? outcome : new(outcome.RequestId, failedGuard: null) { Key = guard.Key }).ToException();
+            if (await AreUnchangedAsync(round, round.End(isAbandoned: true, checksSingleRead: true), failure, cancellationToken).ConfigureAwait(false))
+            {
+                throw failure;
+            }
         }
     }
 
@@ -116,7 +142,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     {
         var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen, OmitRevision = true };
         var outcome = await store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
-        if (outcome is WriteOutcome.PreconditionFailed { FailedGuard: { } failed } && transaction.Guards.ElementAtOrDefault(failed) is { } guard)
+        _rejection = outcome is WriteOutcome.PreconditionFailed failed ? (failed, transaction.Guards.ElementAtOrDefault(failed.FailedGuard ?? -1)) : null;
+        if (_rejection?.Guard is { } guard)
         {
             _contested = new RoundKey(guard.Keyspace, guard.Key);
         }

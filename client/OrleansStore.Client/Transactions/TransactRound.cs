@@ -28,10 +28,11 @@ internal sealed class TransactRound(RoundReader reader)
     public async ValueTask<StoreItem?> GetAsync(RoundKey key, CancellationToken cancellationToken)
     {
         Task<StoreItem?> read;
+        Operation? own;
         lock (_gate)
         {
             ThrowIfOver();
-            if (_written.TryGetValue(key, out var own))
+            if (_written.TryGetValue(key, out own) && own.Kind != OperationKind.Increment)
             {
                 return ItemOf(own);
             }
@@ -39,22 +40,26 @@ internal sealed class TransactRound(RoundReader reader)
             read = ReadOnce(_gets, key, 1, reader.GetAsync);
         }
 
-        return await read.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var stored = await read.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return own is null ? stored : ItemOf(ResolveIncrement(key, stored));
     }
 
     public async ValueTask<ImmutableArray<StoreItem>> ListAsync(RoundKey prefix, CancellationToken cancellationToken)
     {
         Task<ImmutableArray<StoreItem>> read;
-        Dictionary<StoreKey, StoreItem?> own;
+        Dictionary<StoreKey, Operation> own;
         lock (_gate)
         {
             ThrowIfOver();
             read = ReadOnce(_lists, prefix, GuardsPerList, reader.ListAsync);
-            own = _written.Where(each => each.Key.IsUnder(prefix)).ToDictionary(static each => each.Key.Key, static each => ItemOf(each.Value));
+            own = _written.Where(each => each.Key.IsUnder(prefix)).ToDictionary(static each => each.Key.Key, static each => each.Value);
         }
 
         var stored = await read.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return own.Count == 0 ? stored : [.. stored.Where(item => !own.ContainsKey(item.Key)).Concat(own.Values.OfType<StoreItem>()).Order(ByKey)];
+        var changed = own.Values.Select(write => ItemOf(write.Kind == OperationKind.Increment
+            ? ResolveIncrement(prefix with { Key = write.Key }, stored.FirstOrDefault(item => item.Key == write.Key))
+            : write));
+        return own.Count == 0 ? stored : [.. stored.Where(item => !own.ContainsKey(item.Key)).Concat(changed.OfType<StoreItem>()).Order(ByKey)];
     }
 
     public async ValueTask<StoreFileInfo?> GetFileAsync(StoreKey name, CancellationToken cancellationToken)
@@ -104,6 +109,22 @@ internal sealed class TransactRound(RoundReader reader)
             _written[key] = operation;
         }
     }
+
+    public void Increment(Operation increment)
+    {
+        lock (_gate)
+        {
+            Write(_written.GetValueOrDefault(new RoundKey(increment.Keyspace, increment.Key)) switch
+            {
+                null => increment,
+                { Kind: OperationKind.Increment } earlier => Increments.Merge(earlier, increment),
+                var earlier => Increments.ToPut(increment, ItemOf(earlier), RecordMetadata.Of(earlier)),
+            });
+        }
+    }
+
+    /// <summary>Whether the function added a guard itself, as opposed to one that validates a read. Call it after <see cref="End"/>.</summary>
+    public bool HasAdded(Guard guard) => _guards.Contains(guard);
 
     /// <summary>Puts a value with the metadata of the record that this round has written or reads.</summary>
     public async ValueTask UpdateAsync(RoundKey key, ReadOnlyMemory<byte> value, string? contentType, CancellationToken cancellationToken)
@@ -165,8 +186,9 @@ internal sealed class TransactRound(RoundReader reader)
 
     /// <summary>Ends the round.</summary>
     /// <param name="isAbandoned">Whether to drop the writes and only validate that the reads were consistent.</param>
+    /// <param name="checksSingleRead">Whether even a single read is validated.</param>
     /// <returns>The transaction to commit; null if there are no writes, no added guards and at most one read.</returns>
-    public Transaction? End(bool isAbandoned)
+    public Transaction? End(bool isAbandoned, bool checksSingleRead = false)
     {
         lock (_gate)
         {
@@ -178,7 +200,7 @@ internal sealed class TransactRound(RoundReader reader)
             var files = _files.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             ImmutableArray<Guard> guards = isAbandoned ? [] : [.. _guards];
             ImmutableArray<Operation> writes = isAbandoned ? [] : [.. _written.Values];
-            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count + files.Count <= 1
+            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count + files.Count <= (checksSingleRead ? 0 : 1)
                 ? null
                 : new Transaction(
                     [
@@ -215,6 +237,20 @@ internal sealed class TransactRound(RoundReader reader)
             Lease = metadata.Lease,
             Flags = metadata.Flags,
         };
+    }
+
+    /// <summary>Replaces the increment of a key that the round has now read with a put of its result, and returns the key's write.</summary>
+    private Operation ResolveIncrement(RoundKey key, StoreItem? stored)
+    {
+        lock (_gate)
+        {
+            if (_written[key] is { Kind: OperationKind.Increment } increment)
+            {
+                Write(Increments.ToPut(increment, stored, stored is null ? default : RecordMetadata.Keep(stored.ExpiresAt, stored.Lease, stored.Flags)));
+            }
+
+            return _written[key];
+        }
     }
 
     private Task<T> ReadOnce<T>(Dictionary<RoundKey, Task<T>> reads, RoundKey key, int guards, Func<RoundKey, Task<T>> read)

@@ -27,6 +27,74 @@ public abstract partial class StoreBehaviour
         Assert.Equal("old+1+2", (await Store.GetAsync(Key("{own}/a")))!.GetText());
     }
 
+    [ContractFact]
+    public async Task Transact_IncrementsWithoutAConflict_AndShowsItsOwnIncrements()
+    {
+        var rounds = 0;
+        await PutAsync(Key("{sum}/read"), "7");
+
+        await Store.TransactAsync(async tx =>
+        {
+            rounds++;
+            tx.Increment(Key("{sum}busy"), 2);
+            tx.Increment(Key("{sum}busy"), -5, min: 0);
+            await PutAsync(Key("{sum}busy"), "10");
+            tx.Put(Key("{sum}/put"), "1");
+            tx.Increment(Key("{sum}/put"));
+            tx.Increment(Key("{sum}/read"));
+            Assert.Equal(["2", "8"], (await tx.ListAsync(Key("{sum}/"))).Select(static item => item.GetText()));
+        });
+
+        Assert.Equal((1, "7", "8"), (rounds, (await Store.GetAsync(Key("{sum}busy")))!.GetText(), (await Store.GetAsync(Key("{sum}/read")))!.GetText()));
+    }
+
+    [ContractTheory]
+    [InlineData("guard")]
+    [InlineData("bound")]
+    [InlineData("bound and read")]
+    public async Task Transact_FailsForGood_WhenAConditionIsFalseAndItsReadsAreUnchanged(string condition)
+    {
+        var (taken, other, rounds) = (Key("taken"), Key("other"), 0);
+        await PutAsync(taken, "0");
+
+        var failure = await Assert.ThrowsAsync<StoreException>(async () => await Store.TransactAsync(async tx =>
+        {
+            rounds++;
+            await tx.UpdateAsync(other, "x");
+            if (condition == "guard")
+            {
+                tx.When(Guard.NotExists(taken));
+                return;
+            }
+
+            tx.Increment(taken, -1, min: 0);
+            tx.Increment(taken, 5);
+            await tx.GetAsync(condition == "bound" ? other : taken);
+        }));
+
+        Assert.Equal((ErrorCode.PreconditionFailed, false, false), (failure.Code, failure.IsTransient, await Store.ExistsAsync(other)));
+        Assert.Contains($"'{taken}'", failure.Message, StringComparison.Ordinal);
+        Assert.InRange(rounds, 1, 2);
+    }
+
+    [ContractFact]
+    public async Task Transact_IsRepeated_WhenItsOwnConditionFollowsAChangingRecord()
+    {
+        var rounds = 0;
+        await PutAsync(Key("outside"), "0");
+
+        await Store.TransactAsync(async tx =>
+        {
+            tx.When(Guard.RevisionIn(Key("outside"), (await Store.GetAsync(Key("outside")))!.Revision));
+            if (++rounds < 4)
+            {
+                await PutAsync(Key("outside"), $"{rounds}");
+            }
+        });
+
+        Assert.Equal(4, rounds);
+    }
+
     [ContractTheory]
     [InlineData("c", null, "1 2 new")]
     [InlineData("a", null, "new 2")]
