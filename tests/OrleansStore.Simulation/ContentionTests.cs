@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Requests;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Simulation;
@@ -46,21 +47,27 @@ public sealed class ContentionTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory]
-    [InlineData(3)]
-    [InlineData(24)]
-    public void UpdatesOfOneKey_SucceedInEveryDatacenter(int callers)
+    [InlineData(3, "put", 36)]
+    [InlineData(24, "put", 36)]
+    [InlineData(3, "ordered", 36)]
+    [InlineData(3, "two buckets", 24)]
+    public void UpdatesOfOneKey_SucceedInEveryDatacenter(int callers, string kind, int leastWins)
     {
         Start();
         var wins = new int[3];
         Repeat(callers, 120, async at =>
         {
-            var result = await WriteAsync(at, Transaction.Of(Put(Hot), await ReadGuardAsync(at, Hot)));
+            var guard = await ReadGuardAsync(at, Hot);
+            var unchanged = StepCondition.ModifyRevision(Hot, CompareOperator.Equal, guard.Kind == GuardKind.NotExists ? 0 : (long)guard.Revisions[0].Value);
+            var result = kind == "ordered"
+                ? (await _store.ExecuteAsync(at, new OrderedRequest(new([OrderedStep.Put(Hot, default).Requiring(unchanged)]), default))).Result
+                : await WriteAsync(at, new([guard], [Put(Hot), .. Draw(kind == "put" ? 0 : 1, 1_000_000).Select(Put)]));
             Assert.True(result.Status is WriteStatus.Applied or WriteStatus.PreconditionFailed, $"{result.Status}");
             wins[at - 1] += result.Status == WriteStatus.Applied ? 1 : 0;
         });
         output.WriteLine(string.Join(", ", wins));
         Assert.InRange(wins.Min(), 0.15 * wins.Sum(), wins.Sum());
-        Assert.InRange(wins.Sum(), 36, 120);
+        Assert.InRange(wins.Sum(), leastWins, 120);
     }
 
     [Fact]

@@ -63,10 +63,10 @@ internal sealed class ReplicaParts
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership, Flushes);
         var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, Conditions, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
+        var turns = new KeyTurns(Clock, Conditions);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, Duties.History,
-            new DeadlockRule(Applied, Clock, Conditions, Proposals, Blocked), options.Raft.TickInterval);
-        var turns = new KeyTurns(Clock, Conditions);
+            new DeadlockRule(Applied, Clock, Conditions, Proposals, Blocked), turns, options.Raft.TickInterval);
         var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History, turns);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(

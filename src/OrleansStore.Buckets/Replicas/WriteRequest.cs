@@ -9,8 +9,4 @@ namespace OrleansStore.Buckets.Replicas;
 /// a guard fails may reject the write without logging or remembering it.
 /// </param>
 public sealed record WriteRequest(
-    RequestIdentity Identity, Transaction Transaction, MonotonicTime Deadline, bool RemembersRejection = false) : BucketRequest(Deadline)
-{
-    /// <summary>The silo that has forwarded a write with guards; none for a caller in this silo. The receiver sets it.</summary>
-    internal DatacenterId Sender { get; init; }
-}
+    RequestIdentity Identity, Transaction Transaction, MonotonicTime Deadline, bool RemembersRejection = false) : BucketRequest(Deadline);

@@ -59,8 +59,8 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
         _hasTimedWaiter = true;
     }
 
-    /// <summary>Lets a write wait without keeping later requests from its keys. It is retried at every tick.</summary>
-    public void AddAside(ulong token, WriteRequest request)
+    /// <summary>Lets a request wait without keeping later requests from its keys. It is retried at every tick.</summary>
+    public void AddAside(ulong token, BucketRequest request)
     {
         _requests.Add((token, request));
         _hasTimedWaiter = true;

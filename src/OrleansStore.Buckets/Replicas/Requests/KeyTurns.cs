@@ -19,25 +19,26 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
     private TimeSpan TurnTime => TurnRoundTrips * conditions.Distance;
 
     /// <summary>Whether another silo has the turn at a key of a write. A write never waits so long that it would miss its deadline.</summary>
-    public bool MustWait(WriteRequest write) => _contests is not null && write.Deadline - clock.Now > 3 * conditions.Distance
-        && ListSwappedKeys(write.Transaction).Any(key => Find(key) is { Queue: [var first, ..] } && first != write.Sender);
+    public bool MustWait(BucketRequest write, Transaction transaction) => _contests is not null && write.Deadline - clock.Now > 3 * conditions.Distance
+        && ListSwappedKeys(transaction).Any(key => Find(key) is { Queue: [var first, ..] } && first != write.Sender);
 
     /// <summary>Records the result of a write, and returns whether it has ended a turn.</summary>
-    public bool Observe(WriteRequest write, WriteResult result)
+    public bool Observe(BucketRequest write, Transaction transaction, WriteResult result)
     {
-        if (conditions.Distance == TimeSpan.Zero || write.Transaction.Guards.IsEmpty)
+        if (conditions.Distance == TimeSpan.Zero || transaction is { Guards.IsEmpty: true, Ordered: null })
         {
             return false;
         }
 
         var hasEnded = false;
-        foreach (var key in ListSwappedKeys(write.Transaction))
+        foreach (var key in ListSwappedKeys(transaction))
         {
-            if (result is { Status: WriteStatus.Applied, Succeeded: true })
+            if (result is { Status: WriteStatus.Applied, Succeeded: true, Ordered: null or { HasChanged: true } })
             {
                 hasEnded |= Find(key)?.RecordWin(write.Sender, clock.Now) == true;
             }
-            else if (result.FailedGuard is { } failed && write.Transaction.Guards.ElementAtOrDefault(failed)?.Key == key)
+            else if (result is { Status: WriteStatus.Applied } or { Ordered: not null }
+                || (result.FailedGuard is { } failed && transaction.Guards.ElementAtOrDefault(failed)?.Key == key))
             {
                 (Find(key) ?? TryAdd(key))?.RecordLoss(write.Sender, clock.Now);
             }
@@ -46,11 +47,15 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
         return hasEnded;
     }
 
-    private static IEnumerable<StoreKey> ListSwappedKeys(Transaction transaction) =>
-        from guard in transaction.Guards
-        where guard.Kind is GuardKind.RevisionIn or GuardKind.ValueEquals or GuardKind.Compare && guard.Key.Namespace != NamespaceId.System
-            && transaction.Operations.Any(step => !step.IsRead && step.Key == guard.Key)
-        select guard.Key;
+    private static IEnumerable<StoreKey> ListSwappedKeys(Transaction transaction) => transaction.AllOperations
+        .Where(step => !step.IsRead && step.Key.Namespace != NamespaceId.System && IsCompared(transaction, step.Key)).Select(static step => step.Key);
+
+    // A write that requires a missing key waits for a deletion, and a turn would only delay that.
+    private static bool IsCompared(Transaction transaction, StoreKey key) => transaction.Ordered is { } ordered
+        ? ordered.AllSteps.SelectMany(static step => step.Requires.Concat(step.Conditions)).Any(condition =>
+            condition is { Field: ConditionField.ModifyRevision or ConditionField.Version, Number: > 0 } or { Field: ConditionField.Value }
+            && condition.Range.Contains(key))
+        : transaction.Guards.Any(guard => guard.Kind is GuardKind.RevisionIn or GuardKind.ValueEquals or GuardKind.Compare && guard.Key == key);
 
     private Contest? Find(StoreKey key)
     {

@@ -12,7 +12,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 internal sealed class VoteHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
     SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history, DeadlockRule deadlocks,
-    TimeSpan tickInterval)
+    KeyTurns turns, TimeSpan tickInterval)
 {
     // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
     // and would fail again once they slept.
@@ -73,6 +73,11 @@ internal sealed class VoteHandler(
             && LacksSession(part))
         {
             vote = new Vote(VoteStatus.No, new WriteResult(WriteStatus.RequestExpired, Revision.None), vote.Time);
+        }
+
+        if (request is PartRequest { Command: PrepareCommand prepare } && vote is { Status: VoteStatus.Yes } or { Result.FailedGuard: not null })
+        {
+            turns.Observe(request, prepare.Part.Transaction, vote.Result);
         }
 
         var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
@@ -144,6 +149,10 @@ internal sealed class VoteHandler(
         else if (request.QueuedAt is not null && proposals.HasDecisionOn(part.Id))
         {
             GiveWay(token, request);
+        }
+        else if (request.Waits && turns.MustWait(request, part.Transaction))
+        {
+            blocked.AddAside(token, request);
         }
         else if (blocked.AreKeysFreeAfterProposals(part.Transaction))
         {

@@ -41,7 +41,7 @@ internal sealed class WriteHandler(
         {
             responder.Reply(new BucketReply(token, Write: new WriteResult(obstacle, Revision.None)));
         }
-        else if (turns.MustWait(request))
+        else if (turns.MustWait(request, request.Transaction))
         {
             blocked.AddAside(token, request);
         }
@@ -52,7 +52,7 @@ internal sealed class WriteHandler(
         }
         else if (FindRejection(request) is { } rejection)
         {
-            turns.Observe(request, rejection);
+            turns.Observe(request, request.Transaction, rejection);
             responder.Reply(new BucketReply(token, Write: rejection));
         }
         else
@@ -82,7 +82,7 @@ internal sealed class WriteHandler(
     {
         if (result.Write is { } write)
         {
-            if (request is WriteRequest decided && turns.Observe(decided, write))
+            if (request is WriteRequest decided && turns.Observe(decided, decided.Transaction, write))
             {
                 blocked.RequestRetry();
             }

@@ -34,7 +34,11 @@ internal sealed class RequestPoster(
         }
 
         var now = clock.Now;
-        request = link != DatacenterId.None && request is WriteRequest { Transaction.Guards.IsEmpty: false } write ? write with { Sender = link } : request;
+        if (link != DatacenterId.None && request is WriteRequest { Transaction: { Guards.IsEmpty: false } or { Ordered: not null } } or PartRequest)
+        {
+            request = request with { Sender = link };
+        }
+
         var posted = new Posted(this, link, bucket, id, request, now) { Trace = caller is { } span ? ReplicaTrace.Start(span, bucket, now) : null };
         if (!host.TryPost(posted))
         {
