@@ -202,7 +202,9 @@ internal static class HistoryCodec
         reader.Require(record is null || record.ModifyRevision == revision, "modify revision", record?.ModifyRevision.Value ?? 0);
         var key = record?.Key ?? RecordCodec.ReadKey(ref reader);
         var previous = (mark & WithPrevious) != 0 ? RecordCodec.Read(ref reader) : null;
-        reader.Require(previous is null || (previous.Key == key && previous.ModifyRevision < revision), "record before", previous?.ModifyRevision.Value ?? 0);
+
+        // A revision can change a key twice. For example, two leases that end together both update the outbox of the same bucket.
+        reader.Require(previous is null || (previous.Key == key && previous.ModifyRevision <= revision), "record before", previous?.ModifyRevision.Value ?? 0);
         return new RecordChange(kind, key, revision, record) { Previous = previous, LacksPrevious = (mark & LacksPrevious) != 0 };
     }
 }
