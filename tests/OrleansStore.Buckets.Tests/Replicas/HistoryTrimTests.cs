@@ -79,6 +79,33 @@ public sealed class HistoryTrimTests
         Assert.All([1, 2, 3], id => Assert.Equal(isDropped, group[id].Replica.State.HistoryBytes == 0));
     }
 
+    [Theory]
+    [InlineData("missing", "status"), InlineData("status", "missing")]
+    public void DeletionOnAFullDisk_KeepsTheHistory_IfItDeletesNothing(string deleted, string required)
+    {
+        var group = Overwrite(FeatureLevels.Hardening, valueBytes: 300_000);
+        group[1].Replica.RefusesWritesWith = WriteStatus.DiskFull;
+        var deletion = Transaction.Of(Operation.Delete(StoreKey.FromText(deleted)), Guard.Exists(StoreKey.FromText(required)));
+
+        group.Ask(1, new WriteRequest(new RequestIdentity(RequestId.ForKey("delete")), deletion, group.Later));
+        group.Tick(5);
+
+        Assert.All([1, 2, 3], id => Assert.Equal(20, group[id].Replica.State.HistoryCount));
+    }
+
+    [Fact]
+    public void DeletionOnAFullDisk_KeepsTheHistory_IfAHealthyReplicaCanLead()
+    {
+        var group = Overwrite(FeatureLevels.Hardening, valueBytes: 300_000);
+        group[1].Replica.RefusesWritesWith = WriteStatus.DiskFull;
+        group[1].Replica.Spared = [group[1].Replica.Core.Id];
+
+        group.Write(1, Transaction.Of(Operation.Delete(StoreKey.FromText("status"))));
+        group.Tick(5);
+
+        Assert.All([1, 2, 3], id => Assert.Equal(21, group[id].Replica.State.HistoryCount));
+    }
+
     private static ReplicaGroup Overwrite(ushort level, int valueBytes = 10_000)
     {
         var group = new ReplicaGroup(featureLevel: level);

@@ -36,9 +36,10 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
         || (request.IsOverFileQuota && transaction.AllOperations.Any(each => State.Effects.GrowthOf(each).FileBytes > 0))
         || ((transaction.UsesLocks || transaction.UsesLeases) && transaction.AllOperations.Any(AddsLockOrLease) && conditions.HasTooManyLocks());
 
-    /// <summary>Whether a transaction deletes the user's records or files while the disk is too full for puts.</summary>
+    /// <summary>Whether a transaction will delete the user's records or files while puts are refused for lack of disk space.</summary>
     public bool MustFreeSpace(Transaction transaction) => conditions.RefusesWritesWith == WriteStatus.DiskFull
-        && transaction.AllOperations.Any(static step => step.IsDeletion && (step.Key.Namespace == NamespaceId.Default || step.Key.Namespace.HoldsFiles));
+        && transaction.AllOperations.Any(static step => step.IsDeletion)
+        && transaction.BranchOf(succeeded: State.FindRejection(transaction) is null).Any(DeletesUserData) && !leadership.ExpectsSuccessor();
 
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>
@@ -70,6 +71,10 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
     private static ushort LevelOf(Transaction transaction) =>
         transaction.UsesRanges ? FeatureLevels.Trimming : TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
+
+    private bool DeletesUserData(Operation step) => step.IsDeletion && (step.Key.Namespace == NamespaceId.Default || step.Key.Namespace.HoldsFiles)
+        && (step.Kind == OperationKind.DeleteRange ? State.Records.Range(step.Keys).Any()
+            : State.Records.TryGet(step.Key, out _) || (step.Key.Namespace == NamespaceId.Versions && State.Records.TryReadVersion(step.Key, out _)));
 
     private bool AddsLockOrLease(Operation step) => step.Kind == OperationKind.Lock || (LeaseId.IsLease(step.Key) && State.Effects.GrowthOf(step).Records > 0);
 
