@@ -31,7 +31,8 @@ public static class PostgresConnectionText
         }
         catch (Exception exception) when (exception is ArgumentException or FormatException or KeyNotFoundException)
         {
-            return exception.Message;
+            // The message of Npgsql repeats the unknown keyword. In a URL, or after an unquoted semicolon, that contains the password.
+            return "it must have the form Host=…;Port=…;Database=…;Username=…;Password=…, with the keywords of Npgsql. A URL is not accepted";
         }
     }
 
