@@ -18,7 +18,12 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
     /// <summary>How long an unresponsive gateway is left out. This is long enough for a dead silo to be declared dead.</summary>
     internal static readonly TimeSpan LeftOutFor = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<PeerEndpoint, IPAddress> _addresses = new();
+
+    // The endpoints whose chosen address has accepted a connection since a gateway last fell silent.
+    private readonly ConcurrentDictionary<PeerEndpoint, bool> _listening = new();
     private int _leftOut = -1;
     private long _leftOutSince;
 
@@ -70,8 +75,31 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
     /// </summary>
     public void LeaveOutNext()
     {
+        _listening.Clear();
         Volatile.Write(ref _leftOutSince, time.GetTimestamp());
         Volatile.Write(ref _leftOut, (_leftOut + 1) % endpoints.Count);
+    }
+
+    /// <summary>Tries all addresses of a name at once, because its server may listen on only one family. Returns null if none accepts a connection.</summary>
+    internal async Task<IPAddress?> FindListenerAsync(IPAddress[] addresses, int port)
+    {
+        using var end = new CancellationTokenSource(ProbeTimeout, time);
+        var answers = await Task.WhenAll(addresses.Select(async address =>
+        {
+            try
+            {
+                using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                await socket.ConnectAsync(address, port, end.Token);
+                await end.CancelAsync();
+                return address;
+            }
+            catch (Exception reason) when (reason is SocketException or OperationCanceledException)
+            {
+                // If all fail, the client reports the error of the address that it then dials.
+                return null;
+            }
+        }));
+        return Array.Find(answers, static address => address is not null);
     }
 
     private PeerEndpoint? FindLeftOut() =>
@@ -91,7 +119,14 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
         {
             // Orleans closes connections to gateways that drop off the list. If a name has several addresses, keep the one in use regardless of their order.
             var addresses = await Dns.GetHostAddressesAsync(endpoint.Host);
-            return known is not null && addresses.Contains(known) ? known : _addresses[endpoint] = addresses[0];
+            if (known is not null && addresses.Contains(known) && _listening.ContainsKey(endpoint))
+            {
+                return known;
+            }
+
+            var listener = addresses.Length > 1 ? await FindListenerAsync(addresses, endpoint.Port) : null;
+            _ = listener is null ? _listening.TryRemove(endpoint, out _) : _listening.TryAdd(endpoint, true);
+            return _addresses[endpoint] = listener ?? (known is not null && addresses.Contains(known) ? known : addresses[0]);
         }
         catch (SocketException reason)
         {

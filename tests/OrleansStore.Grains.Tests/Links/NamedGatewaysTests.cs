@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
@@ -21,6 +23,18 @@ public sealed class NamedGatewaysTests
 
         Assert.Equal([30001, 30002], gateways.Select(gateway => gateway.Port));
         Assert.Equal("10.0.0.7", gateways[1].Host);
+    }
+
+    [Fact]
+    public async Task NameWithBothFamilies_LeadsToTheAddressThatListens()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var gateways = new NamedGateways([], TimeSpan.FromSeconds(1), new SteppedTime());
+
+        var found = await gateways.FindListenerAsync([IPAddress.IPv6Loopback, IPAddress.Loopback], ((IPEndPoint)server.LocalEndpoint).Port);
+
+        Assert.Equal(IPAddress.Loopback, found);
     }
 
     [Fact]
