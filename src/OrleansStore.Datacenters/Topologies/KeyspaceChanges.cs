@@ -29,7 +29,18 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         spec = spec.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
             ? spec with { Primary = uplink.Local.Name }
             : spec;
-        var next = await _agreement.ChangeAsync(topology =>
+        var next = await _agreement.ChangeAsync(Grant, token);
+        if (proposed is null)
+        {
+            // Only a proposal reveals that this silo has missed a topology, in which the spec may change something.
+            await _agreement.CatchUpAsync(token);
+            next = await _agreement.ChangeAsync(Grant, token);
+        }
+
+        await AwaitAdoptionAsync(next, token);
+        return KeyspaceStatus.Of(next, next.FindKeyspace(spec.Name)) with { IsNew = isNew };
+
+        Topology Grant(Topology topology)
         {
             // This runs again on the topology that was chosen. If that has the proposed change, the condition of the spec must not refuse it.
             if (proposed is not null && IsSameChange(proposed, topology, spec.Name))
@@ -47,11 +58,9 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             }
 
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
-            proposed = granted;
+            proposed = ReferenceEquals(granted, topology) ? null : granted;
             return granted;
-        }, token);
-        await AwaitAdoptionAsync(next, token);
-        return KeyspaceStatus.Of(next, next.FindKeyspace(spec.Name)) with { IsNew = isNew };
+        }
     }, cancellationToken);
 
     /// <summary>As <see cref="Service.IStoreService.DeleteKeyspaceAsync"/>.</summary>

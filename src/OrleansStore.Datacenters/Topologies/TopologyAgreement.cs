@@ -76,6 +76,22 @@ internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplin
         }
     }
 
+    /// <summary>Waits until this process has every change of a keyspace that was acknowledged before the call.</summary>
+    public async Task CatchUpAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var epochs = await silo.AskEpochsAsync();
+            if (uplink.Topology.IsKeyspaceMajority([.. epochs.Keys]))
+            {
+                await followed.WhenAdoptedAsync(epochs.Values.Max(), cancellationToken);
+                return;
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+    }
+
     /// <summary>
     /// Waits briefly for the other reachable datacenters. One of them may serve the caller's next request, which should see the change.
     /// </summary>
