@@ -74,12 +74,15 @@ internal sealed class ReplicaViewer(
         }
     }
 
-    /// <summary>Has a leader offer its new entries, so that a follower whose scan needs them does not wait another round trip for their commit.</summary>
-    public void OfferNewEntries()
+    /// <summary>Returns the log end for the scan of another silo; null if the replica has not run since the start.</summary>
+    /// <remarks>A leader also offers its new entries, so that the scan does not wait another round trip for their commit.</remarks>
+    public LogIndex? ReportLogEnd()
     {
         bool isDue;
+        LogIndex? end;
         lock (_gate)
         {
+            end = _mark?.End;
             (isDue, _unofferedSince) = (_unofferedSince is { } since && clock.Now - since < OfferPeriod, null);
         }
 
@@ -93,6 +96,8 @@ internal sealed class ReplicaViewer(
                 }
             }));
         }
+
+        return end;
     }
 
     /// <summary>Takes a view between two turns.</summary>

@@ -47,7 +47,6 @@ internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopol
         for (var number = 0u; number < ends.Length; number++)
         {
             ends[number] = EndOf(last with { Number = number });
-            hosts.Find(last with { Number = number })?.Viewer.OfferNewEntries();
         }
 
         // This check comes last, because the hosts of a keyspace disappear when it is deleted.
@@ -66,7 +65,7 @@ internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopol
     private LogIndex? EndOf(BucketId bucket)
     {
         var host = hosts.Find(bucket);
-        return host?.State == HostState.Failed ? null : host?.Viewer.Mark?.End ?? storage.FoundAtStart.GetValueOrDefault(bucket).LastIndex;
+        return host?.State == HostState.Failed ? null : host?.Viewer.ReportLogEnd() ?? storage.FoundAtStart.GetValueOrDefault(bucket).LastIndex;
     }
 
     /// <summary>Lists the distinct sets of voters of the loaded replicas. Awake leaders and holders of read leases need no proof.</summary>
