@@ -8,6 +8,7 @@ using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Work;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Simulation.Workloads;
 using OrleansStore.Verification;
@@ -161,14 +162,19 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     private void RunUntilBalancedAndQuiet()
     {
         var end = cluster.World.Time + (3 * (Patience + MaxParking));
-        for (var (epoch, preferred) = (Epoch.None, 0); epoch != cluster.Placement.Topology.Epoch || CountPreferredLeaders() > preferred;)
+        var (epoch, preferred, targetChecks) = (Epoch.None, 0, ListTargetChecks());
+        while (epoch != cluster.Placement.Topology.Epoch || CountPreferredLeaders() > preferred || !ListTargetChecks().SequenceEqual(targetChecks))
         {
             AwaitSettled();
             epoch = cluster.World.Time < end ? cluster.Placement.Topology.Epoch : throw NotAlive("the topology or the leaders keep changing");
             RunUntilQuiet();
-            preferred = CountPreferredLeaders();
+            (preferred, targetChecks) = (CountPreferredLeaders(), ListTargetChecks());
             cluster.World.RunFor(Quiet);
         }
+
+        // Each silo reads a record once a minute to check its backup target. A period with that request is not one without requests.
+        List<WorkerStatus> ListTargetChecks() => [.. cluster.Datacenters.SelectMany(static each => each.Silo?.Supervisor.List() ?? [])
+            .Where(static worker => worker.Name.StartsWith("backup-schedule/", StringComparison.Ordinal))];
 
         // A repaired replica gets its leadership back only some seconds later.
         int CountPreferredLeaders() => cluster.Buckets.Count(
