@@ -57,6 +57,40 @@ public sealed class SnapshotOfferTests
         Assert.Equal(0, lone.Silo.Storage.Account!.OpenBytes);
     });
 
+    [Fact]
+    public void Transfer_IsKept_WhileItsSenderRepeatsTheOffer() => _time.Run(async () =>
+    {
+        var lone = await LoneSilo.StartAsync(_time);
+        await lone.FollowAsync();
+        var snapshot = SnapshotAt(lone.Silo, new Entry(LoneSilo.Term, new LogIndex(100), EntryType.Normal, default));
+        var offer = Payloads.Encode(new SnapshotOffer(
+            LoneSilo.Placement.Topology.Epoch, TransferId: 7, snapshot, LoneSilo.IdOf(LoneSilo.There), LoneSilo.IdOf(LoneSilo.Here), LoneSilo.Term, default));
+
+        for (var i = 0; i < 30; i++)
+        {
+            lone.Receive(offer);
+            await Task.Delay(TimeSpan.FromSeconds(2), _time);
+        }
+
+        var reports = lone.Sent.Where(static payload => PayloadHeader.Read(payload).Kind == WireKind.SnapshotProgress);
+        Assert.Equal([SnapshotTransferStatus.Accepted], reports.Select(static payload => SnapshotTransferCodec.DecodeProgress(payload).Status).Distinct());
+    });
+
+    [Fact]
+    public void Sender_RepeatsItsOffer_WhileItReadsUpToTheOffset() => _time.Run(async () =>
+    {
+        var snapshots = new SlowSnapshots(_time, TimeSpan.FromMinutes(2));
+        var lone = await LoneSilo.StartAsync(_time, storage => new ScriptedStorage(storage) { Snapshots = snapshots });
+        Progress(lone, await OfferAsync(lone), SnapshotTransferStatus.Accepted);
+
+        for (var i = 0; i < 10; i++)
+        {
+            lone.Sent.Clear();
+            await Task.Delay(TimeSpan.FromSeconds(10), _time);
+            Assert.Contains(lone.Sent, static payload => PayloadHeader.Read(payload).Kind == WireKind.SnapshotOffer);
+        }
+    });
+
     // Storage would discard every snapshot up to the late one, and the leader would send the same one for ever.
     [Fact]
     public void Repair_AsksForALaterSnapshot_ThanAnEarlierActivationHasSaved() => _time.Run(async () =>

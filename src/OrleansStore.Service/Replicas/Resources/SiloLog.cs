@@ -36,6 +36,20 @@ internal static partial class SiloLog
         7, LogLevel.Warning, "The transfer of a snapshot of bucket {Bucket} with datacenter {Datacenter} ended early; it resumes when it is next needed")]
     public static partial void LogTransferEnded(this ILogger logger, BucketId bucket, DatacenterId datacenter, Exception reason);
 
+    [LoggerMessage(
+        6605,
+        LogLevel.Warning,
+        "The copy of bucket {Bucket} to silo {Silo} was interrupted {Times} times, and has {Copied} of {Bytes} bytes. "
+        + "Check the link to that silo and the disks of both")]
+    public static partial void LogCopyKeepsFailing(this ILogger logger, BucketId bucket, DatacenterId silo, int times, long copied, long bytes);
+
+    [LoggerMessage(
+        6606,
+        LogLevel.Warning,
+        "Bucket {Bucket} has dropped {Bytes} bytes of its history in all datacenters, because {Cause}. "
+        + "Those changes can no longer be read or undone. Further drops of this bucket are only counted for a minute")]
+    public static partial void LogHistoryDropped(this ILogger logger, BucketId bucket, long bytes, string cause);
+
     [LoggerMessage(9, LogLevel.Warning, "Bucket {Bucket} could not be loaded; the next request for it tries again: {Reason}")]
     public static partial void LogBucketNotLoaded(this ILogger logger, BucketId bucket, string reason);
 

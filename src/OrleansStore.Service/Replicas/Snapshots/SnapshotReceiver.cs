@@ -70,7 +70,8 @@ internal sealed class SnapshotReceiver(
         {
             if (previous.From == from && previous.Transfer == transfer)
             {
-                // A repeated offer: the response to the first one may have been lost.
+                // The response to the first offer was lost, or the sender is still reading up to the offset.
+                previous.CountReminder();
                 messenger.TrySendProgress(from, bucket, transfer, previous.NextOffset, SnapshotTransferStatus.Accepted);
                 return;
             }
@@ -100,7 +101,7 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    /// <summary>Ends abandoned transfers, and tells the senders of complete snapshots to keep waiting, because converting one can take long.</summary>
+    /// <summary>Ends abandoned transfers, and tells senders to keep waiting while a staged file is opened or converted, which can take long.</summary>
     public void Tick(MonotonicTime now)
     {
         if (now < _nextProgress)
@@ -116,9 +117,9 @@ internal sealed class SnapshotReceiver(
 
         foreach (var reception in _receptions.Values)
         {
-            if (reception.NextOffset == reception.Snapshot.SizeBytes)
+            if (!reception.IsOpen || reception.NextOffset == reception.Snapshot.SizeBytes)
             {
-                Acknowledge(reception, reception.NextOffset);
+                messenger.TrySendProgress(reception.From, reception.Snapshot.Bucket, reception.Transfer, reception.NextOffset, SnapshotTransferStatus.Accepted);
             }
             else if (reception.MeasureSilence(now) > MaxSilence)
             {
@@ -200,6 +201,7 @@ internal sealed class SnapshotReceiver(
         var use = UseOf(reception.Snapshot);
         await using var file = await storage.Opened.Snapshots.ReceiveAsync(reception.Snapshot, use);
         Acknowledge(reception, file.NextOffset);
+        reception.IsOpen = true;
         while (file.NextOffset < reception.Snapshot.SizeBytes)
         {
             if (await reception.NextAsync() is not { } chunk)

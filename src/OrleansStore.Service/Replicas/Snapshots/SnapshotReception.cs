@@ -13,7 +13,9 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
     private long _bytes;
     private long _nextOffset;
     private bool _isCancelled;
-    private (long? Offset, MonotonicTime Since) _observed;
+    private volatile bool _isOpen;
+    private int _reminders;
+    private (long? Offset, int Reminders, MonotonicTime Since) _observed;
 
     public DatacenterId From => from;
 
@@ -32,6 +34,9 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
         get => Volatile.Read(ref _nextOffset);
         set => Volatile.Write(ref _nextOffset, value);
     }
+
+    /// <summary>Whether the staged file is open. Opening it reads all the bytes that earlier transfers have left.</summary>
+    public bool IsOpen { get => _isOpen; set => _isOpen = value; }
 
     /// <summary>Ends when nothing touches the staged file any more.</summary>
     public Task Ended => _ended.Task;
@@ -53,10 +58,14 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
         Signal();
     }
 
-    /// <summary>Returns for how long the calls of this method have seen no progress. Calls must not overlap.</summary>
+    /// <summary>Notes that the sender has repeated its offer, and so has not given up.</summary>
+    public void CountReminder() => Interlocked.Increment(ref _reminders);
+
+    /// <summary>Returns for how long the calls of this method have seen neither progress nor a reminder. Calls must not overlap.</summary>
     public TimeSpan MeasureSilence(MonotonicTime now)
     {
-        _observed = _observed.Offset == NextOffset ? _observed : (NextOffset, now);
+        var (offset, reminders) = (NextOffset, Volatile.Read(ref _reminders));
+        _observed = _observed.Offset == offset && _observed.Reminders == reminders ? _observed : (offset, reminders, now);
         return now - _observed.Since;
     }
 

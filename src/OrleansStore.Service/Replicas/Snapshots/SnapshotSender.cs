@@ -26,12 +26,19 @@ internal sealed class SnapshotSender(
     // The limit of concurrent transfers to one datacenter. Each holds a file open and reads all of it before sending the first byte.
     private const int MaxTransfersPerPeer = 8;
 
+    // A warning follows each time that a copy was interrupted this often without completing.
+    private const int InterruptionsToReport = 3;
+
     // A transfer is abandoned if the receiver is silent for this long. The receiver keeps its bytes, so the next transfer resumes.
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(10);
 
     // Offers and chunks that are not acknowledged within this time are sent again.
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
 
+    // A sender that reads or pauses repeats its offer this often, so that the receiver keeps waiting.
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<TransferKey, int> _interruptions = new();
     private readonly ConcurrentDictionary<TransferKey, SnapshotSending> _transfers = new();
     private readonly ConcurrentDictionary<DatacenterId, SemaphoreSlim> _slots = new();
     private ulong _lastTransferId = lastTransferId;
@@ -84,6 +91,7 @@ internal sealed class SnapshotSender(
             finally
             {
                 slots.Release();
+                CountEnd(key, isDelivered, sending.Read().Acknowledged, snapshot?.SizeBytes ?? 0);
                 _transfers.TryRemove(key, out _);
                 source.Mailbox.Post(new HostInput.Sent(message.To, message.Term, isDelivered, snapshot?.Metadata.Index ?? LogIndex.None));
             }
@@ -115,11 +123,15 @@ internal sealed class SnapshotSender(
             if (work.IsStopping || sending.SilenceAt(clock.Now) > SilenceTimeout || !peers.IsReachable(key.Peer))
             {
                 sending.End(isDelivered: false);
+                continue;
             }
-            else
+
+            if (sending.TryRemind(clock.Now, ReminderInterval) && sending.Offer is { } offer)
             {
-                sending.Signal();
+                messenger.TrySend(key.Peer, offer);
             }
+
+            sending.Signal();
         }
     }
 
@@ -140,10 +152,7 @@ internal sealed class SnapshotSender(
             return sending.Read().IsDelivered;
         }
 
-        // The first read can take long, so it comes after the offer is accepted and before the receiver's timeout starts.
         var chunk = new byte[ISnapshotReceiver.MaxChunkBytes];
-        await reader.ReadAsync(Math.Min(sending.Read().Acknowledged, snapshot.SizeBytes), chunk.AsMemory(0, 1));
-        sending.Expect(clock.Now);
         var (next, confirmed, advancedAt) = (-1L, -1L, MonotonicTime.Zero);
         while (true)
         {
@@ -169,19 +178,17 @@ internal sealed class SnapshotSender(
                 continue;
             }
 
+            // A read that resumes a transfer takes long, because it generates or verifies all the bytes before its offset.
+            sending.Suspend(clock.Now);
             var length = await reader.ReadAsync(next, chunk);
 
             // The chunk waits here, because in the link's queue it would delay large client requests.
             if (copyRate?.Reserve(length, clock.Now) is { Ticks: > 0 } pause)
             {
-                // The pause does not count towards the receiver's timeout.
-                var silence = sending.SilenceAt(clock.Now);
-                sending.ExpectNothing();
                 await Task.WhenAny(Task.Delay(pause, clock.Time, work.Stopping));
-                sending.Expect(sending.Read().Acknowledged == acknowledged ? clock.Now + -silence : clock.Now);
-                advancedAt += pause;
             }
 
+            advancedAt += sending.Resume(clock.Now);
             if (messenger.TrySendChunk(peer, bucket, sending.Id, next, chunk.AsMemory(0, length)))
             {
                 next += length;
@@ -203,17 +210,31 @@ internal sealed class SnapshotSender(
             var (acknowledged, isEnded, _, changed) = sending.Read();
             if (isEnded || acknowledged >= 0)
             {
-                sending.ExpectNothing();
                 return;
             }
 
             if (offeredAt is null || clock.Now - offeredAt.Value > ResendAfter)
             {
                 offeredAt = clock.Now;
-                messenger.TrySend(peer, SnapshotOffer.For(topology.Placement.Topology.Epoch, sending.Id, snapshot, sending.Message));
+                var offer = SnapshotOffer.For(topology.Placement.Topology.Epoch, sending.Id, snapshot, sending.Message);
+                sending.Offer = offer;
+                messenger.TrySend(peer, offer);
             }
 
             await changed;
+        }
+    }
+
+    private void CountEnd(TransferKey key, bool isDelivered, long acknowledged, long bytes)
+    {
+        if (isDelivered)
+        {
+            _interruptions.TryRemove(key, out _);
+        }
+        else if (acknowledged >= 0 && !work.IsStopping && _interruptions.AddOrUpdate(key, 1, static (_, count) => count + 1) is var times
+            && times % InterruptionsToReport == 0)
+        {
+            logger.LogCopyKeepsFailing(key.Bucket, key.Peer, times, acknowledged, bytes);
         }
     }
 

@@ -1,4 +1,5 @@
 using OrleansStore.Consensus.Messages;
+using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas.Snapshots;
 
@@ -15,16 +16,23 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     // Null while no response is expected.
     private MonotonicTime? _lastProgressAt;
 
+    // Set while the sender reads or pauses. That time is not the receiver's silence.
+    private MonotonicTime? _busySince;
+    private MonotonicTime _remindedAt;
+
     public ulong Id => id;
 
     public RaftMessage Message => message;
+
+    /// <summary>The offer; null until the snapshot is chosen.</summary>
+    public SnapshotOffer? Offer { get; set; }
 
     /// <summary>How long the receiver has been silent while a response was expected.</summary>
     public TimeSpan SilenceAt(MonotonicTime now)
     {
         lock (_gate)
         {
-            return _lastProgressAt is { } time ? now - time : TimeSpan.Zero;
+            return _lastProgressAt is { } time && _busySince is null ? now - time : TimeSpan.Zero;
         }
     }
 
@@ -38,11 +46,33 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     }
 
     /// <summary>Suspends the timeout while nothing is sent.</summary>
-    public void ExpectNothing()
+    public void Suspend(MonotonicTime now)
     {
         lock (_gate)
         {
-            _lastProgressAt = null;
+            (_busySince, _remindedAt) = (now, now);
+        }
+    }
+
+    /// <summary>Lets the timeout continue, and returns for how long it was suspended.</summary>
+    public TimeSpan Resume(MonotonicTime now)
+    {
+        lock (_gate)
+        {
+            var since = _busySince ?? now;
+            (_busySince, _lastProgressAt) = (null, _lastProgressAt < since ? _lastProgressAt.Value + (now - since) : now);
+            return now - since;
+        }
+    }
+
+    /// <summary>Returns true once in each interval while the timeout is suspended.</summary>
+    public bool TryRemind(MonotonicTime now, TimeSpan interval)
+    {
+        lock (_gate)
+        {
+            var isDue = _busySince is not null && !_isEnded && now - _remindedAt >= interval;
+            _remindedAt = isDue ? now : _remindedAt;
+            return isDue;
         }
     }
 
