@@ -91,6 +91,9 @@ public sealed class BucketState
     /// <summary>The bytes of the history, counted by <see cref="ChangeEvent.SizeBytes"/>.</summary>
     public long HistoryBytes => _state.Journal.History.Bytes;
 
+    /// <summary>The bytes of history that shortages have removed since the driver last reset this. They are not part of the replicated state.</summary>
+    internal (long ForDisk, long ForMemory) DroppedHistory { get; set; }
+
     /// <summary>Change events up to this revision are no longer in the history.</summary>
     public Revision CompactedRevision => _state.Journal.History.Compacted;
 
@@ -431,10 +434,14 @@ public sealed class BucketState
             case ResolveCommand resolve:
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = _state.Voter.Resolve(resolve) };
             case DropHistoryCommand:
+                var beforeDrop = HistoryBytes;
                 _state.Journal.History.Trim(int.MaxValue, DropHistoryCommand.KeptBytes);
+                DroppedHistory = DroppedHistory with { ForDisk = DroppedHistory.ForDisk + beforeDrop - HistoryBytes };
                 return default;
             case TrimHistoryCommand:
+                var beforeTrim = HistoryBytes;
                 HistoryRetention.Halve(_state.Journal.History, AppliedTime);
+                DroppedHistory = DroppedHistory with { ForMemory = DroppedHistory.ForMemory + beforeTrim - HistoryBytes };
                 return default;
             default:
                 _state.Settings.Apply(command);

@@ -93,6 +93,20 @@ public sealed class HistoryTrimTests
         Assert.All([1, 2, 3], id => Assert.Equal(20, group[id].Replica.State.HistoryCount));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void DeletionOnAFullDisk_DropsAndCountsTheHistory_OnlyIfThatCanFreeEnough(bool canFree)
+    {
+        var group = Overwrite(FeatureLevels.Hardening, valueBytes: 300_000);
+        group[1].Replica.RefusesWritesWith = WriteStatus.DiskFull;
+        group[1].Replica.Conditions.CanFreeEnoughSpace = () => canFree;
+
+        group.Write(1, Transaction.Of(Operation.Delete(StoreKey.FromText("status"))));
+        group.Tick(5);
+
+        Assert.Equal(canFree ? 0 : 21, group[1].Replica.State.HistoryCount);
+        Assert.Equal(canFree, group[1].Replica.State.DroppedHistory is { ForDisk: >= 20 * 300_000, ForMemory: 0 });
+    }
+
     [Fact]
     public void DeletionOnAFullDisk_KeepsTheHistory_IfAHealthyReplicaCanLead()
     {

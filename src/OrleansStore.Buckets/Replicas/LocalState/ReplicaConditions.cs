@@ -23,6 +23,9 @@ internal sealed class ReplicaConditions
 
     public bool IsSpaceShort { get; set; }
 
+    /// <summary>Returns false if the disk would stay below its reserve even without all the records and history of this silo.</summary>
+    public Func<bool> CanFreeEnoughSpace { get; set; } = static () => true;
+
     /// <summary>Whether the last snapshot that failed had another cause than a full disk.</summary>
     public bool HadSaveError { get; set; }
 

@@ -36,10 +36,11 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
         || (request.IsOverFileQuota && transaction.AllOperations.Any(each => State.Effects.GrowthOf(each).FileBytes > 0))
         || ((transaction.UsesLocks || transaction.UsesLeases) && transaction.AllOperations.Any(AddsLockOrLease) && conditions.HasTooManyLocks());
 
-    /// <summary>Whether a transaction will delete the user's records or files while puts are refused for lack of disk space.</summary>
+    /// <summary>Whether a transaction will delete the user's records or files while puts are refused for lack of disk space, and that can help.</summary>
     public bool MustFreeSpace(Transaction transaction) => conditions.RefusesWritesWith == WriteStatus.DiskFull
         && transaction.AllOperations.Any(static step => step.IsDeletion)
-        && transaction.BranchOf(succeeded: State.FindRejection(transaction) is null).Any(DeletesUserData) && !leadership.ExpectsSuccessor();
+        && transaction.BranchOf(succeeded: State.FindRejection(transaction) is null).Any(DeletesUserData) && !leadership.ExpectsSuccessor()
+        && conditions.CanFreeEnoughSpace();
 
     /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>

@@ -26,12 +26,15 @@ internal sealed class ReplicaLifecycle(
     BucketId bucket, Mailbox mailbox, HostServices services, LogWriter log, PendingReplies replies, HistoryPolls history, MembershipDriver membership,
     BucketSnapshots snapshots, CutParticipant cuts, SleepTimer sleep)
 {
+    private static readonly TimeSpan DropWarningInterval = TimeSpan.FromMinutes(1);
+
     private readonly ReplicaLoader _loader = new(
         bucket, mailbox, services.Gate, services.Topology, services.Storage, services.SnapshotLoader, services.Replayer, services.Work,
         services.Options.Limits, services.ReplicaBudget);
 
     // The lease promise of the last activation, which the next one must keep (invariant "lease safety").
     private MonotonicTime _promisedUntil;
+    private MonotonicTime _nextDropWarning;
     private LogIndex? _leftUpTo;
     private SplitStage _splitStage;
 
@@ -72,6 +75,7 @@ internal sealed class ReplicaLifecycle(
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
                 Replica.Conditions.TryTakeAllowance = write => services.TableBudget.Allowance.TryTake(bucket.Keyspace, write, services.Clock.Now);
                 Replica.Conditions.HasTooManyLocks = HasTooManyLocks;
+                Replica.Conditions.CanFreeEnoughSpace = services.Storage.CanFreeEnoughSpace;
                 Replica.Conditions.ReadSessionUse = () => services.TableBudget.ReadSessionUse(bucket.Keyspace);
                 Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
@@ -124,6 +128,11 @@ internal sealed class ReplicaLifecycle(
         if (!replica.IsAwakeLeader)
         {
             membership.ReleaseSlot();
+        }
+
+        if (replica.State.DroppedHistory != default)
+        {
+            ReportDroppedHistory(replica);
         }
 
         Repair.EndIfDone(replica);
@@ -283,6 +292,24 @@ internal sealed class ReplicaLifecycle(
         if (services.Gate.IsShared || (services.Topology.Placement is var map && !(map.Contains(bucket) && map.IsHeldBy(bucket, services.Topology.Local))))
         {
             Repair.Forget();
+        }
+    }
+
+    // Only the leader reports a drop, so that the replay of a log does not repeat the report.
+    private void ReportDroppedHistory(BucketReplica replica)
+    {
+        var (forDisk, forMemory) = replica.State.DroppedHistory;
+        replica.State.DroppedHistory = default;
+        if (!replica.IsAwakeLeader)
+        {
+            return;
+        }
+
+        services.Metrics.CountDroppedHistory(forDisk, forMemory);
+        if (services.Clock.Now >= _nextDropWarning)
+        {
+            _nextDropWarning = services.Clock.Now + DropWarningInterval;
+            services.Logger.LogHistoryDropped(bucket, forDisk + forMemory, forDisk > 0 ? "a deletion had to free disk space" : "memory was short");
         }
     }
 

@@ -21,6 +21,8 @@ internal sealed class SiloMetrics : IDisposable
     private long _proposed;
     private long _committed;
     private long _activations;
+    private long _historyDroppedForDisk;
+    private long _historyDroppedForMemory;
 
     /// <param name="datacenter">The name of the datacenter, a tag of every measurement.</param>
     /// <param name="storage">Reads the storage's numbers; null while none is open.</param>
@@ -36,6 +38,16 @@ internal sealed class SiloMetrics : IDisposable
         Count("orleansstore.buckets.proposals", "{entry}", "Entries appended by leaders here.", () => Interlocked.Read(ref _proposed));
         Count("orleansstore.buckets.commits", "{entry}", "Entries that local replicas learned to be committed.", () => Interlocked.Read(ref _committed));
         Count("orleansstore.buckets.activations", "{activation}", "Times that a replica was brought into memory.", () => Interlocked.Read(ref _activations));
+        Count(
+            "orleansstore.history.dropped_for_disk",
+            "By",
+            "History that leaders here dropped early, because a deletion had to free disk space.",
+            () => Interlocked.Read(ref _historyDroppedForDisk));
+        Count(
+            "orleansstore.history.dropped_for_memory",
+            "By",
+            "History that leaders here dropped early, because memory was short.",
+            () => Interlocked.Read(ref _historyDroppedForMemory));
         Observe(
             "orleansstore.memory.used",
             "By",
@@ -119,6 +131,15 @@ internal sealed class SiloMetrics : IDisposable
     public void CountCommitted(ulong entries) => Interlocked.Add(ref _committed, (long)entries);
 
     public void CountActivation() => Interlocked.Increment(ref _activations);
+
+    public void CountDroppedHistory(long forDisk, long forMemory)
+    {
+        Interlocked.Add(ref _historyDroppedForDisk, forDisk);
+        Interlocked.Add(ref _historyDroppedForMemory, forMemory);
+    }
+
+    public void ObservePayloads(Func<long> countDropped) =>
+        Count("orleansstore.links.invalid_payloads", "{payload}", "Messages of other silos that were dropped, because they could not be decoded.", countDropped);
 
     public void ObserveWork(Supervisor supervisor) => WorkerMetrics.Observe(_meter, supervisor, _datacenter);
 

@@ -37,6 +37,22 @@ internal sealed class SiloStorage
     public long ShortfallOf(SpaceUse use, long bytes) =>
         Opened.Account is { } account ? Math.Max(0, bytes - account.SpaceFor(use)) : Opened.Snapshots.HasRoomFor(bytes) ? 0 : bytes;
 
+    /// <summary>Returns false if the disk would stay below its reserve even without the log, the snapshots and the tables.</summary>
+    public bool CanFreeEnoughSpace()
+    {
+        var statistics = Opened.Statistics;
+        var missing = statistics.Space.ReserveBytes - statistics.Space.AvailableBytes - statistics.LogBytes;
+        foreach (var bucket in missing > 0 ? ListBuckets() : [])
+        {
+            if ((missing -= StoredBytesOf(bucket)) <= 0)
+            {
+                break;
+            }
+        }
+
+        return missing <= 0;
+    }
+
     public void Attach(IReplicaStorage storage)
     {
         Invariant.Check(Current is null, "a silo is started once");
