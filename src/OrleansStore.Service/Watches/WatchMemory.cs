@@ -23,7 +23,6 @@ internal sealed class WatchMemory(Func<long> maxBytes)
     private long _heldBytes;
     private long _aheadBytes;
     private int _reads;
-    private int _lists;
 
     /// <summary>The end of a watch that was refused. It has no token, so the caller resumes before the refused changes.</summary>
     public static WatchEvent Refusal { get; } = new(WatchEventKind.Unavailable)
@@ -31,7 +30,9 @@ internal sealed class WatchMemory(Func<long> maxBytes)
         Detail = "The memory for watches is full of changes that their callers have not read yet. Resume the watch from its last token.",
     };
 
-    private long MaxReads => Math.Max(MinReads, maxBytes() / ReadBytes);
+    public ListPlaces Lists { get; } = new(() => CountReads(maxBytes()));
+
+    private long MaxReads => CountReads(maxBytes());
 
     public static long SizeOf(RevisionChanges revision)
     {
@@ -42,26 +43,6 @@ internal sealed class WatchMemory(Func<long> maxBytes)
         }
 
         return revision.CountBytes() + (ObjectBytes * objects);
-    }
-
-    /// <summary>Lets one list read full pages until <see cref="EndList"/>. Returns false if too many lists already do.</summary>
-    public bool TryBeginList()
-    {
-        var limit = MaxReads;
-        lock (_gate)
-        {
-            var fits = _lists < limit;
-            _lists += fits ? 1 : 0;
-            return fits;
-        }
-    }
-
-    public void EndList()
-    {
-        lock (_gate)
-        {
-            _lists--;
-        }
     }
 
     /// <summary>Waits for a turn to read from a bucket, in the order of arrival. Call <see cref="EndRead"/> afterwards.</summary>
@@ -142,6 +123,8 @@ internal sealed class WatchMemory(Func<long> maxBytes)
         answer = answer with { Changes = answer.Changes[..count], Through = answer.Changes[count - 1].Revision };
         return default;
     }
+
+    private static long CountReads(long bytes) => Math.Max(MinReads, bytes / ReadBytes);
 
     private void Release(RevisionChanges? held, long bytes)
     {

@@ -18,12 +18,12 @@ internal sealed partial class WatchReader
     private const int PageRecords = 256;
     private const int PageBytes = 256 * 1024;
 
-    // A list without a reservation takes one small page a second from a bucket. So short lists never wait for stalled ones, and long ones end in turn.
+    // A list without a place takes one small page a second from a bucket. So short lists never wait for stalled ones, and long ones take turns.
     private const int SmallPageRecords = 4;
     private const int SmallPageBytes = WatchMemory.FreeBytes / 2;
     private static readonly TimeSpan SmallPageInterval = TimeSpan.FromSeconds(1);
 
-    private bool _hasReservation;
+    private (KeyspaceId Keyspace, MonotonicTime Since)? _place;
 
     private async IAsyncEnumerable<WatchEvent> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -47,10 +47,16 @@ internal sealed partial class WatchReader
         }
         finally
         {
-            if (_hasReservation)
-            {
-                memory.EndList();
-            }
+            ReturnPlace();
+        }
+    }
+
+    private void ReturnPlace()
+    {
+        if (_place is { } place)
+        {
+            memory.Lists.Return(place.Keyspace);
+            _place = null;
         }
     }
 
@@ -150,7 +156,12 @@ internal sealed partial class WatchReader
     private async ValueTask<ScanPage?> ReadPageAsync(Listing listing, CancellationToken cancellationToken)
     {
         var (cursor, start) = (listing.Cursor, listing.Start ?? watch.Range.Start);
-        await Task.Delay(_hasReservation || listing.Start is null ? TimeSpan.Zero : SmallPageInterval, buckets.Time, cancellationToken);
+        if (listing.Start is not null && _place is { } place && memory.Lists.MustReturn(place.Since, buckets.Now))
+        {
+            ReturnPlace();
+        }
+
+        await Task.Delay(_place is not null || listing.Start is null ? TimeSpan.Zero : SmallPageInterval, buckets.Time, cancellationToken);
         while (watch.End is null && cursor.Feed.FindSplit(cursor.Splits) is null)
         {
             var page = await ReadInTurnAsync(ReadAsync, cancellationToken);
@@ -168,8 +179,9 @@ internal sealed partial class WatchReader
 
         ValueTask<ScanPage?> ReadAsync()
         {
-            _hasReservation = _hasReservation || memory.TryBeginList();
-            var (records, bytes) = _hasReservation ? (PageRecords, PageBytes) : (SmallPageRecords, SmallPageBytes);
+            var keyspace = cursor.Feed.Bucket.Keyspace;
+            _place ??= memory.Lists.TryTake(keyspace, buckets.Now) ? (keyspace, buckets.Now) : null;
+            var (records, bytes) = _place is not null ? (PageRecords, PageBytes) : (SmallPageRecords, SmallPageBytes);
             var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, records, bytes, includeValues, ReadConsistency.Eventual);
             return buckets.ReadPageAsync(cursor.Feed.Bucket, new(scan, buckets.Now + ReadTimeout) { Splits = (byte)cursor.Splits }, cancellationToken);
         }
