@@ -134,4 +134,7 @@ public static class ReadinessCodes
 
     /// <summary>Warns. Another silo has failed repeatedly, and must stay healthy for a while before it leads again.</summary>
     public const string DatacenterUnstable = "datacenter-unstable";
+
+    /// <summary>Warns. A message of another silo could not be decoded in the last ten minutes.</summary>
+    public const string PayloadsDropped = "payloads-dropped";
 }

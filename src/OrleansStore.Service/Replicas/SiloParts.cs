@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Callers;
 using OrleansStore.Service.Replicas.Calls;
@@ -72,17 +71,18 @@ internal sealed class SiloParts
         var ids = new CorrelationIds(environment.CallTag, new SplitMix64(seed).NextUInt64());
         Calls = new PendingCalls(ids, Clock, Work, Storage);
         SiloCalls = new SiloCalls(local, Messenger, Peers, ids, Work);
+        var invalid = new InvalidPayloads(Clock, logger);
         var poster = new RequestPoster(Hosts, Calls, Messenger, Topology, Scheduler, Clock);
-        var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => logger.LogBadPayload(local, reason)) : null;
+        var actorCalls = gate.Actors is { } actors ? new ActorCalls(actors, reason => invalid.Report(local, reason)) : null;
         Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
-        Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, logger);
+        Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, invalid);
         SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, Topology, Cluster, Memory, Work, logger);
         var localPositions = new LocalPositions(Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
         PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
         PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);
         CutAnnouncer = new CutAnnouncer(Cuts, PeerPositions, localPositions, Messenger, Peers, Topology, gate, Clock);
         Loads = new LoadExchange(Topology, Cluster, Messenger, gate, mayClaimDefault: !environment.KeepsRingLeaders);
-        Dispatcher = CreateDispatcher(logger);
+        Dispatcher = CreateDispatcher(invalid);
 
         // With shared storage, any silo of the datacenter may have appended to a log, so none knows its end.
         Scans = gate.IsShared ? null
@@ -108,13 +108,14 @@ internal sealed class SiloParts
         Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, SnapshotReceiver, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
-        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work);
+        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work, invalid);
         StopAdvisor = new StopAdvisor(PeerPositions, localPositions, PositionResponder, Topology, Cluster, Storage, Clock);
         Watches = new WatchHub(new WatchedBuckets(
             Caller, PeerPositions, localPositions, Waker, Topology, Cluster, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
         Metrics.ObserveBuckets(Statuses.CountByState, () => Hosts.All.Sum(static host => (long)host.Mailbox.QueuedRequests), () => Watches.Count);
         Metrics.ObserveTables(() => Storage.Current?.Tables?.Statistics ?? default, () => TableBudget.UsedBytes);
         Metrics.ObserveGrowth(SplitProgress = new ProgressGauge(Clock), MoveProgress = new ProgressGauge(Clock));
+        Metrics.ObservePayloads(() => invalid.Count);
         Metrics.ObserveWork(Work.Supervisor);
     }
 
@@ -263,7 +264,7 @@ internal sealed class SiloParts
         HistoryTimer = HistoryTimer,
     };
 
-    private PeerDispatcher CreateDispatcher(ILogger logger) => new()
+    private PeerDispatcher CreateDispatcher(InvalidPayloads invalid) => new()
     {
         Raft = new RaftReceiver(Hosts, Topology.Members, Messenger, Scheduler),
         Requests = Requests,
@@ -278,6 +279,6 @@ internal sealed class SiloParts
         Hosts = Hosts,
         Storage = Storage,
         Clock = Clock,
-        Logger = logger,
+        Invalid = invalid,
     };
 }

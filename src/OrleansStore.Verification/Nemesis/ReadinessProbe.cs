@@ -7,8 +7,8 @@ using OrleansStore.Client.Http.Answers;
 namespace OrleansStore.Verification.Nemesis;
 
 /// <summary>
-/// Checks that datacenters are ready and that none of their replicas has failed. A failed replica needs its own check, because its process keeps running and
-/// other replicas serve its bucket.
+/// Checks that datacenters are ready, that none of their replicas has failed, and that they have dropped no message as invalid. The last two need their own
+/// check, because the process keeps running and stays ready.
 /// </summary>
 internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock clock, ClusterSecurity security) : IDisposable
 {
@@ -128,8 +128,17 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         using var status = await JsonDocument.ParseAsync(content, cancellationToken: cancellationToken).ConfigureAwait(false);
         var stopped = status.RootElement.GetProperty("buckets"u8).EnumerateArray().Where(static bucket => bucket.GetProperty("state"u8).ValueEquals("failed"u8))
             .Select(static bucket => bucket.GetProperty("id"u8).ToString()).ToList();
-        return stopped.Count == 0 ? null : Shorten($"its replicas of these buckets have stopped unexpectedly: {string.Join(", ", stopped)}");
+        return stopped.Count == 0
+            ? FindDroppedPayloads(status.RootElement)
+            : Shorten($"its replicas of these buckets have stopped unexpectedly: {string.Join(", ", stopped)}");
     }
+
+    // No fault of a run damages a message, so a silo that drops one has found a bug.
+    private static string? FindDroppedPayloads(JsonElement status) => status.TryGetProperty("reasons"u8, out var reasons)
+        && reasons.ValueKind == JsonValueKind.Array
+            ? reasons.EnumerateArray().Where(static reason => reason.GetProperty("code"u8).ValueEquals("payloads-dropped"u8))
+                .Select(static reason => Shorten(reason.GetProperty("detail"u8).ToString())).FirstOrDefault()
+            : null;
 
     private static string Shorten(string text) => text.Length <= MaxReasonLength ? text : text[..MaxReasonLength];
 }

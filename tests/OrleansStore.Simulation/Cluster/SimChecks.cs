@@ -203,6 +203,11 @@ internal sealed partial class SimChecks
                 NoteFailure($"dc{datacenter.Number} has exited", failure);
             }
 
+            if (datacenter.Machine.Log.InvalidPayload is { } invalid)
+            {
+                NoteFailure($"dc{datacenter.Number} has dropped a message as invalid", invalid);
+            }
+
             if (datacenter.Machine.Log.WorkerDefect is { } defect)
             {
                 NoteFailure($"a worker of dc{datacenter.Number} has failed unexpectedly", defect);

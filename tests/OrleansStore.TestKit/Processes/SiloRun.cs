@@ -9,6 +9,7 @@ internal sealed class SiloRun : IAsyncDisposable
     private const string Ready = "ready: ";
 
     private readonly Process _process;
+    private readonly bool _isThisRelease;
     private readonly ConcurrentQueue<string> _output = new();
     private readonly ConcurrentQueue<string> _errors = new();
 
@@ -19,6 +20,7 @@ internal sealed class SiloRun : IAsyncDisposable
 
     private SiloRun(ProcessStartInfo start, string program, string folder, string arguments, (string Name, string Value)[] variables)
     {
+        _isThisRelease = program == SiloBinary.Path;
         (start.WorkingDirectory, start.RedirectStandardOutput, start.RedirectStandardError) = (folder, true, true);
         foreach (var argument in arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries).Prepend(program))
         {
@@ -105,6 +107,10 @@ internal sealed class SiloRun : IAsyncDisposable
         }
 
         _process.Dispose();
+
+        // No test damages a message inside a link. Former releases did drop some valid ones.
+        Assert.DoesNotContain(_errors, line => _isThisRelease && line.Contains("An invalid ", StringComparison.Ordinal)
+            && line.Contains(" was dropped", StringComparison.Ordinal));
     }
 
     private static void Take(ConcurrentQueue<string> lines, string? line)

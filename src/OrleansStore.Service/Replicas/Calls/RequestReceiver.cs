@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Replicas.Messaging;
@@ -14,7 +13,7 @@ namespace OrleansStore.Service.Replicas.Calls;
 /// <summary>Serves or relays the requests that other processes forward to this one. Safe for concurrent use.</summary>
 internal sealed class RequestReceiver(
     DatacenterId local, RequestPoster poster, ReplicaCaller caller, PendingCalls calls, PeerMessenger messenger, TurnScheduler scheduler, WorkGroup work,
-    SiloClock clock, ILogger logger)
+    SiloClock clock, InvalidPayloads invalid)
 {
     // The maximum number of relayed requests in flight (invariant "everything is bounded").
     private const int MaxRelaying = 4096;
@@ -61,7 +60,7 @@ internal sealed class RequestReceiver(
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
-            logger.LogBadPayload(local, reason);
+            invalid.Report(local, reason);
             return null;
         }
 

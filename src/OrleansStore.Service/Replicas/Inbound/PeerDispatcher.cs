@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Service.Replicas.Callers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cuts;
@@ -39,7 +38,7 @@ internal sealed class PeerDispatcher
 
     public required SiloClock Clock { private get; init; }
 
-    public required ILogger Logger { private get; init; }
+    public required InvalidPayloads Invalid { private get; init; }
 
     public void OnPayload(DatacenterId from, ReadOnlySpan<byte> payload)
     {
@@ -58,7 +57,7 @@ internal sealed class PeerDispatcher
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
             // Invariant "checked before use": drop invalid payloads. The frame was intact, so the cause is a bug or a peer of another version.
-            Logger.LogBadPayload(from, reason);
+            Invalid.Report(from, reason);
         }
     }
 
