@@ -100,7 +100,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         var engine = await StartEngineAsync(settings, callers, loggers, time);
         tls?.ReportTo(engine.Store);
-        var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers);
+        var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, servesOperators: true);
         var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
         var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry, Shared = new(callers.Facade, time, engine.Store) };
         List<(Front Front, WebApplication Application)> fronts = [];
@@ -111,7 +111,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
             foreach (var front in Fronts.Of(settings, engine.Store, tls, facade, time))
             {
                 opening = front;
-                var server = Build(front.Listen, shutdown, callers, front.AddServices);
+                var server = Build(front.Listen, shutdown, callers, servesOperators: false, front.AddServices);
                 fronts.Add((front, server));
                 front.Map(server);
                 await server.StartAsync();
@@ -208,9 +208,9 @@ internal sealed class DatacenterHost : IAsyncDisposable
     }
 
     private static WebApplication Build(
-        Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, Action<IServiceCollection>? addServices = null)
+        Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, bool servesOperators, Action<IServiceCollection>? addServices = null)
     {
-        var builder = callers.Http.CreateBuilder();
+        var builder = callers.Http.CreateBuilder(servesOperators);
         addServices?.Invoke(builder.Services);
         builder.WebHost.ConfigureKestrel(listen);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = shutdown);

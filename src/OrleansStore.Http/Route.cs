@@ -57,6 +57,9 @@ internal sealed class Route
     /// <summary>The credential or right that a caller needs before its request is parsed.</summary>
     public RouteEntry Entry { get; init; } = RouteEntry.Store;
 
+    /// <summary>Whether it is for monitoring or administration, so that it is also served when applications have taken all connections.</summary>
+    public bool IsForOperators { get; init; }
+
     /// <summary>Whether the path also exists for every keyspace, under <c>/v1/keyspaces/{name}</c>.</summary>
     public bool IsPerKeyspace { get; init; }
 

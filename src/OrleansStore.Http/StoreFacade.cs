@@ -25,6 +25,8 @@ namespace OrleansStore.Http;
 /// </summary>
 internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
 {
+    private const string NoConnections = "This server has reached its limit of connections. Nothing was changed. Use another server.";
+
     private readonly FacadeContext _context;
     private readonly RequestMetrics _metrics;
     private readonly MetricCollector _collector;
@@ -122,6 +124,11 @@ internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
 
     protected override async ValueTask<bool> EnterAsync(Exchange exchange)
     {
+        if (exchange.Http.Features.Get<ConnectionEntry>()?.TryAdmit(exchange.Route.IsForOperators) == false)
+        {
+            throw new StoreException(ErrorCode.Unavailable, NoConnections, isTransient: true);
+        }
+
         if (_context.Cors?.Apply(exchange.Http) == true)
         {
             await UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);

@@ -27,7 +27,10 @@ public static class StoreFacadeExtensions
     /// <remarks>Call this before adding endpoints. It replaces any earlier call of <see cref="KestrelServerOptions.ConfigureEndpointDefaults"/>.</remarks>
     /// <param name="server">The options of the server.</param>
     /// <param name="connections">The bound on connections; servers may share one. Not owned.</param>
-    public static void ConfigureOrleansStore(this KestrelServerOptions server, ConnectionLimit connections)
+    public static void ConfigureOrleansStore(this KestrelServerOptions server, ConnectionLimit connections) =>
+        server.ConfigureOrleansStore(connections, servesOperators: false);
+
+    internal static void ConfigureOrleansStore(this KestrelServerOptions server, ConnectionLimit connections, bool servesOperators)
     {
         ArgumentNullException.ThrowIfNull(server);
         ArgumentNullException.ThrowIfNull(connections);
@@ -40,7 +43,7 @@ public static class StoreFacadeExtensions
         // Long responses have their own timeout. The server's grace period of 5 s would cut off a steady reader whose system acknowledges in large steps.
         server.Limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromMinutes(5));
         server.Limits.MaxRequestLineSize = Math.Max(server.Limits.MaxRequestLineSize, MaxRequestLineBytes);
-        server.ConfigureEndpointDefaults(endpoint => endpoint.Use(next => connection => connections.ServeAsync(SendBuffer.Limit(connection), next)));
+        server.ConfigureEndpointDefaults(endpoint => endpoint.Use(next => connection => connections.ServeAsync(SendBuffer.Limit(connection), next, servesOperators)));
     }
 
     /// <summary>

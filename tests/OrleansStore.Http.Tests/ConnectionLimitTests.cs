@@ -52,6 +52,32 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public async Task Operators_GetOneRequestOnEachConnection_WhenApplicationsHaveTakenAllOthers()
+    {
+        ConnectionLimit? limit = null;
+        await using var host = await TestHost.StartAsync(
+            limit: loggers => limit = new ConnectionLimit("reserve", 100, _time, loggers) { MemoryCapacity = 1 }, servesOperators: true);
+        using var application = await host.ConnectAsync();
+        Assert.Equal(404, (await application.ExchangeAsync("GET /v1/kv/a HTTP/1.1")).Status);
+
+        for (var i = 0; i < ConnectionLimit.ReservedConnections; i++)
+        {
+            Assert.Equal((200, 200, 503), (await AskAsync("/health/live"), await AskAsync("/v1/keyspaces"), await AskAsync("/v1/kv/a")));
+        }
+
+        Assert.Equal((1, ConnectionLimit.ReservedConnections), (limit!.Usage, limit.Refused));
+        limit.Dispose();
+
+        async Task<int> AskAsync(string path)
+        {
+            using var connection = await host.ConnectAsync();
+            var reply = await connection.ExchangeAsync($"GET {path} HTTP/1.1");
+            Assert.True(await connection.EndsAsync());
+            return reply.Status;
+        }
+    }
+
+    [Fact]
     public async Task LeakedConnections_MakeRoom_AndThoseInUseStay()
     {
         ConnectionLimit? limit = null;

@@ -53,7 +53,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         _tls = settings.Tls?.Load(_store.Datacenter, loggers, services.GetService<TimeProvider>() ?? TimeProvider.System);
         _tls?.ReportTo(_store);
         _limits = new WebServerLimits(settings.Memory, settings.Descriptors, loggers, TimeProvider.System);
-        var builder = _limits.CreateBuilder();
+        var builder = _limits.CreateBuilder(servesOperators: true);
         builder.WebHost.ConfigureKestrel(server => server.Listen(settings.Listen, endpoint => _tls?.Protect(endpoint)));
         _application = builder.Build();
         _application.MapOrleansStore(_store, settings.Facade.FitTo(settings.Memory), TimeProvider.System);

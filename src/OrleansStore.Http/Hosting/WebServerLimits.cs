@@ -22,10 +22,11 @@ internal sealed class WebServerLimits(MemoryPlan memory, DescriptorShares descri
     };
 
     /// <summary>Returns the builder of a server that keeps to these limits. It has no endpoints yet.</summary>
-    public WebApplicationBuilder CreateBuilder()
+    /// <param name="servesOperators">Whether it is for the REST API, which has the health checks and the administration.</param>
+    public WebApplicationBuilder CreateBuilder(bool servesOperators)
     {
         var builder = StoreHttpServer.CreateBuilder(loggers, memory);
-        builder.WebHost.ConfigureKestrel(server => server.ConfigureOrleansStore(Connections));
+        builder.WebHost.ConfigureKestrel(server => server.ConfigureOrleansStore(Connections, servesOperators));
 
         // Kestrel tries the factory that was registered last first.
         builder.Services.AddSingleton<IConnectionListenerFactory>(services =>

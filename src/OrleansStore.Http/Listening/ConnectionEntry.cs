@@ -40,6 +40,11 @@ internal sealed class ConnectionEntry(ConnectionContext connection, ConnectionLi
     /// <summary>The number of further connections that it counts as, for its buffers. Only <see cref="ConnectionLimit"/> sets this.</summary>
     public int ExtraWeight { get; set; }
 
+    public bool MayUseReserve { get; init; }
+
+    /// <summary>Whether it is beyond the limit, and gets one request. Only <see cref="ConnectionLimit"/> sets this.</summary>
+    public bool IsInReserve { get; set; }
+
     public TimeProvider Time => time;
 
     /// <inheritdoc cref="ConnectionLimit.Http2"/>
@@ -47,6 +52,23 @@ internal sealed class ConnectionEntry(ConnectionContext connection, ConnectionLi
 
     /// <summary>Ends the connection for lack of memory, and counts it as refused.</summary>
     public void Refuse() => limit.Refuse(this);
+
+    /// <summary>Checks that a request may use this connection. One in the reserve serves only operators, and is closed afterwards.</summary>
+    public bool TryAdmit(bool isForOperators)
+    {
+        if (!IsInReserve)
+        {
+            return true;
+        }
+
+        CloseWhenIdle();
+        if (!isForOperators)
+        {
+            limit.ReportRefused();
+        }
+
+        return isForOperators;
+    }
 
     /// <summary>Checks that there is memory to decrypt the body of a request. If there is none, the connection is ended.</summary>
     public bool TryAdmitBody(HttpRequest request) =>

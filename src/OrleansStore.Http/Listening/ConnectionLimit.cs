@@ -10,8 +10,8 @@ namespace OrleansStore.Http.Listening;
 /// connection is closed immediately, which is logged at most once a minute.</para>
 /// <para>The server does not close a connection while request headers are still arriving. So a connection that was asked to close is aborted after a second,
 /// and only a sixteenth of the connections may be closing at a time. Clients that send incomplete headers therefore get no more connections than others.</para>
-/// <para>Metrics: <c>orleansstore.connections</c>, <c>….limit</c>, <c>….refused</c> and <c>….closed_idle</c>, for the whole process, with the tag
-/// <c>listener</c>.</para>
+/// <para>Metrics: <c>orleansstore.connections</c>, <c>….limit</c>, <c>….usage</c>, <c>….refused</c> and <c>….closed_idle</c>, for the whole process, with
+/// the tag <c>listener</c>.</para>
 /// </remarks>
 public sealed partial class ConnectionLimit : IDisposable
 {
@@ -28,6 +28,9 @@ public sealed partial class ConnectionLimit : IDisposable
     /// </summary>
     internal const int AlwaysServed = 8;
 
+    /// <summary>This many connections beyond the limit get one request each, so that health checks and operators reach a full server.</summary>
+    internal const int ReservedConnections = 16;
+
     /// <summary>How long an idle connection gets to close gracefully.</summary>
     internal static readonly TimeSpan LeaveGrace = TimeSpan.FromSeconds(1);
 
@@ -42,6 +45,9 @@ public sealed partial class ConnectionLimit : IDisposable
     private readonly HashSet<ConnectionEntry> _entries = [];
     private int _leaving;
     private int _extraWeight;
+
+    // The connections in the reserve that were not asked to close.
+    private int _reserved;
 
     // How many connections may still be admitted despite a high descriptor number, because others were closed for them.
     private int _vacated;
@@ -76,6 +82,10 @@ public sealed partial class ConnectionLimit : IDisposable
         _ = _meter.CreateObservableUpDownCounter(
             "orleansstore.connections", () => Count, "{connection}", "Open client connections of this process.");
         _ = _meter.CreateObservableGauge("orleansstore.connections.limit", () => Capacity, "{connection}", "The maximum number of connections.");
+        _ = _meter.CreateObservableGauge(
+            "orleansstore.connections.usage",
+            () => Usage,
+            description: "The used part of the limit, from 0 to 1. HTTP/2 connections and uploads over TLS count several times, for their memory.");
         _ = _meter.CreateObservableCounter(
             "orleansstore.connections.refused", () => Refused, "{connection}", "Connections refused at the connection limit.");
         _ = _meter.CreateObservableCounter(
@@ -118,7 +128,20 @@ public sealed partial class ConnectionLimit : IDisposable
     /// <summary>The total number of idle connections that were evicted.</summary>
     public long ClosedIdle => Volatile.Read(ref _closedIdle);
 
-    private bool HasMemory => _entries.Count - _leaving + _extraWeight < MemoryCapacity;
+    internal double Usage
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Math.Min(1, Math.Max((double)Staying / Capacity, (double)(Staying + _extraWeight) / MemoryCapacity));
+            }
+        }
+    }
+
+    private int Staying => _entries.Count - _leaving - _reserved;
+
+    private bool HasMemory => Staying + _extraWeight < MemoryCapacity;
 
     /// <inheritdoc/>
     public void Dispose() => _meter?.Dispose();
@@ -162,9 +185,10 @@ public sealed partial class ConnectionLimit : IDisposable
     /// <summary>Serves a connection, or closes it at once.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="next">The delegate that serves it.</param>
-    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    /// <param name="servesOperators">Whether its listener has the health checks, so that it may use the reserve.</param>
+    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, bool servesOperators = false)
     {
-        var entry = new ConnectionEntry(connection, this, _time);
+        var entry = new ConnectionEntry(connection, this, _time) { MayUseReserve = servesOperators };
         if (!TryAdd(entry))
         {
             return;
@@ -188,6 +212,7 @@ public sealed partial class ConnectionLimit : IDisposable
     internal bool TryGrow(ConnectionEntry entry, int extraWeight)
     {
         List<ConnectionEntry> idle = [], stuck = [];
+        bool fits;
         lock (_lock)
         {
             if (!HasMemory && !HasJustLooked())
@@ -200,18 +225,26 @@ public sealed partial class ConnectionLimit : IDisposable
                 _extraWeight += extraWeight - entry.ExtraWeight;
                 entry.ExtraWeight = extraWeight;
             }
+
+            fits = entry.ExtraWeight >= extraWeight || entry.IsInReserve || (!entry.HasServed && TryReserve(entry));
         }
 
         Close(idle, stuck);
-        if (entry.ExtraWeight < extraWeight)
+        if (!fits)
         {
             Refuse(entry);
         }
 
-        return entry.ExtraWeight >= extraWeight;
+        return fits;
     }
 
     internal void Refuse(ConnectionEntry entry)
+    {
+        ReportRefused();
+        entry.Abort();
+    }
+
+    internal void ReportRefused()
     {
         long refusedNow;
         lock (_lock)
@@ -219,7 +252,6 @@ public sealed partial class ConnectionLimit : IDisposable
             refusedNow = CountRefused();
         }
 
-        entry.Abort();
         if (refusedNow > 0)
         {
             LogRefused(_logger, refusedNow, _listener, Count);
@@ -239,7 +271,7 @@ public sealed partial class ConnectionLimit : IDisposable
                 _vacated = idle.Count;
             }
 
-            var isAdded = HasRoom(needsVacancy);
+            var isAdded = HasRoom(needsVacancy) || TryReserve(entry);
             refusedNow = isAdded ? null : CountRefused();
             if (isAdded)
             {
@@ -257,10 +289,13 @@ public sealed partial class ConnectionLimit : IDisposable
         return refusedNow is null;
     }
 
-    private bool HasRoom(bool needsVacancy)
+    private bool HasRoom(bool needsVacancy) => Staying < Capacity && HasMemory && (!needsVacancy || _vacated > 0 || Staying < AlwaysServed);
+
+    private bool TryReserve(ConnectionEntry entry)
     {
-        var staying = _entries.Count - _leaving;
-        return staying < Capacity && HasMemory && (!needsVacancy || _vacated > 0 || staying < AlwaysServed);
+        entry.IsInReserve = entry is { MayUseReserve: true, Leaving: null } && _reserved < ReservedConnections;
+        _reserved += entry.IsInReserve ? 1 : 0;
+        return entry.IsInReserve;
     }
 
     private void Remove(ConnectionEntry entry)
@@ -270,6 +305,7 @@ public sealed partial class ConnectionLimit : IDisposable
             _entries.Remove(entry);
             _extraWeight -= entry.ExtraWeight;
             _leaving -= entry.Leaving is null ? 0 : 1;
+            _reserved -= entry is { IsInReserve: true, Leaving: null } ? 1 : 0;
         }
     }
 
@@ -298,6 +334,7 @@ public sealed partial class ConnectionLimit : IDisposable
             .ToList();
         idle.ForEach(static each => each.Leave());
         _leaving += idle.Count;
+        _reserved -= idle.Count(static each => each.IsInReserve);
         _closedIdle += idle.Count;
         return (idle, stuck);
     }

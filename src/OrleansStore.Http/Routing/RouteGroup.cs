@@ -49,7 +49,14 @@ internal sealed record RouteGroup(IEndpointRouteBuilder Endpoints)
         if (!_routes.TryGetValue(pattern, out var route))
         {
             var isData = Tag is "keys" or "files" or "transactions";
-            _routes[pattern] = route = new Route(pattern) { IsGuarded = IsGuarded, Entry = Entry, IsPerKeyspace = IsPerKeyspace, IsCoordination = !isData };
+            _routes[pattern] = route = new Route(pattern)
+            {
+                IsGuarded = IsGuarded,
+                Entry = Entry,
+                IsPerKeyspace = IsPerKeyspace,
+                IsCoordination = !isData,
+                IsForOperators = !isData && Tag is not ("locks" or "leases" or "services") && name != "multiplex",
+            };
             Map(route, RefuseMethodAsync);
         }
 

@@ -47,7 +47,7 @@ internal sealed class TestHost : IAsyncDisposable
 
     public static async Task<TestHost> StartAsync(
         IStoreService? store = null, HttpFacadeOptions? options = null, Action<WebApplicationBuilder>? configure = null, Action<WebApplication>? use = null,
-        Func<ILoggerFactory, ConnectionLimit>? limit = null, TimeProvider? time = null, int buckets = 4)
+        Func<ILoggerFactory, ConnectionLimit>? limit = null, TimeProvider? time = null, int buckets = 4, bool servesOperators = false)
     {
         var own = store is null ? new StoreFixture { BucketCount = buckets, ServesHttp = false } : null;
         await (own?.InitializeAsync() ?? Task.CompletedTask);
@@ -73,7 +73,7 @@ internal sealed class TestHost : IAsyncDisposable
             }
             else
             {
-                server.ConfigureOrleansStore(limit(server.ApplicationServices.GetRequiredService<ILoggerFactory>()));
+                server.ConfigureOrleansStore(limit(server.ApplicationServices.GetRequiredService<ILoggerFactory>()), servesOperators);
             }
 
             server.Listen(IPAddress.Loopback, 0, endpoint => endpoint.Use(next => async connection =>
