@@ -29,7 +29,8 @@ internal sealed class StatusCommand : CliCommand
             "status",
             "Shows the links, buckets and leaders as each datacenter sees them.\n"
                 + "One endpoint is enough to see the warnings, encryption, access mode, certificate expiry, release and memory of all datacenters.\n"
-                + "It does not wake idle buckets. Exits with 6 if no datacenter responds; with --count, only the last refresh decides that.",
+                + "It does not wake idle buckets. Exits with 6 if no datacenter responds, or if the storage of most datacenters does not.\n"
+                + "With --count, only the last refresh decides that.",
             "ostore status",
             "ostore status --buckets --output json",
             "ostore status --watch --interval 500ms") => this.AddAll(_buckets, _workers, _watch, _interval, _count);
@@ -56,6 +57,7 @@ internal sealed class StatusCommand : CliCommand
             session.Notify("ostore: These endpoints belong to different stores.");
         }
 
+        CheckStorage(found);
         return ExitCode.Ok;
     }
 
@@ -90,6 +92,7 @@ internal sealed class StatusCommand : CliCommand
             if (times == watch.Count)
             {
                 CheckAnswers(client, found);
+                CheckStorage(found);
                 return;
             }
 
@@ -102,6 +105,20 @@ internal sealed class StatusCommand : CliCommand
         if (found.All(endpoint => endpoint.Status is null))
         {
             throw client.Refusal ?? new StoreException(ErrorCode.Unavailable, "No datacenter reports its status.");
+        }
+    }
+
+    // Such datacenters stay ready, because no other one would serve better.
+    internal static void CheckStorage(IReadOnlyList<EndpointStatus> found)
+    {
+        var datacenters = SiloView.Collect(found).GroupBy(static silo => silo.Datacenter).ToList();
+        var stalled = datacenters.Where(static silos => silos.All(static silo => silo.Reasons.Any(static reason => reason.Code == "storage-stalled"))).ToList();
+        if (2 * stalled.Count > datacenters.Count)
+        {
+            throw new FailureException(
+                ErrorCode.Unavailable,
+                $"The storage of {TerminalText.Plain(string.Join(", ", stalled.Select(static silos => silos.Key)))} does not respond, so writes cannot commit.",
+                "Check the disks or the databases that the warnings name.");
         }
     }
 
