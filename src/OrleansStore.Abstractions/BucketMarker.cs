@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansStore;
 
 /// <summary>The file <c>NAME/</c> at the top level. Its stored headers are the settings of the S3 bucket with that name.</summary>
@@ -14,6 +16,16 @@ internal static class BucketMarker
 
     /// <summary>The setting that keeps the bucket from becoming public. It is an XML document.</summary>
     public const string PublicAccessBlock = "public-access-block";
+
+    /// <summary>The setting with the time at which the directory began to keep versions. Deletions before that have left no trace.</summary>
+    public const string VersionedSince = "versioned-since";
+
+    /// <summary>Returns the time in <see cref="VersionedSince"/>; null if the file has none.</summary>
+    public static WallTime? FindVersionedSince(StoreFileInfo file) =>
+        long.TryParse(file.Attributes.Headers.GetValueOrDefault(VersionedSince), CultureInfo.InvariantCulture, out var time) ? new WallTime(time) : null;
+
+    public static ProtocolAttributes WithVersionedSince(ProtocolAttributes attributes, WallTime time) =>
+        attributes.WithHeader(VersionedSince, time.UnixMilliseconds.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Returns the path of the marker above a file; null for a file at the top level.</summary>
     public static string? Above(string path) => path.IndexOf('/', StringComparison.Ordinal) is > 0 and var end ? path[..(end + 1)] : null;

@@ -24,4 +24,10 @@ public sealed class FileVersionState
 
     /// <summary>Whether a legal hold keeps it from being deleted.</summary>
     public bool HasLegalHold { get; init; }
+
+    /// <summary>Whether it was written while versioning was off or suspended, so that it may have replaced a version without a trace.</summary>
+    internal bool IsUnversioned { get; init; }
+
+    /// <summary>Equal for versions whose copies get the same ACL, tags and stored headers. Empty if there are none, and null if the server is too old.</summary>
+    internal string? AttributeDigest { get; init; }
 }

@@ -22,6 +22,10 @@ internal record FileEntry(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VersioningEntry? Versioning { get; init; }
 
+    /// <summary>For a top-level directory, the time at which it began to keep versions, if that is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WallTime? VersionedSince { get; init; }
+
     /// <summary>The same number as <c>revision</c>. Pass it as the parameter <c>version</c> to read exactly these bytes.</summary>
     public Revision Version => Revision;
 

@@ -13,6 +13,7 @@ internal static class FileEntries
         file.ExpiresAt is { } end ? TimeOf(end) : null, file.Lease)
     {
         Versioning = file.Versioning?.ToEntry(),
+        VersionedSince = BucketMarker.FindVersionedSince(file),
     };
 
     public static StoreFileInfo ToInfo(this FileEntry file) => new()
@@ -27,6 +28,7 @@ internal static class FileEntries
         ExpiresAt = file.Expires is { } end ? TimeOf(end) : null,
         Lease = file.Lease,
         Versioning = file.Versioning?.ToState(file),
+        Attributes = file.VersionedSince is { } since ? BucketMarker.WithVersionedSince(ProtocolAttributes.None, since) : ProtocolAttributes.None,
     };
 
     public static FileWriteAnswer ToAnswer(this FileWriteResult result, BucketId bucket, string requestId)

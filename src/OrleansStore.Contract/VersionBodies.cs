@@ -8,8 +8,11 @@ namespace OrleansStore.Contract;
 /// <param name="Mode">The mode of that retention: <c>governance</c> or <c>compliance</c>.</param>
 /// <param name="Version">The revision that wrote it, which names it for as long as it is kept.</param>
 /// <param name="Since">When it came to its path.</param>
+/// <param name="Unversioned">Whether it was written while versioning was off or suspended.</param>
+/// <param name="AttributeDigest">A digest of the ACL, the tags and the other headers that S3 stores with it; empty if there are none.</param>
 internal sealed record VersioningEntry(
-    bool Latest, bool DeleteMarker, bool LegalHold, WallTime? RetainUntil = null, string? Mode = null, Revision? Version = null, WallTime? Since = null);
+    bool Latest, bool DeleteMarker, bool LegalHold, WallTime? RetainUntil = null, string? Mode = null, Revision? Version = null, WallTime? Since = null,
+    bool? Unversioned = null, string? AttributeDigest = null);
 
 /// <summary>The versioning and the object lock of a top-level directory.</summary>
 /// <param name="State"><c>off</c>, <c>enabled</c>, <c>suspended</c> or <c>locked</c>.</param>

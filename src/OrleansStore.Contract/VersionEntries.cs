@@ -29,7 +29,7 @@ internal static class VersionEntries
 
     public static VersioningEntry ToEntry(this FileVersionState state) => new(
         state.IsLatest, state.IsDeleteMarker, state.HasLegalHold, state.RetainUntil is { } until ? FileEntries.TimeOf(until) : null, UnlessNone(state.Mode),
-        state.Revision, FileEntries.TimeOf(state.Since));
+        state.Revision, FileEntries.TimeOf(state.Since), state.IsUnversioned, state.AttributeDigest);
 
     // A server of release 0.5 sends no version, time or mode.
     public static FileVersionState ToState(this VersioningEntry entry, FileEntry file) => new()
@@ -41,6 +41,8 @@ internal static class VersionEntries
         Mode = ParseMode(entry.Mode) ?? RetentionMode.None,
         RetainUntil = entry.RetainUntil is { } until ? FileEntries.TimeOf(until) : null,
         HasLegalHold = entry.LegalHold,
+        IsUnversioned = entry.Unversioned ?? false,
+        AttributeDigest = entry.AttributeDigest,
     };
 
     private static string? UnlessNone(RetentionMode mode) => mode == RetentionMode.None ? null : mode.ToText();

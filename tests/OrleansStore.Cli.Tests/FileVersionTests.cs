@@ -62,6 +62,85 @@ public sealed class FileVersionTests(ReplicatedStoreFixture real) : IDisposable,
     }
 
     [Fact]
+    public async Task Rewind_IsRefused_ForATimeBeforeVersioningBegan_UnlessForced()
+    {
+        await RunAsync("versioning", _root, "--set", "enabled");
+        await WriteAsync("kept", "a");
+
+        Assert.Contains("began only at", (await EndsAsync(ExitCode.PreconditionFailed, "rewind", _root, "--to", "2001-01-01T00:00:00Z")).Errors);
+        Assert.Equal(["a=kept"], await ReadAllAsync());
+
+        await RunAsync("rewind", _root, "--to", "2001-01-01T00:00:00Z", "--force");
+        Assert.Empty(await ReadAllAsync());
+    }
+
+    [Fact]
+    public async Task Rewind_IsRefused_IfAFileWasReplacedWhileVersioningWasSuspended()
+    {
+        await RunAsync("versioning", _root, "--set", "suspended");
+        await WriteAsync("first", "a");
+        var time = await PassTimeAsync();
+        await WriteAsync("edited", "a");
+        await RunAsync("versioning", _root, "--set", "enabled");
+
+        Assert.Contains("changed without versioning", (await EndsAsync(ExitCode.PreconditionFailed, "rewind", _root, "--to", time)).Errors);
+
+        Assert.Equal(["a=edited"], await ReadAllAsync());
+    }
+
+    [Fact]
+    public async Task Rewind_MakesFilesPermanent_AndChecksTheQuotaFirst()
+    {
+        var name = $"k{Guid.NewGuid():N}";
+        var policy = new KeyspacePolicy { DefaultTimeToLive = TimeSpan.FromHours(1), QuotaFileBytes = 2500 };
+        await _store.CreateKeyspaceAsync(name, new KeyspaceOptions { Buckets = 1, Policy = policy });
+        var files = _store.InKeyspace(name).Files;
+        await RunAsync("versioning", _root, "--set", "enabled", "--keyspace", name);
+        var time = await PassAsync((await files.WriteAsync(_root + "a", new byte[1000])).File.Modified);
+        await files.WriteAsync(_root + "a", new byte[1001]);
+
+        var refused = await EndsAsync(ExitCode.Unavailable, "rewind", _root, "--to", time, "--keyspace", name);
+        Assert.Matches("(?s)need 1000 bytes.*--quota-file-bytes", refused.Errors);
+
+        (await _ostore.RunAsync("keyspace", "set", name, "--quota-file-bytes", "none")).Ends(ExitCode.Ok);
+        await RunAsync("rewind", _root, "--to", time, "--keyspace", name);
+        Assert.True(await files.GetInfoAsync(_root + "a") is { Size: 1000, ExpiresAt: null });
+        Assert.Equal(["restored 0 files: 0 bytes; kept 1 existing"], (await RunAsync("rewind", _root, "--to", time, "--keyspace", name)).Lines);
+    }
+
+    [Theory, InlineData("", "", true), InlineData("", "ab", false), InlineData(null, null, false)]
+    public void Rewind_KeepsAFile_OnlyIfItsStoredHeadersAreKnownToBeEqual(string? wanted, string? present, bool isKept)
+    {
+        Assert.Equal(isKept, Cli.Files.FileRewind.LooksRestored(new(Version(present), Version(wanted), Version(present))));
+
+        static StoreFileInfo Version(string? digest) => new() { Path = "a/b", Size = 1, Versioning = new() { AttributeDigest = digest } };
+    }
+
+    [Theory, InlineData(false, "wanted=x"), InlineData(true, "old=x,wanted=x")]
+    public async Task Undelete_LeavesTheDeletionsKnownToARewind_UnlessItRemovesTheMarkers(bool removesMarkers, string expected)
+    {
+        await RunAsync("versioning", _root, "--set", "enabled");
+        await WriteAsync("x", "old", "wanted");
+        await Files.DeleteAsync(_root + "old");
+        var time = await PassTimeAsync();
+        await Files.DeleteAsync(_root + "wanted");
+
+        await RunAsync(["undelete", "-r", _root, .. removesMarkers ? (string[])["--remove-markers"] : []]);
+        await RunAsync("rewind", _root, "--to", time);
+
+        Assert.Equal(expected.Split(','), await ReadAllAsync());
+    }
+
+    [Fact]
+    public async Task DefaultRetention_Stays_UnlessItsModeIsSetToNone()
+    {
+        await RunAsync("versioning", _root, "--set", "locked", "--mode", "governance", "--days", "30");
+
+        Assert.Contains("governance, 30 days", (await RunAsync("versioning", _root, "--set", "locked")).Output);
+        Assert.DoesNotContain("retention", (await RunAsync("versioning", _root, "--set", "locked", "--mode", "none")).Output);
+    }
+
+    [Fact]
     public async Task Undelete_FindsFilesByTheirMarkers_AndInTheHistory()
     {
         await WriteAsync("x", "unversioned", "marked", "present");
@@ -100,9 +179,10 @@ public sealed class FileVersionTests(ReplicatedStoreFixture real) : IDisposable,
     }
 
     /// <summary>Returns a time after all versions so far, once it has passed.</summary>
-    private async Task<string> PassTimeAsync()
+    private async Task<string> PassTimeAsync() => await PassAsync((await ListVersionsAsync()).Max(static version => version.Versioning!.Since));
+
+    private async Task<string> PassAsync(DateTimeOffset time)
     {
-        var time = (await ListVersionsAsync()).Max(static version => version.Versioning!.Since);
         await Until.TrueAsync("the clock has advanced", () => real.Clock.GetUtcNow() > time.AddMilliseconds(1));
         return new WallTime(time.ToUnixTimeMilliseconds()).ToString();
     }

@@ -10,11 +10,14 @@ namespace OrleansStore.Cli.Files;
 internal sealed class FileUndeletion(FileArguments shared)
 {
     private readonly Option<bool> _dryRun = NewOption.Flag("--dry-run", "With -r: count the files, and restore nothing.");
+    private readonly Option<bool> _removeMarkers = NewOption.Flag(
+        "--remove-markers", "With -r: remove the delete markers instead of copying the files. That needs no space, but `rewind` no longer knows the deletions.");
+
     private readonly Option<TimeSpan?> _since = DurationOption.CreateOptional(
         "--since", "With -r, in a directory with versioning: take only the files that were deleted within this time.",
         TimeSpan.FromSeconds(1), TimeSpan.FromDays(36_500));
 
-    public Symbol[] Symbols => [shared.Path, shared.Recursive, _since, _dryRun, shared.Revision, .. shared.ForWrite];
+    public Symbol[] Symbols => [shared.Path, shared.Recursive, _since, _dryRun, _removeMarkers, shared.Revision, .. shared.ForWrite];
 
     public async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -24,7 +27,7 @@ internal sealed class FileUndeletion(FileArguments shared)
             return await RestoreDirectoryAsync(session, arguments, FileArguments.AsDirectory(path), cancellationToken);
         }
 
-        arguments.Refuse("without --recursive", _since, _dryRun);
+        arguments.Refuse("without --recursive", _since, _dryRun, _removeMarkers);
         var report = new FileChangeReport(session, shared.ReadId(arguments));
         var options = new FileUndeleteOptions
         {
@@ -89,7 +92,12 @@ internal sealed class FileUndeletion(FileArguments shared)
         return await run.RunAsync(
             ListDeletedAsync(session, directory, since, run, cancellationToken),
             static file => file.Size,
-            (file, end) => run.WriteAsync(file, () => session.Store.Files.UndeleteAsync(file.Path, options: null, end)),
+            (file, end) => run.WriteAsync(file, () => session.Store.Files.UndeleteAsync(file.Path, OptionsFor(file), end)),
             cancellationToken);
+
+        // A file that is named by its version is copied, so its delete marker stays.
+        FileUndeleteOptions? OptionsFor(StoreFileInfo file) => file.Versioning is null || arguments.GetValue(_removeMarkers)
+            ? null
+            : new() { Revision = file.Revision, Condition = WriteCondition.NotExists };
     }
 }

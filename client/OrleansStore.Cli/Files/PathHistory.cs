@@ -12,6 +12,9 @@ internal sealed record PathHistory(StoreFileInfo Latest, StoreFileInfo? Wanted =
 {
     public string Path => Latest.Path;
 
+    /// <summary>Whether a version after the wanted one was written without versioning, and so may have replaced another one.</summary>
+    public bool HasGap { get; private init; }
+
     public bool IsDeleted => Latest.Versioning!.IsDeleteMarker;
 
     /// <summary>Lists the paths of a directory in constant memory. The caller may change a path that it has received, because the list has passed it.</summary>
@@ -31,7 +34,9 @@ internal sealed record PathHistory(StoreFileInfo Latest, StoreFileInfo? Wanted =
             history ??= new PathHistory(version);
             if (history.Wanted is null)
             {
-                history = isWanted(version.Versioning!) ? history with { Wanted = version } : history with { Successor = version };
+                history = isWanted(version.Versioning!)
+                    ? history with { Wanted = version }
+                    : history with { Successor = version, HasGap = history.HasGap || version.Versioning!.IsUnversioned };
             }
         }
 

@@ -34,9 +34,17 @@ internal sealed class VersionChanges(FileArguments shared)
     public async Task<ExitCode> VersioningAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (versions, directory) = (session.Store.Files.Versions, FileArguments.AsDirectory(arguments.GetRequiredValue(shared.Path)));
-        var settings = ReadSettings(arguments) is { } wanted
-            ? await versions.SetSettingsAsync(directory, wanted, cancellationToken)
-            : await versions.GetSettingsAsync(directory, cancellationToken);
+        var wanted = ReadSettings(arguments);
+        if (wanted is { State: VersioningState.Locked, DefaultDays: null, DefaultYears: null } && arguments.GetValue(_mode) is null
+            && await versions.GetSettingsAsync(directory, cancellationToken) is { State: VersioningState.Locked })
+        {
+            // Only --mode none removes a default retention.
+            wanted = null;
+        }
+
+        var settings = wanted is null
+            ? await versions.GetSettingsAsync(directory, cancellationToken)
+            : await versions.SetSettingsAsync(directory, wanted, cancellationToken);
         var body = settings.ToBody();
         var retention = body.Mode is null ? "" : $"; default retention: {body.Mode}, {(body.Days is { } days ? $"{days} days" : $"{body.Years} years")}";
         return session.WriteResult(body, FileJson.Default.VersioningBody, $"versioning of {TerminalText.Plain(directory)}: {body.State}{retention}");

@@ -76,7 +76,8 @@ internal static class Failures
         ErrorCode.MemoryFull =>
             "Delete records, or give the datacenters more memory (--memory-limit of the silo, or a larger machine). Reads and deletes still work.",
         ErrorCode.QuotaExceeded =>
-            "Check the usage with `ostore keyspace list NAME --usage`. Change the quota with `ostore keyspace set NAME --quota-bytes SIZE`.",
+            "Check the usage with `ostore keyspace list NAME --usage`. Change the quota with `ostore keyspace set NAME --quota-bytes SIZE`, "
+                + "or that of files with --quota-file-bytes.",
         ErrorCode.NotUpgraded => "A datacenter runs an older release, or can still be rolled back to one. Finish the upgrade, then try again.",
         _ => null,
     };

@@ -21,12 +21,18 @@ internal sealed record FileDescription
 
     public static FileDescription Of(StoreFileInfo file) => new() { ContentType = file.ContentType, Metadata = file.Metadata, Attributes = file.Attributes };
 
+    /// <summary>Describes the copy of a file. If that was written in parts, its entity tag and checksum describe the parts, which the copy lacks.</summary>
+    public static FileDescription OfCopy(StoreFileInfo file) => Of(file) with
+    {
+        Attributes = BucketMarker.IsPath(file.Path) ? ProtocolAttributes.None : file.HasLayout ? new() { Headers = file.Attributes.Headers } : file.Attributes,
+    };
+
     /// <summary>Returns the bytes that count towards <see cref="FileLimits.MaxAttributeBytes"/>.</summary>
     public static int LengthOf(ProtocolAttributes attributes)
     {
         var utf8 = Encoding.UTF8;
         return utf8.GetByteCount(attributes.EntityTag) + utf8.GetByteCount(attributes.Checksum)
-            + attributes.Headers.Where(static header => header.Key is not (Arrival.Header or CurrentPeriods.Header))
+            + attributes.Headers.Where(static header => header.Key is not (Arrival.Header or CurrentPeriods.Header or BucketMarker.VersionedSince))
                 .Sum(header => utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
     }
 

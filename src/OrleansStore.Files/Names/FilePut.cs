@@ -20,10 +20,8 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
     public static async ValueTask<FileWriteResult> CopyAsync(
         FileScope scope, OpenedFile source, string target, FileDescription? description, FileTerms terms, string request, CancellationToken cancellationToken)
     {
-        // The entity tag and the checksum of a file that was written in parts describe these parts, which the copy does not have.
-        var from = BucketMarker.WithoutSettings(source.Info);
-        var attributes = from.HasLayout ? new ProtocolAttributes { Headers = from.Attributes.Headers } : from.Attributes;
-        var copy = (description ?? FileDescription.Of(from) with { Attributes = attributes }).ApplyTo(target);
+        var from = source.Info;
+        var copy = (description ?? FileDescription.OfCopy(from)).ApplyTo(target);
         copy = await PublicAcl.DropIfBlockedAsync(scope, copy, cancellationToken);
         await using var bytes = source.OpenStream(0, from.Size, cancellationToken);
         return await new FilePut(scope, copy, terms).RunAsync(new FileBody(bytes) { Length = from.Size, Crc32C = from.Crc32C }, request, cancellationToken);

@@ -36,6 +36,9 @@ internal sealed record FileTerms
     /// <summary>Whether there is a condition on the present file.</summary>
     public bool HasConditions => MustExist || MustNotExist || RevisionIn is not null || !RevisionNotIn.IsEmpty || Check is not null;
 
+    /// <summary>These terms for a file that comes back. Without an expiry or a lease it is permanent, whatever the default of its keyspace.</summary>
+    public FileTerms ForRecovery() => Lease is null && Expiry.Kind == ExpiryKind.Never ? this with { Expiry = Expiry.Permanent } : this;
+
     public static StoreException Unmet() => new(ErrorCode.PreconditionFailed, "The file does not meet the conditions of the request. Nothing changed.");
 
     /// <exception cref="StoreException">The terms are invalid.</exception>

@@ -25,7 +25,7 @@ internal sealed class VersionRecovery(FileScope scope, StoreKey name, FileTerms 
         var conditions = version is null ? terms with { Check = RequireNoFile } : terms;
         if (_markers.Count is 0 or > MaxMarkers || terms is not { Lease: null, Expiry.Kind: ExpiryKind.Never, Locks.IsEmpty: true })
         {
-            return await FilePut.CopyAsync(scope, old, old.Info.Path, description: null, conditions, request, cancellationToken);
+            return await FilePut.CopyAsync(scope, old, old.Info.Path, description: null, conditions.ForRecovery(), request, cancellationToken);
         }
 
         var result = await new NameCommit(scope, name, conditions).RunAsync(request, plan => new(RemoveMarkers(plan, old.Info)), cancellationToken);

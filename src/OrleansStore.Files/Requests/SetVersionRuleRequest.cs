@@ -75,6 +75,7 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
             return null;
         }
 
+        var begins = CreatesMarker && scope.Records.Rules.Versions.OfDirectory(directory) is null;
         var keyspace = await router.Status.PutKeyspaceAsync(new(router.Routes.Name) { MustExist = true, ChangeVersions = Apply }, cancellationToken);
         var result = keyspace.Versions.OfDirectory(directory);
         if (result is { IsLocked: true } && rule is null or { IsSuspended: true })
@@ -82,7 +83,17 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
             throw new StoreException(ErrorCode.PreconditionFailed, "The directory has object lock, so its versioning must stay enabled. Nothing changed.");
         }
 
-        await (lacksMarker ? CreateMarkerAsync(scope, cancellationToken) : Task.CompletedTask);
+        try
+        {
+            await (lacksMarker ? CreateMarkerAsync(scope, cancellationToken) : Task.CompletedTask);
+            await (begins ? NoteBeginningAsync(scope, cancellationToken) : Task.CompletedTask);
+        }
+        catch (StoreException failure)
+        {
+            const string Message = "The versioning has changed, but the directory could not be written. Repeat the request.";
+            throw new StoreException(ErrorCode.OutcomeUnknown, $"{Message} {failure.Message}", innerException: failure);
+        }
+
         return result;
     }
 
@@ -103,10 +114,19 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
         {
             // Another caller has created it meanwhile.
         }
-        catch (StoreException failure)
+    }
+
+    private async Task NoteBeginningAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        var (commit, now) = (new NameCommit(scope, _directory, FileTerms.None), scope.Router.Wall);
+        await commit.RunAsync("update", PlanAsync, cancellationToken);
+
+        async ValueTask<NameChange> PlanAsync(FilePlan plan)
         {
-            const string Message = "The versioning has changed, but the directory could not be created. Repeat the request.";
-            throw new StoreException(ErrorCode.OutcomeUnknown, $"{Message} {failure.Message}", innerException: failure);
+            var stored = await commit.ReadAsync(plan, cancellationToken) ?? throw NameCommit.NotFound();
+            var marker = FileRecordLayout.Decode(stored);
+            marker = marker with { Attributes = BucketMarker.WithVersionedSince(marker.Attributes, now) };
+            return NameChange.Continue(stored, marker, FileRecordLayout.TailOf(stored.Value).Span, FileTerms.None).KeepingContent();
         }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
     {
         file = file with { Stamp = null, Attributes = CurrentPeriods.Clear(file.Attributes) };
         var renewed = await PublicAcl.DropIfBlockedAsync(scope, Arrival.Note(file, scope.Now), cancellationToken);
-        return NameChange.Put(renewed, bytes.Span, Terms.Expiry, Terms.Lease);
+        return NameChange.Put(renewed, bytes.Span, Terms.ForRecovery().Expiry, Terms.Lease);
     }
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreRecord? present, CancellationToken cancellationToken)

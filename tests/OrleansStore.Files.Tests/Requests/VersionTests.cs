@@ -279,6 +279,23 @@ public sealed class VersionTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Digest_TellsVersionsWithOtherStoredHeadersApart_AndIsKeptByACopy()
+    {
+        SetRule(new());
+        var first = Put(FileDescription.None.WithHeader(PublicAcl.Header, PublicAcl.PublicRead));
+        Put(FileDescription.None);
+        _store.Run(new UndeleteFileRequest(Path, first, FileTerms.None));
+
+        var digests = List().ConvertAll(static version => version.Versioning!.AttributeDigest);
+
+        Assert.Equal([digests[2], "", digests[2]], digests);
+        Assert.NotEmpty(digests[2]!);
+
+        Revision Put(FileDescription description) =>
+            _store.Run(new PutFileRequest(Path, new FileBody(Stream.Null) { Length = 0 }, description, FileTerms.None)).File.Revision;
+    }
+
     private void SetRule(VersionRule rule) => _store.Run(new SetVersionRuleRequest(Directory, rule));
 
     private List<StoreFileInfo> List()
