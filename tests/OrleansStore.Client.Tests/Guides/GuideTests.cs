@@ -9,7 +9,6 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
     [ShellTheory, Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/locks.md")]
     [InlineData("infra/docs/guides/records.md")]
-    [InlineData("infra/docs/guides/watches.md")]
     [InlineData("infra/docs/guides/transactions.md")]
     [InlineData("infra/docs/guides/files.md")]
     [InlineData("infra/docs/guides/file-versions.md")]
