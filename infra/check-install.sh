@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the packages as infra/docs/start/install.md says, in an empty folder with an empty NuGet cache, and uses them.
+# Installs the packages as infra/docs/start/getting-started.md says, in an empty folder with an empty NuGet cache, and uses them.
 #
 #   infra/check-install.sh [FEED]
 #
