@@ -36,12 +36,12 @@ internal static class ConsoleLogging
             .AddFilter("OrleansStore.Grains.Silos", level > LogLevel.Warning ? level : LogLevel.Warning)
             .AddFilter("OrleansStore.Grains.Disks.DiskService", level > LogLevel.Warning ? level : LogLevel.Warning)
 
-            // While a datacenter is away Orleans repeats its warnings; the links report that once.
-            .AddFilter("Orleans.", level > LogLevel.Error ? level : LogLevel.Error)
+            // While a datacenter is away Orleans repeats its warnings; the links report that once. So they are shown only for debugging.
+            .AddFilter("Orleans.", OrleansLevel(level))
 
             // A stopping silo cannot place the gateway grain for the peers that redial it, which Orleans logs with stack traces.
             .AddFilter("Polly", level > LogLevel.Error ? level : LogLevel.Error)
-            .AddFilter("Orleans.Messaging", shown => shown >= level && shown >= (isEnding() ? LogLevel.Critical : LogLevel.Error))
+            .AddFilter("Orleans.Messaging", shown => shown >= level && shown >= (isEnding() ? LogLevel.Critical : OrleansLevel(level)))
 
             // Orleans logs one error here at every clean stop of several datacenters: a client that has stopped does not reconnect to a cluster that stopped
             // first.
@@ -63,4 +63,6 @@ internal static class ConsoleLogging
             console.FormatterName = format == LogFormat.Json ? ConsoleFormatterNames.Json : ConsoleFormatterNames.Simple;
         });
     });
+
+    private static LogLevel OrleansLevel(LogLevel level) => level <= LogLevel.Debug ? LogLevel.Information : level > LogLevel.Error ? level : LogLevel.Error;
 }

@@ -178,7 +178,10 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition LogFormat = new(
         "LogFormat", "FORMAT", "The log format: text, or json for one JSON object per line. Default: text.");
     public static readonly SettingDefinition LogLevel = new(
-        "LogLevel", "LEVEL", "The lowest level to log: trace, debug, information, warning, error, critical or none. Default: information.");
+        "LogLevel",
+        "LEVEL",
+        "The lowest level to log: trace, debug, information, warning, error, critical or none. Default: information. Orleans logs only errors, "
+            + "and with debug or trace also warnings and information. The web server logs nothing below warning.");
 
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<SettingDefinition> All =

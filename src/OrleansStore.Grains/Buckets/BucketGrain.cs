@@ -6,6 +6,7 @@ using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Replicas.Turns;
 
 namespace OrleansStore.Grains.Buckets;
 
@@ -13,12 +14,13 @@ namespace OrleansStore.Grains.Buckets;
 /// <remarks>
 /// <para>The activation owns the replica. The replica is loaded only under an activation, and is closed when the grain deactivates. The grain deactivates
 /// when the replica is unloaded. Orleans' idle collection is disabled, because it counts only grain calls, whereas a replica is kept busy by its peers.</para>
+/// <para>Requests reach the loaded replica through <see cref="ServeAsync"/>, or through <see cref="ExecuteAsync"/> from another silo of the cluster.</para>
 /// <para>The grain is reentrant, so that the replica can commit concurrent writes together. Its own mailbox orders them.</para>
 /// </remarks>
 [Reentrant, Immovable, BucketPlacement, CollectionAgeLimit(AlwaysActive = true)]
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and the replica may still cancel it after the deactivation.")]
 internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILocalSiloDetails silo, ClusterClientGate clients)
-    : Grain, IBucketGrain, IBucketReplicaGrain, IBucketActivation, IIncomingGrainCallFilter
+    : Grain, IBucketGrain, IBucketReplicaGrain, IBucketRequestGrain, IBucketActivation, IRequestActor, IIncomingGrainCallFilter
 {
     private const string OnlyForSilos = "Only the silos of the cluster may call a bucket grain. Use IStore or the HTTP API.";
 
@@ -32,6 +34,8 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
     private readonly Lock _gate = new();
     private bool _ownsReplica;
     private bool _isDeactivating;
+    private volatile IRequestHost? _host;
+    private IBucketRequestGrain? _self;
     private BucketId _bucket;
     private bool _wasCalled;
     private bool _isInItsSilo;
@@ -43,6 +47,7 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
             throw new ArgumentException($"The grain key {this.GetPrimaryKeyLong(out _):x} is not a valid bucket id. Use BucketId.Packed as the key.");
         }
 
+        _self = this.AsReference<IBucketRequestGrain>();
         _isInItsSilo = locator.IsLocal(this.GetGrainId());
         if (_isInItsSilo)
         {
@@ -84,7 +89,8 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
     public Task Invoke(IIncomingGrainCallContext context)
     {
         if (!ClusterClientGate.IsFromClusterClient(context)
-            || (context.Request.GetInterfaceType() != typeof(IBucketReplicaGrain) && clients.Tolerates(context, OnlyForSilos)))
+            || (context.Request.GetInterfaceType() is var type && type != typeof(IBucketReplicaGrain) && type != typeof(IBucketRequestGrain)
+                && clients.Tolerates(context, OnlyForSilos)))
         {
             _wasCalled = true;
             if (!_isInItsSilo)
@@ -97,6 +103,21 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
 
         LeaveIfUnused();
         return clients.Refuse(context, OnlyForSilos);
+    }
+
+    public ValueTask ServeAsync(GatheredRequests requests)
+    {
+        if (_host is { } host && requests.Batch is { } batch)
+        {
+            host.Accept(batch);
+        }
+        else if (requests.Batch?.Inbox.Host.IsIdle != false)
+        {
+            // The call was meant for the previous activation, whose host has posted the requests itself. No load will claim this one.
+            LeaveUnlessOwner();
+        }
+
+        return default;
     }
 
     public ValueTask<byte[]?> ExecuteAsync(byte[] request) =>
@@ -125,6 +146,18 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
         {
             _ownsReplica |= !_isDeactivating;
             return !_isDeactivating;
+        }
+    }
+
+    // With a shared database, the next activation may be in another silo, to which a reference cannot follow.
+    bool IRequestActor.TryAdopt(IRequestHost host) => (_host = grains.IsShared ? null : host) is not null;
+
+    void IRequestActor.Send(RequestBatch batch)
+    {
+        // A one-way call completes at once, unless a call filter of the application delays it.
+        if (_self!.ServeAsync(new GatheredRequests(batch)) is { IsCompletedSuccessfully: false } call)
+        {
+            _ = grains.ObserveAsync(call, _bucket);
         }
     }
 

@@ -60,7 +60,7 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
         }
         catch (Exception reason) when (IsFailedCall(reason))
         {
-            LogCallFailed(LogLevel.Debug, reason, bucket);
+            Report(reason, bucket);
             return null;
         }
     }
@@ -74,7 +74,7 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
         }
         catch (Exception reason) when (IsFailedCall(reason))
         {
-            LogCallFailed(LogLevel.Debug, reason, bucket);
+            Report(reason, bucket);
             return false;
         }
     }
@@ -89,8 +89,21 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
         catch (Exception reason)
         {
             // Any exception leaves the outcome unknown, even a rejection: Orleans also rejects the messages that were in flight on a broken connection.
-            LogCallFailed(IsFailedCall(reason) ? LogLevel.Debug : LogLevel.Error, reason, bucket);
+            Report(reason, bucket);
             return Avoid(sibling);
+        }
+    }
+
+    /// <summary>Reports the failure of a one-way call. The task does not fault.</summary>
+    public async Task ObserveAsync(ValueTask call, BucketId bucket)
+    {
+        try
+        {
+            await call;
+        }
+        catch (Exception reason)
+        {
+            Report(reason, bucket);
         }
     }
 
@@ -108,6 +121,12 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
     /// <summary>Returns whether an exception indicates a failed call to another silo rather than a bug.</summary>
     public static bool IsFailedCall(Exception reason) =>
         reason is OrleansException or TimeoutException or InvalidOperationException or OperationCanceledException or StoreException;
+
+    private void Report(Exception reason, BucketId bucket)
+    {
+        LogCallFailed(IsFailedCall(reason) ? LogLevel.Debug : LogLevel.Error, reason, bucket);
+        Replicas?.ReportFailedActorCall(reason);
+    }
 
     private byte[]? Avoid(StoreSilo? sibling)
     {

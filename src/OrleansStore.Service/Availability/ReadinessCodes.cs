@@ -137,4 +137,7 @@ public static class ReadinessCodes
 
     /// <summary>Warns. A message of another silo could not be decoded in the last ten minutes.</summary>
     public const string PayloadsDropped = "payloads-dropped";
+
+    /// <summary>Warns. Calls to the grains of buckets have been failing for ten seconds or more.</summary>
+    public const string GrainCallsFailing = "grain-calls-failing";
 }

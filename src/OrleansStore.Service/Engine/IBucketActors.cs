@@ -11,6 +11,9 @@ internal interface IBucketActors
     /// <summary>Whether the actors in all processes can execute requests. False while a process runs an older release.</summary>
     bool CanExecute { get; }
 
+    /// <summary>The number of actors that are active in this process.</summary>
+    int Count { get; }
+
     /// <summary>Whether the actors of another silo of this datacenter can be called now.</summary>
     bool CanReach(StoreSilo sibling);
 

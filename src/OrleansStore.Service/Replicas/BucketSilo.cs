@@ -513,6 +513,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
 
     internal IRandomSource ForkRandom() => _parts.Random.Next();
 
+    internal void ReportFailedActorCall(Exception reason) => _parts.Actors.ReportFailure(reason.Message);
+
     internal BucketHost? HostOf(BucketId bucket) => _parts.Hosts.GetOrAdd(bucket);
 
     internal void WakeLater(BucketId bucket) => _parts.DueTimes.RetrySoon(bucket);
@@ -545,6 +547,11 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
             _parts.Cluster.Distances.Tick(Now);
             _parts.EarlyElections.Tick();
             _parts.Tables.Tick();
+        }
+
+        if (Gate.Actors is not null)
+        {
+            _parts.Actors.Tick();
         }
 
         _parts.Loaded.Tick(ClusterView);

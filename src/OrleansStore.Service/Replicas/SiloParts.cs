@@ -55,6 +55,7 @@ internal sealed class SiloParts
 
         // The buckets.
         Loaded = new LoadedHosts(Messenger, replicaBudget);
+        Actors = new ActorMonitor(Loaded, Scheduler, Clock, logger);
         DueTimes = new DueTimes(Clock);
         HistoryTimer = new HistoryPollTimer(Topology, Clock);
         Outbox = new OutboxCourier(Work);
@@ -108,7 +109,7 @@ internal sealed class SiloParts
         Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, SnapshotReceiver, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
-        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work, invalid);
+        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work, invalid, Actors);
         StopAdvisor = new StopAdvisor(PeerPositions, localPositions, PositionResponder, Topology, Cluster, Storage, Clock);
         Watches = new WatchHub(new WatchedBuckets(
             Caller, PeerPositions, localPositions, Waker, Topology, Cluster, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
@@ -116,6 +117,7 @@ internal sealed class SiloParts
         Metrics.ObserveTables(() => Storage.Current?.Tables?.Statistics ?? default, () => TableBudget.UsedBytes);
         Metrics.ObserveGrowth(SplitProgress = new ProgressGauge(Clock), MoveProgress = new ProgressGauge(Clock));
         Metrics.ObservePayloads(() => invalid.Count);
+        Metrics.ObserveActors(() => gate.Actors?.Count ?? 0, () => hostServices.Courier.CallCount, () => Actors.FailureCount);
         Metrics.ObserveWork(Work.Supervisor);
     }
 
@@ -142,6 +144,8 @@ internal sealed class SiloParts
     public PeerMessenger Messenger { get; }
 
     public LoadedHosts Loaded { get; }
+
+    public ActorMonitor Actors { get; }
 
     public DueTimes DueTimes { get; }
 
@@ -242,6 +246,7 @@ internal sealed class SiloParts
         Topology = Topology,
         Cluster = Cluster,
         Scheduler = Scheduler,
+        Courier = new ActorCourier(Scheduler, reason => Actors.ReportFailure(reason.Message)),
         Loaded = Loaded,
         ReplicaBudget = replicaBudget,
         Activations = new LoadHolds(new ActivationQueue(Storage, Memory, Work, options.MaxConcurrentActivations)),

@@ -132,6 +132,8 @@ public sealed class ActorCallTests
 
         public bool CanExecute { get; set; } = true;
 
+        public int Count => 0;
+
         public bool IsShared => true;
 
         IBucketActors IActivationGate.Actors => this;

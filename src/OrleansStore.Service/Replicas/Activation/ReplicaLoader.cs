@@ -22,6 +22,9 @@ internal sealed class ReplicaLoader(
 
     public BucketId Bucket => bucket;
 
+    /// <summary>The activation that has permitted the load, if the engine passes requests through its activations.</summary>
+    public IRequestActor? Actor => _permission as IRequestActor;
+
     /// <summary>Whether the next load leaves out the tables, and so gives a log-only replica. Set it before the load is queued.</summary>
     public bool SkipsTables { get; set; }
 

@@ -9,7 +9,7 @@ using OrleansStore.Service.Replicas.Resources;
 
 namespace OrleansStore.Service.Replicas.Calls;
 
-/// <summary>Calls replicas: those of this process through their mailboxes, others through their actors or the links. Safe for concurrent use.</summary>
+/// <summary>Calls replicas: those of this process through their hosts, others through their actors or the links. Safe for concurrent use.</summary>
 internal sealed class ReplicaCaller(
     PendingCalls calls, RequestPoster poster, PeerMessenger messenger, PeerFeatures peers, SiloTopology topology, IActivationGate gate, ActorCalls? actors,
     SiloClock clock)

@@ -12,21 +12,21 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas.Calls;
 
-/// <summary>Posts requests to the mailboxes of this process, and returns the replies to their callers. Safe for concurrent use.</summary>
+/// <summary>Posts requests to the replicas of this process, and returns the replies to their callers. Safe for concurrent use.</summary>
 internal sealed class RequestPoster(
     HostTable hosts, PendingCalls calls, PeerMessenger messenger, SiloTopology topology, TurnScheduler scheduler, SiloClock clock)
 {
     /// <summary>Posts the request of a call that waits in <see cref="PendingCalls"/>.</summary>
     /// <returns>False if this process has no working replica of the bucket.</returns>
-    public bool TryPostLocal(BucketId bucket, ulong id, BucketRequest request, ActivityContext? caller) =>
-        TryPost(DatacenterId.None, bucket, id, request, caller);
+    public bool TryPostLocal(BucketId bucket, ulong id, BucketRequest request, ActivityContext? caller, bool isInActor = false) =>
+        TryPost(DatacenterId.None, bucket, id, request, caller, isInActor);
 
     /// <summary>Posts a request that came over a link, and sends its reply back.</summary>
     /// <returns>False if this process has no working replica of the bucket.</returns>
     public bool TryPostForwarded(DatacenterId from, ForwardedRequest forwarded) =>
-        TryPost(from, forwarded.Bucket, forwarded.CorrelationId, forwarded.Request, forwarded.Trace);
+        TryPost(from, forwarded.Bucket, forwarded.CorrelationId, forwarded.Request, forwarded.Trace, isInActor: false);
 
-    private bool TryPost(DatacenterId link, BucketId bucket, ulong id, BucketRequest request, in ActivityContext? caller)
+    private bool TryPost(DatacenterId link, BucketId bucket, ulong id, BucketRequest request, in ActivityContext? caller, bool isInActor)
     {
         if (hosts.GetOrAddForRequest(bucket) is not { State: not HostState.Failed } host)
         {
@@ -40,7 +40,7 @@ internal sealed class RequestPoster(
         }
 
         var posted = new Posted(this, link, bucket, id, request, now) { Trace = caller is { } span ? ReplicaTrace.Start(span, bucket, now) : null };
-        if (!host.TryPost(posted))
+        if (!host.Inbox.TryAdd(posted, isInActor))
         {
             Return(posted, ToResult(Refusals.Throttled(request)));
         }

@@ -71,7 +71,7 @@ internal sealed class RequestReceiver(
                 local,
                 forwarded.Request,
                 forwarded,
-                (call, id) => !unloaded.IsCancellationRequested && poster.TryPostLocal(bucket, id, call.Request, call.Trace),
+                (call, id) => !unloaded.IsCancellationRequested && poster.TryPostLocal(bucket, id, call.Request, call.Trace, isInActor: true),
                 unloaded);
         }
         catch (OperationCanceledException) when (unloaded.IsCancellationRequested)

@@ -12,7 +12,7 @@ namespace OrleansStore.Service.Replicas.Health;
 /// <summary>Collects the facts from which <see cref="ReadinessDecider"/> decides, without waking any bucket. Safe for concurrent use.</summary>
 internal sealed class ReadinessReporter(
     QuorumMonitor quorums, LockedKeyMonitor lockedKeys, CatchUpCheck catchUp, FailureReporter failures, ClusterMonitor cluster, SiloTopology topology,
-    PeerFeatures peers, IPeerLinks links, SiloStorage storage, WorkGroup work, InvalidPayloads invalid)
+    PeerFeatures peers, IPeerLinks links, SiloStorage storage, WorkGroup work, InvalidPayloads invalid, ActorMonitor actors)
 {
     public ReadinessFacts GatherFacts() => new()
     {
@@ -25,7 +25,7 @@ internal sealed class ReadinessReporter(
         LockedKeys = lockedKeys.Found,
         CatchUp = catchUp.State,
         OlderReleases = [.. topology.Placement.Topology.Silos.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
-        Health = [.. cluster.Health.Reasons, .. new[] { invalid.Warning }.OfType<ReadinessReason>()],
+        Health = [.. cluster.Health.Reasons, .. new[] { invalid.Warning, actors.Warning }.OfType<ReadinessReason>()],
         Unstable = [.. topology.Placement.Topology.Silos.Where(each => cluster.View.IsOnProbation(each.Id)).Select(static each => each.Name)],
         TableDamage = failures.TableDamage,
         FailedReplicas = failures.FailedReplicas,

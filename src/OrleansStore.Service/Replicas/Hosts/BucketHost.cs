@@ -3,7 +3,6 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
-using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Cuts;
@@ -24,7 +23,7 @@ namespace OrleansStore.Service.Replicas.Hosts;
 /// Inputs may come from any thread. A turn takes all waiting inputs, flushes the replica once, and performs the effects. Only one turn runs at a time, and
 /// only turns change the host and its parts.
 /// </remarks>
-internal sealed class BucketHost : IThreadPoolWorkItem
+internal sealed class BucketHost : IThreadPoolWorkItem, IRequestHost
 {
     // More inputs than this wait for the next turn, so that one busy bucket does not hold a thread for long.
     private const int MaxInputsPerTurn = 1024;
@@ -47,6 +46,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         (Bucket, _services, _clock) = (bucket, services, services.Clock);
         Id = services.Topology.LocalReplica;
         Mailbox = new Mailbox(this, services.Scheduler);
+        Inbox = new RequestInbox(this, Mailbox, services.Courier, services.Options.MaxPendingRequests);
         _settings = new ReplicaSettings(bucket, services.Topology, services.Cluster);
         _log = new LogWriter(bucket, Mailbox, services.Storage, services.Gate, _clock, services.LogReader, services.Retention);
         Ticks = new TickCounter(services.Loaded.Schedule);
@@ -58,7 +58,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         Snapshots = new BucketSnapshots(bucket, Mailbox);
         _cuts = new CutParticipant(bucket, services.Cuts);
         _sleep = new SleepTimer(bucket, services.DueTimes, _clock);
-        _lifecycle = new ReplicaLifecycle(bucket, Mailbox, services, _log, _replies, _history, _membership, Snapshots, _cuts, _sleep);
+        _lifecycle = new ReplicaLifecycle(bucket, Mailbox, Inbox, services, _log, _replies, _history, _membership, Snapshots, _cuts, _sleep);
         Viewer = new ReplicaViewer(Mailbox, _lifecycle, _log, _parking, _sleep, _clock);
     }
 
@@ -76,6 +76,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
     public Mailbox Mailbox { get; }
 
+    public RequestInbox Inbox { get; }
+
     public TickCounter Ticks { get; }
 
     public BucketSnapshots Snapshots { get; }
@@ -85,6 +87,8 @@ internal sealed class BucketHost : IThreadPoolWorkItem
     public BudgetShare Share => _lifecycle.Share;
 
     public HostState State => _lifecycle.State;
+
+    public bool IsIdle => State == HostState.Failed || (Mailbox.IsEmpty && State == HostState.Inactive);
 
     /// <summary>Why the bucket failed; null while it has not.</summary>
     public Exception? Failure => _lifecycle.Failure;
@@ -114,8 +118,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
 
     public void Post(HostInput input) => Mailbox.Post(input);
 
-    /// <summary>Posts a request, unless the mailbox is full. It has the same limit as the replica's own queue (invariant "everything is bounded").</summary>
-    public bool TryPost(HostInput.Request request) => Mailbox.TryPost(request, _services.Options.MaxPendingRequests);
+    public void Accept(RequestBatch batch) => Inbox.Deliver(batch);
 
     /// <summary>Unloads the bucket in any state. The task completes when its log is closed.</summary>
     public Task CloseAsync()
@@ -292,7 +295,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem
         {
             case HostInput.Message message when message.Content.To == Id:
                 // Without the claim, ignore messages: they may be meant for the activation that took over, and refer to what that one acknowledged.
-                if (_log.HoldsClaim && !LacksMemoryFor(replica, message.Content))
+                if (_log.HoldsClaim && !_services.LacksMemoryFor(replica, message.Content))
                 {
                     replica.Receive(time, message.Content);
                 }
@@ -445,19 +448,6 @@ internal sealed class BucketHost : IThreadPoolWorkItem
             _membership.Invalidate();
         }
     }
-
-    /// <summary>
-    /// Whether to drop a message because there is no memory for its entries. Entries that do not grow the bucket are accepted. After records are deleted, the
-    /// other entries or a smaller snapshot are accepted too.
-    /// </summary>
-    /// <remarks>
-    /// A message is dropped only if the other replicas have free memory or already hold the entries. Otherwise the entries would never commit, nor would a
-    /// delete behind them. If most replicas lack memory, leaders refuse writes that grow the bucket, so few such entries arrive.
-    /// </remarks>
-    private bool LacksMemoryFor(BucketReplica replica, in RaftMessage message) =>
-        _services.Memory.State == MemoryState.Critical && message.Type == RaftMessageType.Append
-        && (_services.Cluster.View.HasMajorityMemory(replica.Config) || message.Commit >= message.Index + (ulong)message.Entries.Length)
-        && replica.BringsMore(message);
 
     private void EndTurn(HeartbeatBatch? heartbeats)
     {

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Cuts;
@@ -49,6 +51,8 @@ internal sealed class HostServices
     public required ClusterMonitor Cluster { get; init; }
 
     public required TurnScheduler Scheduler { get; init; }
+
+    public required ActorCourier Courier { get; init; }
 
     public required LoadedHosts Loaded { get; init; }
 
@@ -127,4 +131,17 @@ internal sealed class HostServices
             OnSplitOrder(source.Bucket, split);
         }
     }
+
+    /// <summary>
+    /// Whether to drop a message because there is no memory for its entries. Entries that do not grow the bucket are accepted. After records are deleted, the
+    /// other entries or a smaller snapshot are accepted too.
+    /// </summary>
+    /// <remarks>
+    /// A message is dropped only if the other replicas have free memory or already hold the entries. Otherwise the entries would never commit, nor would a
+    /// delete behind them. If most replicas lack memory, leaders refuse writes that grow the bucket, so few such entries arrive.
+    /// </remarks>
+    public bool LacksMemoryFor(BucketReplica replica, in RaftMessage message) =>
+        Memory.State == MemoryState.Critical && message.Type == RaftMessageType.Append
+        && (Cluster.View.HasMajorityMemory(replica.Config) || message.Commit >= message.Index + (ulong)message.Entries.Length)
+        && replica.BringsMore(message);
 }

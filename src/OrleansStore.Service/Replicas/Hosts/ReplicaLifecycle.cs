@@ -23,8 +23,8 @@ namespace OrleansStore.Service.Replicas.Hosts;
 /// </code>
 /// </remarks>
 internal sealed class ReplicaLifecycle(
-    BucketId bucket, Mailbox mailbox, HostServices services, LogWriter log, PendingReplies replies, HistoryPolls history, MembershipDriver membership,
-    BucketSnapshots snapshots, CutParticipant cuts, SleepTimer sleep)
+    BucketId bucket, Mailbox mailbox, RequestInbox inbox, HostServices services, LogWriter log, PendingReplies replies, HistoryPolls history,
+    MembershipDriver membership, BucketSnapshots snapshots, CutParticipant cuts, SleepTimer sleep)
 {
     private static readonly TimeSpan DropWarningInterval = TimeSpan.FromMinutes(1);
 
@@ -79,6 +79,7 @@ internal sealed class ReplicaLifecycle(
                 Replica.Conditions.ReadSessionUse = () => services.TableBudget.ReadSessionUse(bucket.Keyspace);
                 Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
+                inbox.UseActor(_loader.Actor is { } actor && actor.TryAdopt(inbox.Host) ? actor : null);
                 State = HostState.Active;
                 break;
             case (_, StoreException error) when error.IsTransient || IsTakenOver(error):
@@ -102,7 +103,11 @@ internal sealed class ReplicaLifecycle(
     }
 
     /// <inheritdoc cref="ReplicaLoader.ReleasePermission"/>
-    public void ReleasePermission() => _loader.ReleasePermission();
+    public void ReleasePermission()
+    {
+        inbox.UseActor(null);
+        _loader.ReleasePermission();
+    }
 
     /// <summary>Sets <see cref="BucketReplica.LeftUpTo"/>, also for later activations: this one may have been refused, or may end before it is done.</summary>
     public void Vacate(LogIndex commit)

@@ -141,6 +141,13 @@ internal sealed class SiloMetrics : IDisposable
     public void ObservePayloads(Func<long> countDropped) =>
         Count("orleansstore.links.invalid_payloads", "{payload}", "Messages of other silos that were dropped, because they could not be decoded.", countDropped);
 
+    public void ObserveActors(Func<long> countActive, Func<long> countCalls, Func<long> countFailed)
+    {
+        Observe("orleansstore.grains.active", "{grain}", "Active bucket grains; 0 on the embedded engine.", countActive);
+        Count("orleansstore.grains.calls", "{call}", "Calls that carried requests to the bucket grains of this silo.", countCalls);
+        Count("orleansstore.grains.failed_calls", "{call}", "Calls to bucket grains that failed or did not arrive within a second.", countFailed);
+    }
+
     public void ObserveWork(Supervisor supervisor) => WorkerMetrics.Observe(_meter, supervisor, _datacenter);
 
     /// <summary>Notes how long a request waited for its turn.</summary>

@@ -22,7 +22,7 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
     /// <summary>The number of waiting inputs.</summary>
     public int Count => _count;
 
-    /// <summary>The number of requests that were posted and have not been processed, including those that a backup has deferred.</summary>
+    /// <summary>The number of requests that were admitted and have not been processed, including those that a backup has deferred.</summary>
     public int QueuedRequests => Volatile.Read(ref _queuedRequests);
 
     /// <summary>The number of requests since the start. Only the holder of the turn changes it.</summary>
@@ -45,8 +45,8 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         }
     }
 
-    /// <summary>Posts a request, unless the given number of requests is already queued. <see cref="CountProcessedRequest"/> must follow.</summary>
-    public bool TryPost(HostInput.Request request, int maxRequests)
+    /// <summary>Counts a request that will be posted, unless the given number is already queued. <see cref="CountProcessedRequest"/> must follow.</summary>
+    public bool TryAdmit(int maxRequests)
     {
         if (QueuedRequests >= maxRequests)
         {
@@ -54,7 +54,6 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         }
 
         Interlocked.Increment(ref _queuedRequests);
-        Post(request);
         return true;
     }
 

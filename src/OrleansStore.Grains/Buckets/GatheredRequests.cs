@@ -1,0 +1,11 @@
+using OrleansStore.Service.Replicas.Turns;
+
+namespace OrleansStore.Grains.Buckets;
+
+/// <summary>Carries a batch of requests by reference. It has no serialized members, because the call never leaves its silo.</summary>
+[GenerateSerializer(IncludePrimaryConstructorParameters = false), Immutable, Alias("orleansstore.gathered-requests")]
+internal readonly struct GatheredRequests(RequestBatch batch)
+{
+    [field: NonSerialized]
+    public RequestBatch? Batch { get; } = batch;
+}
