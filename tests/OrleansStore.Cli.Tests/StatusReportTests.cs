@@ -60,15 +60,16 @@ public sealed class StatusReportTests
         Assert.Equal(expected.ReplaceLineEndings(""), Encoding.UTF8.GetString(output.ToArray()));
     }
 
-    [Theory, InlineData(1, false), InlineData(2, true)]
-    public void Status_Fails_IfTheStorageOfMostDatacentersIsStalled(int stalled, bool fails)
+    [Theory, InlineData(1, true, false), InlineData(2, true, true), InlineData(1, false, true)]
+    public void Status_Fails_IfTheStorageOfMostDatacentersIsStalled(int stalled, bool hasHealthyPeer, bool fails)
     {
         string[] names = ["dc1", "dc2", "dc3"];
         var status = new StatusAnswer("dc1", "s", 2, [.. names.Select(static (name, i) => new DatacenterEntry((ushort)(i + 1), name, 1))], [], []);
-        var silos = names.Select((name, i) => new SiloEntry(name, name, 1, true, i < stalled ? [new("storage-stalled", "It hangs.", false)] : [], [], [], [], 0));
+        ReasonEntry stall = new("storage-stalled", "It hangs.", Blocking: hasHealthyPeer);
+        var silos = names.Select((name, i) => new SiloEntry(name, name, 1, true, i < stalled ? [stall] : [], [], [], [], 0));
 
         var failure = Record.Exception(() => Cli.Administration.StatusCommand.CheckStorage([new(new("http://a"), status, null) { Silos = [.. silos] }]));
 
-        Assert.Equal(fails, failure?.Message.Contains("dc1, dc2 does not respond", StringComparison.Ordinal) == true);
+        Assert.Equal(fails, failure?.Message.Contains("does not respond", StringComparison.Ordinal) == true);
     }
 }

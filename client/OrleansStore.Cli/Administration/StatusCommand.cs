@@ -4,6 +4,7 @@ using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Status;
+using OrleansStore.Contract;
 using Spectre.Console;
 
 namespace OrleansStore.Cli.Administration;
@@ -108,16 +109,22 @@ internal sealed class StatusCommand : CliCommand
         }
     }
 
-    // Such datacenters stay ready, because no other one would serve better.
     internal static void CheckStorage(IReadOnlyList<EndpointStatus> found)
     {
-        var datacenters = SiloView.Collect(found).GroupBy(static silo => silo.Datacenter).ToList();
-        var stalled = datacenters.Where(static silos => silos.All(static silo => silo.Reasons.Any(static reason => reason.Code == "storage-stalled"))).ToList();
-        if (2 * stalled.Count > datacenters.Count)
+        // Hung disks can keep the reports of the silos from arriving, so the endpoints' own reasons count too.
+        var own = found.Select(static each => each.Status).OfType<StatusAnswer>()
+            .Select(static status => new SiloView(status.Datacenter, status.Silo, status.Reasons ?? [], Protection: null));
+        var silos = SiloView.Collect(found).Concat(own).ToList();
+        var stalls = silos.SelectMany(static silo => silo.Reasons, static (silo, reason) => (silo.Datacenter, Reason: reason))
+            .Where(static each => each.Reason.Code == "storage-stalled").ToList();
+        var stalled = stalls.Select(static each => each.Datacenter).Distinct().ToList();
+
+        // A stalled silo stays ready only if no other one has healthy storage.
+        if (stalls.Exists(static each => !each.Reason.Blocking) || 2 * stalled.Count > silos.DistinctBy(static silo => silo.Datacenter).Count())
         {
             throw new FailureException(
                 ErrorCode.Unavailable,
-                $"The storage of {TerminalText.Plain(string.Join(", ", stalled.Select(static silos => silos.Key)))} does not respond, so writes cannot commit.",
+                $"The storage of {TerminalText.Plain(string.Join(", ", stalled))} does not respond, and too few others are healthy to commit writes.",
                 "Check the disks or the databases that the warnings name.");
         }
     }

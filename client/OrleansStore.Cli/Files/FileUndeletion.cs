@@ -11,7 +11,7 @@ internal sealed class FileUndeletion(FileArguments shared)
 {
     private readonly Option<bool> _dryRun = NewOption.Flag("--dry-run", "With -r: count the files, and restore nothing.");
     private readonly Option<bool> _removeMarkers = NewOption.Flag(
-        "--remove-markers", "With -r: remove the delete markers instead of copying the files. That needs no space, but `rewind` no longer knows the deletions.");
+        "--remove-markers", "With -r: remove the delete markers instead of copying the files. That needs no space, but `rewind` then misses the deletions.");
 
     private readonly Option<TimeSpan?> _since = DurationOption.CreateOptional(
         "--since", "With -r, in a directory with versioning: take only the files that were deleted within this time.",
