@@ -67,6 +67,9 @@ internal sealed class BucketFeed(BucketId bucket)
     /// <summary>When the feed was created.</summary>
     public MonotonicTime CreatedAt { get; init; }
 
+    /// <summary>Wakes the watches of a change that concerns many. The feeds of a process share it.</summary>
+    public FanOut FanOut { private get; init; } = new();
+
     /// <summary>The number of watches that hold the feed, attached or not.</summary>
     public int Count { get; private set; }
 
@@ -340,15 +343,22 @@ internal sealed class BucketFeed(BucketId bucket)
         _concerned.Clear();
     }
 
-    private static void Call(HashSet<WatchCursor> cursors, Revision revision)
+    private void Call(HashSet<WatchCursor> cursors, Revision revision)
     {
         foreach (var cursor in cursors)
         {
             // A watch that is ahead has already received the revision from another datacenter.
             if (!cursor.IsCalled && cursor.Next <= revision)
             {
-                cursor.Next = revision;
-                Call(cursor);
+                (cursor.Next, cursor.IsCalled) = (revision, true);
+                if (cursors.Count > FanOut.Step)
+                {
+                    cursor.Watch.Call(cursor.Index, FanOut);
+                }
+                else
+                {
+                    cursor.Watch.Call(cursor.Index);
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ internal sealed class Watch
     private WatchEvent? _end;
     private bool _isProgressDue;
     private bool _isTokenOld;
+    private bool _isInFanOut;
 
     // Invariant: no revision up to the delivered ones was applied later than this.
     private WallTime _latestTime;
@@ -67,6 +68,32 @@ internal sealed class Watch
         lock (_gate)
         {
             _called.Enqueue(place);
+            Signal();
+        }
+    }
+
+    /// <summary>As <see cref="Call(int)"/>, but a waiting consumer is woken only in its turn.</summary>
+    public void Call(int place, FanOut fanOut)
+    {
+        lock (_gate)
+        {
+            _called.Enqueue(place);
+            if (_waiting is null || _isInFanOut)
+            {
+                return;
+            }
+
+            _isInFanOut = true;
+        }
+
+        fanOut.Add(this);
+    }
+
+    public void WakeFromFanOut()
+    {
+        lock (_gate)
+        {
+            _isInFanOut = false;
             Signal();
         }
     }
@@ -256,12 +283,18 @@ internal sealed class Watch
 
     private string EncodeToken()
     {
-        var first = Cursors[0].Feed.Bucket;
-        Span<Revision> positions = stackalloc Revision[(int)(Cursors.Max(static cursor => cursor.Feed.Bucket.Number) - first.Number) + 1];
+        // This runs for each event of each watch, so it reads only the cursors, and none of their feeds.
+        var (first, last) = (Cursors[0].Bucket, 0u);
+        foreach (var cursor in Cursors)
+        {
+            last = Math.Max(last, cursor.Bucket.Number);
+        }
+
+        Span<Revision> positions = stackalloc Revision[(int)(last - first.Number) + 1];
         positions.Clear();
         foreach (var cursor in Cursors)
         {
-            positions[(int)(cursor.Feed.Bucket.Number - first.Number)] = cursor.Delivered;
+            positions[(int)(cursor.Bucket.Number - first.Number)] = cursor.Delivered;
         }
 
         _isTokenOld = false;

@@ -10,6 +10,8 @@ internal sealed class WatchCursor(Watch watch, int place, BucketFeed feed)
 
     public BucketFeed Feed => feed;
 
+    public BucketId Bucket { get; } = feed.Bucket;
+
     public int Index => place;
 
     /// <summary>

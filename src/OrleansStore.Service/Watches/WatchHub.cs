@@ -33,6 +33,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private readonly Dictionary<BucketId, RunningFeed> _feeds = [];
     private readonly HashSet<Watch> _watches = [];
     private readonly WatchMemory _memory = new(() => buckets.MaxEventBytes);
+    private readonly FanOut _fanOut = new();
     private readonly CancellationTokenSource _stop = new();
     private CancellationTokenSource? _pause;
     private MonotonicTime _nextProgress;
@@ -245,7 +246,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
 
             if (!_feeds.TryGetValue(bucket, out var running))
             {
-                running = new RunningFeed(new BucketFeed(bucket) { CreatedAt = buckets.Now }, buckets, _stop.Token);
+                running = new RunningFeed(new BucketFeed(bucket) { FanOut = _fanOut, CreatedAt = buckets.Now }, buckets, _stop.Token);
                 _feeds.Add(bucket, running);
                 buckets.Run(() => RunAsync(running));
                 _hurriesUntil = buckets.Now + OpenTimeout;
