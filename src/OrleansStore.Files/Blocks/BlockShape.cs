@@ -7,8 +7,6 @@ namespace OrleansStore.Files.Blocks;
 /// <param name="Length">The number of plain bytes, from 1 to <see cref="FileLimits.MaxBlockBytes"/>.</param>
 internal readonly record struct BlockShape(BlockId Id, int Length)
 {
-    public const int MaxFrames = FileLimits.MaxBlockBytes / FrameFormat.PlainBytes;
-
     public bool IsValid => Length is > 0 and <= FileLimits.MaxBlockBytes;
 
     public int FrameCount => (Length + FrameFormat.PlainBytes - 1) / FrameFormat.PlainBytes;

@@ -5,7 +5,7 @@ namespace OrleansStore.Verification.Invariants;
 /// "exactly once" and "unknown is not failed"). Not thread-safe.
 /// </summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class AtMostOnceChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, ulong), Revision> _effects = [];

@@ -2,7 +2,7 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>Checks that a change history has no gaps, ends at the state's revision, and is identical in every replica. Not thread-safe.</summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class ChangeHistoryChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, Revision), ulong> _contents = [];

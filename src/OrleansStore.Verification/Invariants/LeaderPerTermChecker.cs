@@ -2,7 +2,7 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>Election safety (Raft figure 3). Not thread-safe.</summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class LeaderPerTermChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, Term), LeaderSeen> _leaders = [];

@@ -4,7 +4,7 @@ namespace OrleansStore.Verification.Invariants;
 /// Checks that the leader leases of a bucket never overlap (Raft thesis, section 6.4.1). Observations must arrive in time order. Not thread-safe.
 /// </summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class LeaseChecker(Action<Violation> report)
 {
     private readonly Dictionary<BucketId, Dictionary<ReplicaId, TimeSpan>> _leases = [];

@@ -5,7 +5,7 @@ namespace OrleansStore.Verification.Invariants;
 /// </summary>
 /// <remarks>The changes of each bucket must be observed in revision order, once each.</remarks>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class LockChecker(Action<Violation> report)
 {
     // The deadline given to each holder. Excludes locks that the holder has released or knows to be lost.

@@ -5,7 +5,7 @@ namespace OrleansStore.Verification.Invariants;
 /// older than its bound. Each key must hold a number that only increases. Not thread-safe.
 /// </summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class NearbyReadChecker(Action<Violation> report)
 {
     // For each key, the times at which a new highest number was returned to a client, in time order.

@@ -2,7 +2,7 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>Checks that historical data is accurate: the previous record of each change, and reads at earlier revisions and times. Not thread-safe.</summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class PastChecker(Action<Violation> report)
 {
     private readonly Dictionary<BucketId, Past> _buckets = [];

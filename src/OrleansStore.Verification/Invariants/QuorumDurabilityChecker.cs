@@ -6,7 +6,7 @@ namespace OrleansStore.Verification.Invariants;
 /// (Raft section 5.4.2, figure 8). Not thread-safe.
 /// </summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class QuorumDurabilityChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, ReplicaId), Replica> _replicas = [];

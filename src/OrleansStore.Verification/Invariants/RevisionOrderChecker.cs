@@ -4,7 +4,7 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>Checks that the revisions returned to clients increase in real-time order across all keys of a bucket, and that no two changes share one.</summary>
 /// <remarks>Linearizability is checked key by key, so this check is what relates the keys of a bucket. It takes O(n log n) time.</remarks>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public static class RevisionOrderChecker
 {
     /// <summary>Checks a history.</summary>

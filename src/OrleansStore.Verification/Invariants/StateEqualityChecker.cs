@@ -4,7 +4,7 @@ namespace OrleansStore.Verification.Invariants;
 /// Checks state machine safety (Raft figure 3): equal applied indexes imply equal states, across replicas, restarts and snapshots. Not thread-safe.
 /// </summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class StateEqualityChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, LogIndex), (ReplicaId Replica, ulong Hash)> _states = [];

@@ -2,7 +2,7 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>Checks that a log prefix is dropped only when a durable snapshot covers it (invariant "snapshot before truncation"). Stateless.</summary>
 /// <param name="report">Receives each violation.</param>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public sealed class TruncationChecker(Action<Violation> report)
 {
     /// <summary>Checks a write that a replica submitted to storage.</summary>

@@ -4,7 +4,7 @@ namespace OrleansStore.Verification.Invariants;
 /// Compares the events that a watch received, over all its connections, with the bucket's history. They must be ordered, unique, atomic per revision, complete
 /// and accurate.
 /// </summary>
-[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
+[Obsolete("Only the store's own tests use this checker.", DiagnosticId = "OSTORE900")]
 public static class WatchChecker
 {
     /// <summary>Checks one bucket of a watch that began before the first change and has caught up.</summary>
