@@ -10,7 +10,7 @@ public sealed class FifthReleaseTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public async Task Store_IsOpenedByBothEngines_AndIsUpgraded()
     {
         await _store.UnpackSparseDataAsync("three");
@@ -25,10 +25,10 @@ public sealed class FifthReleaseTests : IDisposable
         await _store.ServeAsync(_store.Orleans, client => AssertWholeAsync(client));
     }
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public Task Backup_IsRestored_OnOrleans() => RestoreAsync(_store.Orleans);
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task Backup_IsRestored_OnTheEmbeddedEngine() => RestoreAsync(_store.Embedded);
 
     private Task RestoreAsync(string engine) =>

@@ -19,7 +19,7 @@ public sealed class FourthReleaseTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public async Task PlainStore_IsOpenedByBothEngines_AndIsUpgraded()
     {
         _store.UnpackData("three");
@@ -56,10 +56,10 @@ public sealed class FourthReleaseTests : IDisposable
         }
     }
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task PlainBackup_IsRestored_OnOrleans() => RestorePlainAsync(Orleans);
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task PlainBackup_IsRestored_OnTheEmbeddedEngine() => RestorePlainAsync(Embedded);
 
     [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]

@@ -19,9 +19,15 @@ internal sealed class ReleasedStore : IDisposable
     {
         _release = release;
         File.WriteAllText(_folder.Child("root"), $"{TokenHash.Of(_rootToken)}\n");
-        foreach (var key in Directory.GetFiles(PathOf("."), "test-*.key"))
+        foreach (var key in ((string[])["master.key", "backup.key"]).Where(name => File.Exists(PathOf($"test-{name}"))))
         {
-            File.Copy(key, _folder.Child(Path.GetFileName(key)["test-".Length..]));
+            File.Copy(PathOf($"test-{key}"), _folder.Child(key));
+        }
+
+        if (!File.Exists(_folder.Child("master.key")))
+        {
+            // A plain store can be encrypted with any key.
+            Encryption.WriteKey(_folder.Child("master.key"));
         }
     }
 
@@ -73,7 +79,7 @@ internal sealed class ReleasedStore : IDisposable
         "env",
         [$"OSTORE_TOKEN={_rootToken}", Python, Path.Combine(ReleasedData.Folder, script), "check", $"{_port}", PathOf(facts), .. options]);
 
-    private string PathOf(string name) => Path.Combine(ReleasedData.Folder, _release, name);
+    private string PathOf(string name) => ReleasedData.PathOf(_release, name);
 
     private Task RestoreAsync(string flags, string request, Func<StoreClient, Task> check)
     {

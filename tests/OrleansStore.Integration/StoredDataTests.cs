@@ -24,19 +24,19 @@ public sealed class StoredDataTests : IDisposable
     public Task Data_OfEveryFormat_AreOpened(string archive) =>
         CompareAsync(Path.Combine(AppContext.BaseDirectory, "Golden", archive), 12, "d56aafa876e86cce2e3fbd130f54800313e2862bdc4c54ed13cc5fdc0b7c00f0");
 
-    [ReleasedDataFact, Trait("Category", "Slow")]
+    [ProgramFact, Trait("Category", "Slow")]
     public Task Data_OfTheFirstRelease_AreOpened() =>
         CompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"), 1000, ReleasedDigest);
 
-    [ReleasedDataFact, Trait("Category", "Slow")]
+    [ProgramFact, Trait("Category", "Slow")]
     public Task Data_OfTheSecondRelease_AreOpened() =>
         CompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), 1000, ReleasedDigest, SecondReleaseContents.AssertPresentAsync);
 
-    [ReleasedDataFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [ProgramFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Data_OfTheSecondRelease_GetEncrypted_AndStayWhole() =>
         EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), SecondReleaseContents.AssertPresentAsync);
 
-    [ReleasedDataFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [ProgramFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Data_OfTheFirstRelease_GetEncrypted_AndStayWhole() =>
         EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"));
 

@@ -12,7 +12,7 @@ public sealed class ThirdReleaseTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public async Task PlainStore_IsOpenedByBothEngines_AndGetsEncrypted()
     {
         _store.UnpackData("three");
@@ -60,10 +60,10 @@ public sealed class ThirdReleaseTests : IDisposable
         }
     }
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public Task PlainBackup_IsRestored_OnOrleans() => RestorePlainAsync(_store.Orleans);
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task PlainBackup_IsRestored_OnTheEmbeddedEngine() => RestorePlainAsync(_store.Embedded);
 
     [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]

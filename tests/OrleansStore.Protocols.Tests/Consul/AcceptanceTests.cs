@@ -6,10 +6,10 @@ namespace OrleansStore.Consul.Tests;
 [Trait("Category", "Slow")]
 public sealed class AcceptanceTests
 {
-    [ScriptFact]
+    [ProgramFact("python3")]
     public Task EveryCaseOfTheAcceptanceScript_HoldsOnOrleans() => CheckAsync($"--silo-port {FreePorts.Take(3)} --gateway-port {FreePorts.Take(3)}");
 
-    [ScriptFact]
+    [ProgramFact("python3")]
     [Trait("Category", "Long")]
     public Task EveryCaseOfTheAcceptanceScript_HoldsOnTheEmbeddedEngine() => CheckAsync($"--engine embedded --peer-port {FreePorts.Take(3)}");
 
@@ -21,7 +21,8 @@ public sealed class AcceptanceTests
             folder.Path, $"{engine} --buckets 4 --http-port 0 --consul 127.0.0.1:{http} --consul-dns 127.0.0.1:{dns} --check-networks 127.0.0.1/32");
         await server.ReadyAsync(3);
 
-        string[] arguments = [ScriptFactAttribute.Script, $"http://127.0.0.1:{http + 1}", "--dns", $"127.0.0.1:{dns + 1}", "--port", $"{FreePorts.Take(4)}"];
+        var path = Repository.PathOf("tests/checks/consul-check.py");
+        string[] arguments = [path, $"http://127.0.0.1:{http + 1}", "--dns", $"127.0.0.1:{dns + 1}", "--port", $"{FreePorts.Take(4)}"];
         using var script = Process.Start(new ProcessStartInfo("python3", arguments) { RedirectStandardOutput = true })!;
         var output = await script.StandardOutput.ReadToEndAsync();
         await script.WaitForExitAsync();
@@ -29,14 +30,4 @@ public sealed class AcceptanceTests
         Assert.True(script.ExitCode == 0, $"{output}\n{server.Errors}");
         Assert.Equal(0, await server.TerminateAsync());
     }
-}
-
-/// <summary>A test that needs Python, and the acceptance script beside the repository.</summary>
-public sealed class ScriptFactAttribute : FactAttribute
-{
-    public ScriptFactAttribute() => Skip = new ProgramFactAttribute("python3").Skip
-        ?? (File.Exists(Script) ? null : $"This test needs {Script}. The variable CONSUL_CHECK may name another path.");
-
-    internal static string Script { get; } = Environment.GetEnvironmentVariable("CONSUL_CHECK")
-        ?? Path.Combine(Path.GetDirectoryName(Repository.Root)!, "shared", "checks", "consul-check.py");
 }

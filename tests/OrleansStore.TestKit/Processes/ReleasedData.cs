@@ -4,11 +4,18 @@ using System.IO.Compression;
 namespace OrleansStore.TestKit.Processes;
 
 /// <summary>
-/// Data folders that earlier releases wrote: in the folder that ORLEANSSTORE_RELEASES names, else in ../shared/releases beside the repository.
+/// Data that earlier releases wrote. The repository has one store of each format. The large and the encrypted ones are in the folder that
+/// ORLEANSSTORE_RELEASES names, else in ../shared/releases beside the repository.
 /// </summary>
 internal static class ReleasedData
 {
-    public static readonly string Folder = Locate();
+    public static readonly string Folder = Repository.PathOf("tests/releases");
+
+    public static readonly string OutsideFolder = Locate();
+
+    /// <summary>Returns the path of a file of a release, in the repository if that has it.</summary>
+    public static string PathOf(string release, string name) =>
+        Path.Combine(File.Exists(Path.Combine(Folder, release, name)) ? Folder : OutsideFolder, release, name);
 
     /// <summary>Unpacks an archive of data folders.</summary>
     public static void Unpack(string archive, string target)

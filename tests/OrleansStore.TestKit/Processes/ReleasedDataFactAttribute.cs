@@ -1,15 +1,15 @@
 namespace OrleansStore.TestKit.Processes;
 
-/// <summary>A test that needs data folders of earlier releases, which the repository does not hold.</summary>
+/// <summary>A test that needs the large or encrypted data of earlier releases, which the repository does not hold.</summary>
 public sealed class ReleasedDataFactAttribute : FactAttribute
 {
     public ReleasedDataFactAttribute(params string[] programs)
     {
         Programs = programs;
         Skip = new ProgramFactAttribute(programs).Skip;
-        if (!Directory.Exists(ReleasedData.Folder))
+        if (!Directory.Exists(ReleasedData.OutsideFolder))
         {
-            Skip = $"No data of earlier releases in {ReleasedData.Folder}; set ORLEANSSTORE_RELEASES to their folder.";
+            Skip = $"No large or encrypted data of earlier releases in {ReleasedData.OutsideFolder}; set ORLEANSSTORE_RELEASES to their folder.";
         }
     }
 

@@ -15,7 +15,7 @@ public sealed class ProgramTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [CheckFact("etcd-diff.py", "python3", "etcd", "etcdctl")]
+    [ProgramFact("python3", "etcd", "etcdctl")]
     public async Task Answers_EqualThoseOfARealEtcd_OnOrleans()
     {
         await using var server = await StartAsync(isOrleans: true);
@@ -23,7 +23,7 @@ public sealed class ProgramTests : IDisposable
         await CompareAsync("--sequences", "2");
     }
 
-    [CheckFact("etcd-diff.py", "python3", "etcd", "etcdctl"), Trait("Category", "Long")]
+    [ProgramFact("python3", "etcd", "etcdctl"), Trait("Category", "Long")]
     public async Task Answers_EqualThoseOfARealEtcd_OnTheEmbeddedEngine()
     {
         await using var server = await StartAsync(isOrleans: false);
@@ -31,12 +31,12 @@ public sealed class ProgramTests : IDisposable
         await CompareAsync("--seed", "100", "--sequences", "12");
     }
 
-    [CheckFact("etcd-kubernetes.sh", "kube-apiserver", "kubectl", "jq", "openssl"), Trait("Category", "Long")]
+    [ProgramFact("kube-apiserver", "kubectl", "jq", "openssl"), Trait("Category", "Long")]
     public async Task KubernetesApiServer_Works()
     {
         await using var server = await StartAsync(isOrleans: true);
 
-        await RunAsync("env", $"PORT={_port + 9}", "bash", CheckFactAttribute.PathOf("etcd-kubernetes.sh"), $"{UrlOf(0)},{UrlOf(1)},{UrlOf(2)}");
+        await RunAsync("env", $"PORT={_port + 9}", "bash", Repository.PathOf("tests/checks/etcd-kubernetes.sh"), $"{UrlOf(0)},{UrlOf(1)},{UrlOf(2)}");
     }
 
     [ProgramFact("etcdctl")]
@@ -78,7 +78,7 @@ public sealed class ProgramTests : IDisposable
     private string UrlOf(int datacenter) => $"http://127.0.0.1:{_port + datacenter}";
 
     private Task<string> CompareAsync(params string[] options) =>
-        RunAsync("python3", [CheckFactAttribute.PathOf("etcd-diff.py"), UrlOf(1), "--port", $"{_port + 9}", .. options]);
+        RunAsync("python3", [Repository.PathOf("tests/checks/etcd-diff.py"), UrlOf(1), "--port", $"{_port + 9}", .. options]);
 
     private async Task<SiloRun> StartAsync(bool isOrleans)
     {

@@ -5,11 +5,11 @@ namespace OrleansStore.S3.Tests.Clients;
 [Trait("Category", "Slow")]
 public sealed class AcceptanceTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
-    [BotoFact(needsScript: true)]
+    [BotoFact]
     public async Task EveryCaseOfTheAcceptanceScript_Holds()
     {
         var (code, output) = await Shell.RunAsync(
-            $"python3 \"$SCRIPT\" {store.Endpoint} {S3Fixture.KeyId} {S3Fixture.Secret}", ("SCRIPT", BotoFactAttribute.Script));
+            $"python3 \"$SCRIPT\" {store.Endpoint} {S3Fixture.KeyId} {S3Fixture.Secret}", ("SCRIPT", Repository.PathOf("tests/checks/s3check.py")));
 
         Assert.True(code == 0, output);
     }
