@@ -10,5 +10,5 @@ lint() {
 
 lint shellcheck ../.ci/{precompile,run,two-commands} fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent \
-  bench/{run,loads,delays,callers,faults,gauges,resources}.py bench/scenarios/{compare,distance,failover,floods,heap,large,recovery,soak,transfers}.py
+  bench/{run,loads,delays,callers,faults,gauges,resources,workloads}.py bench/scenarios/{compare,distance,etcd,failover,floods,heap,large,recovery,soak,transfers}.py
 exit "$status"
