@@ -23,6 +23,7 @@ using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Setup;
 using OrleansStore.Cli.Transfer;
 using OrleansStore.Cli.Verify;
+using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Cli;
 
@@ -191,7 +192,7 @@ internal static class CliApplication
     {
         // Read from the raw arguments, because the option itself may be wrong.
         var isJson = parsed.Tokens.Zip(parsed.Tokens.Skip(1)).Any(pair => pair is ({ Value: "--output" or "-o" }, { Value: "json" }));
-        var message = string.Join(isJson ? " " : "\nostore: ", Explain(parsed));
+        var message = PostgresConnectionText.HideSecrets(string.Join(isJson ? " " : "\nostore: ", Explain(parsed)), parsed.UnmatchedTokens);
         var hint = $"Try: {DocumentedCommand.PathOf(parsed.CommandResult.Command)} --help";
         return await new Failure(ExitCode.Usage, "usage", message, hint).ReportAsync(host, isJson);
     }

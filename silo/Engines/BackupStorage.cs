@@ -48,7 +48,7 @@ internal static partial class BackupStorage
         }
 
         return silo => silo.AddAdoNetGrainStorage(OrleansStoreOptions.BackupStorageName, (AdoNetGrainStorageOptions options) =>
-            (options.Invariant, options.ConnectionString) = ("Npgsql", connectionString));
+            (options.Invariant, options.ConnectionString) = ("Npgsql", PostgresConnectionText.ForOrleans(connectionString)));
     }
 
     private static string? FindWriteError(string folder)

@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Postgres;
+
 namespace OrleansStore.Silo.Settings;
 
 /// <summary>Parses flags: <c>--name value</c>, <c>--name=value</c>, and <c>--name</c> alone for switches. Any other argument is an error.</summary>
@@ -29,7 +31,7 @@ internal static class CommandLine
             var flag = equals < 0 ? argument : argument[..equals];
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Flag == flag) is not { } definition)
             {
-                settings.Errors.Add($"{argument} is not a known flag.");
+                settings.Errors.Add(PostgresConnectionText.HideSecrets($"{argument} is not a known flag.", [argument]));
                 continue;
             }
 

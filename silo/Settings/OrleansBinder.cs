@@ -67,6 +67,12 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         {
             raw.Errors.Add($"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Postgres.Flag} {SettingDefinitions.Postgres.Placeholder}.");
         }
+        else if (facts.Postgres is null && raw.Find(SettingDefinitions.Postgres) is { Text: { } text } postgres
+            && PostgresConnectionText.FindMistake(PostgresConnectionText.For(text, name)) is { } mistake)
+        {
+            // The engine checks only a connection string that it uses for storage.
+            raw.Errors.Add($"{postgres.Source} is not a valid connection string: {mistake}.");
+        }
 
         var settings = Create(
             name,
@@ -136,7 +142,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
     private Action<ISiloBuilder>? ClusteringOf(string name, ClusteringKind clustering) =>
         clustering == ClusteringKind.Localhost || raw.Find(SettingDefinitions.Postgres)?.Text is not { } postgres ? null : silo =>
         silo.UseAdoNetClustering((AdoNetClusteringSiloOptions options) =>
-            (options.Invariant, options.ConnectionString) = ("Npgsql", PostgresConnectionText.For(postgres, name)));
+            (options.Invariant, options.ConnectionString) = ("Npgsql", PostgresConnectionText.ForOrleans(PostgresConnectionText.For(postgres, name))));
 
     // No client depends on this port, so its default moves if it collides with another port.
     private static int SiloPortBeside(int http, int gateway, int count)

@@ -99,7 +99,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
         _access.Attach(((IRequestExecutor)_router).Access!);
-        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo, isEncrypted: keys is not null)
+        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo, isEncrypted: keys is not null, home.BlockPool)
         {
             StartedEmpty = home.Formation.Identity is null,
         };

@@ -26,6 +26,9 @@ public interface IReplicaStorage : IAsyncDisposable
     /// </summary>
     string? Impediment { get; }
 
+    /// <summary>Describes an old snapshot on the database server, which makes writes slower; null if there is none.</summary>
+    internal string? OldSnapshot => null;
+
     /// <summary>The state of free space at the last check.</summary>
     DiskSpaceState Space { get; }
 

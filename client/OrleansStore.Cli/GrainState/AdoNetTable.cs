@@ -6,24 +6,11 @@ using OrleansStore.Storage.Postgres;
 namespace OrleansStore.Cli.GrainState;
 
 /// <summary>Reads the table <c>OrleansStorage</c> from one snapshot of the database. Cleared states have no payload, and are left out.</summary>
-internal sealed class AdoNetTable : IAsyncDisposable
+internal sealed class AdoNetTable(string connectionString) : IAsyncDisposable
 {
     private const string Identity = "graintypestring, grainidn0, grainidn1, grainidextensionstring";
 
-    private readonly NpgsqlConnection _connection;
-
-    public AdoNetTable(string connectionString)
-    {
-        // The queries read the whole table, so they have no time limit unless the user sets one.
-        var settings = new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false };
-        settings.CommandTimeout = PostgresConnectionText.Sets(connectionString, "commandtimeout") ? settings.CommandTimeout : 0;
-        if (!PostgresConnectionText.Sets(connectionString, "gssencryptionmode"))
-        {
-            settings.GssEncryptionMode = GssEncryptionMode.Disable;
-        }
-
-        _connection = new NpgsqlConnection(settings.ConnectionString);
-    }
+    private readonly NpgsqlConnection _connection = new(PostgresConnectionText.ForImport(connectionString));
 
     public async Task OpenAsync(CancellationToken cancellationToken)
     {

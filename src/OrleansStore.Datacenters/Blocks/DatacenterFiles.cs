@@ -10,6 +10,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Work;
+using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters.Blocks;
 
@@ -26,9 +27,10 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     /// <param name="router">The router of the default keyspace.</param>
     /// <param name="silo">The buckets of this process.</param>
     /// <param name="isEncrypted">Whether the datacenter encrypts its data.</param>
+    /// <param name="database">The connections for blocks in the datacenter's database; null if it has none.</param>
     public DatacenterFiles(
         DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, KeyspaceRouter router,
-        BucketSilo silo, bool isEncrypted)
+        BucketSilo silo, bool isEncrypted, PostgresPool? database)
     {
         var memoryBytes = environment.PlanMemory(options.Buckets.MemoryLimitBytes).LimitBytes;
         var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(memoryBytes);
@@ -72,7 +74,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         var rewriting = new BlockRewriting(
             async (keyspace, key, token) => await Keeping.Context.Encryptor.EncryptAsync(await catalog.OpenAsync(keyspace, token), key, token),
             options.Encryption.RewriteBytesPerSecond);
-        _disks = new LocalDisks(options, environment, Node, catalog, known) { Rewriting = isEncrypted ? rewriting : null };
+        _disks = new LocalDisks(options, environment, Node, catalog, known) { Rewriting = isEncrypted ? rewriting : null, Database = database };
         Watch = new DiskWatch(options, _disks, known);
         uplink.TryAcceptBlocks = connection => Node.TryAccept(connection, isSilo: false);
     }

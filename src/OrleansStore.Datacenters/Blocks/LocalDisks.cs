@@ -29,6 +29,9 @@ internal sealed class LocalDisks(
     /// <summary>How blocks in plaintext are replaced; null if the datacenter has no master key.</summary>
     public BlockRewriting? Rewriting { get; init; }
 
+    /// <summary>The connections for blocks in the datacenter's database; null if it has none.</summary>
+    public PostgresPool? Database { get; init; }
+
     /// <summary>The disks that are served.</summary>
     public IReadOnlyList<(IDisk Disk, DiskUpkeep Upkeep)> Open => Volatile.Read(ref _open);
 
@@ -99,9 +102,9 @@ internal sealed class LocalDisks(
             folders.KeepTrying(Work);
         }
 
-        if (options.Postgres is { } postgres)
+        if (Database is { } database)
         {
-            OpenDatabase(PostgresConnectionText.For(postgres, options.Datacenter), disks, isWanted: false);
+            OpenDatabase(database, disks, isWanted: false);
         }
 
         if (_areRecordsPending)
@@ -118,17 +121,17 @@ internal sealed class LocalDisks(
     }
 
     // A database that holds copies is served by every silo, also by those with folders, until it is drained.
-    private void OpenDatabase(string connectionString, DiskEnvironment disks, bool isWanted) =>
+    private void OpenDatabase(PostgresPool database, DiskEnvironment disks, bool isWanted) =>
         Work.Start("disk-database", new Pacing(TimeSpan.Zero, RetryDelay), async stopping =>
         {
             var limits = new DatabaseDiskOptions { CapacityBytes = options.Blocks.DatabaseBytes };
-            if (await DatabaseDisk.OpenAsync(connectionString, isWanted, limits, disks, stopping) is { } disk)
+            if (await DatabaseDisk.OpenAsync(database, isWanted, limits, disks, stopping) is { } disk)
             {
                 await AddAsync(disk);
             }
             else if (!isWanted && options.Blocks is { Directories.Count: 0, DatabaseBytes: > 0 })
             {
-                node.Context.Neighbors.WhenActivated(() => OpenDatabase(connectionString, disks, isWanted: true));
+                node.Context.Neighbors.WhenActivated(() => OpenDatabase(database, disks, isWanted: true));
             }
 
             _isDatabasePending = false;

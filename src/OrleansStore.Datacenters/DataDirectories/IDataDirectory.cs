@@ -1,6 +1,7 @@
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Encryption;
+using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters.DataDirectories;
 
@@ -12,6 +13,9 @@ internal interface IDataDirectory : IAsyncDisposable
 
     /// <summary>The encryption of the open storage. Null before <see cref="OpenStorageAsync"/>, and if the data is not encrypted.</summary>
     StorageEncryption? Encryption { get; }
+
+    /// <summary>The connections for the blocks of files; null if this is not a database.</summary>
+    PostgresPool? BlockPool => null;
 
     /// <summary>Whether encryption was turned on at an earlier start. Changes nothing.</summary>
     ValueTask<bool> IsEncryptedAsync();

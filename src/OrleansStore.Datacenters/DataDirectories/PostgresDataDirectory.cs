@@ -36,6 +36,8 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
 
     public StorageEncryption? Encryption => _storage?.Encryption;
 
+    public PostgresPool BlockPool => ((PostgresDatabase)_home.Environment.Database).Connections.Blocks;
+
     /// <summary>Connects and acquires the claim. An exclusive claim first waits for the claim of a killed process to expire.</summary>
     /// <param name="options">The options of the datacenter.</param>
     /// <param name="connectionString">The connection string of the database.</param>
@@ -90,7 +92,7 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
             return;
         }
 
-        if (storage.Impediment is { } outage)
+        if (storage.Outage is { } outage)
         {
             LogNotNoted(_logger, _home.Name, outage);
             return;

@@ -3,15 +3,14 @@ using Npgsql;
 using NpgsqlTypes;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Copies;
-using OrleansStore.Storage.Databases;
 using OrleansStore.Storage.Postgres;
 using static OrleansStore.Storage.Postgres.PostgresDatabase;
 
 namespace OrleansStore.Files.Disks;
 
 /// <summary>The statements on the tables of <c>infra/postgres/blocks.sql</c>. Each is a transaction of its own. Safe for concurrent use.</summary>
-/// <remarks>It has its own few connections, so blocks never take one that a replica needs. They commit synchronously, like those of the log.</remarks>
-internal sealed class BlockTable(string connectionString) : IAsyncDisposable
+/// <remarks>They commit synchronously, like those of the log.</remarks>
+internal sealed class BlockTable(PostgresPool pool)
 {
     private const int KeyBytes = ContentId.Bytes + (2 * sizeof(ulong));
 
@@ -21,18 +20,9 @@ internal sealed class BlockTable(string connectionString) : IAsyncDisposable
         WHERE EXISTS (SELECT FROM deleted) RETURNING used_bytes
         """;
 
-    private readonly PostgresDatabase _database = new(new PostgresOptions
-    {
-        ConnectionString = connectionString,
-        Database = new DatabaseOptions { Owner = "blocks" },
-        MaxSharedConnections = 3,
-        StatementTimeout = TimeSpan.FromSeconds(30),
-    });
+    public string Name => pool.Name;
 
-    public string Name => _database.Name;
-
-    public async ValueTask<bool> ExistsAsync(CancellationToken cancellationToken) =>
-        await _database.PoolAsync(connection => PostgresSchema.HasBlockTablesAsync(connection, cancellationToken), cancellationToken);
+    public async ValueTask<bool> ExistsAsync(CancellationToken cancellationToken) => await pool.RunAsync(PostgresSchema.HasBlockTablesAsync, cancellationToken);
 
     /// <summary>Gives the database an identity as a disk, unless it has one.</summary>
     public async ValueTask CreateAsync(StoreId store, DiskId disk, CancellationToken cancellationToken) => await QueryAsync(
@@ -155,8 +145,6 @@ internal sealed class BlockTable(string connectionString) : IAsyncDisposable
     public async ValueTask WriteScrubPositionAsync(byte[] position, CancellationToken cancellationToken) =>
         await QueryAsync("UPDATE orleansstore.block_disk SET scrub_position = $1 RETURNING 1", [Bytes(position)], static _ => true, cancellationToken);
 
-    public ValueTask DisposeAsync() => _database.DisposeAsync();
-
     private static NpgsqlParameter Bytes(byte[] bytes) => Value(bytes, NpgsqlDbType.Bytea);
 
     private static byte[] KeyOf(CopyName copy)
@@ -177,7 +165,7 @@ internal sealed class BlockTable(string connectionString) : IAsyncDisposable
     {
         try
         {
-            return await _database.QueryAsync(text, parameters, read, cancellationToken);
+            return await pool.QueryAsync(text, parameters, read, cancellationToken);
         }
         catch (StoreException failure) when (failure.Code is not (ErrorCode.Unavailable or ErrorCode.DiskFull))
         {

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Copies;
+using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Files.Disks;
 
@@ -42,7 +43,7 @@ internal sealed partial class DatabaseDisk : IDisk
     public DiskState State { get; }
 
     /// <summary>Opens the disk in a database.</summary>
-    /// <param name="connectionString">The connection string of the datacenter's database.</param>
+    /// <param name="pool">The connections to the datacenter's database, which must outlive the disk.</param>
     /// <param name="isWanted">Whether to create the disk if necessary. If false, it is opened only if it already holds copies.</param>
     /// <param name="options">The limits.</param>
     /// <param name="environment">The store and the dependencies.</param>
@@ -50,19 +51,10 @@ internal sealed partial class DatabaseDisk : IDisk
     /// <returns>Null if the disk is not wanted and holds no copies.</returns>
     /// <exception cref="StoreException">The database cannot be reached, lacks the tables, or its blocks belong to another store.</exception>
     public static async ValueTask<DatabaseDisk?> OpenAsync(
-        string connectionString, bool isWanted, DatabaseDiskOptions options, DiskEnvironment environment, CancellationToken cancellationToken)
+        PostgresPool pool, bool isWanted, DatabaseDiskOptions options, DiskEnvironment environment, CancellationToken cancellationToken)
     {
-        var table = new BlockTable(connectionString);
-        DatabaseDisk? disk = null;
-        try
-        {
-            var row = await IdentifyAsync(table, isWanted, environment, cancellationToken);
-            return disk = row is null ? null : new DatabaseDisk(table, row, options, environment);
-        }
-        finally
-        {
-            await (disk is null ? table.DisposeAsync() : ValueTask.CompletedTask);
-        }
+        var table = new BlockTable(pool);
+        return await IdentifyAsync(table, isWanted, environment, cancellationToken) is { } row ? new DatabaseDisk(table, row, options, environment) : null;
     }
 
     public async ValueTask MeasureAsync(CancellationToken cancellationToken)
@@ -180,7 +172,7 @@ internal sealed partial class DatabaseDisk : IDisk
     public ValueTask WriteScrubPositionAsync(byte[] position, CancellationToken cancellationToken) =>
         _table.WriteScrubPositionAsync(position, cancellationToken);
 
-    public ValueTask DisposeAsync() => _table.DisposeAsync();
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private static async ValueTask<BlockTable.DiskRow?> IdentifyAsync(
         BlockTable table, bool isWanted, DiskEnvironment environment, CancellationToken cancellationToken)

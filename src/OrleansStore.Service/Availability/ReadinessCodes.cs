@@ -129,6 +129,9 @@ public static class ReadinessCodes
     /// <summary>Warns. Disk operations are overdue.</summary>
     public const string StorageSlow = "storage-slow";
 
+    /// <summary>Warns. Another user of the database server has held a snapshot for over a minute, which makes writes slower.</summary>
+    public const string DatabaseSnapshotOld = "database-snapshot-old";
+
     /// <summary>Warns. This silo has no link to a silo that others reach.</summary>
     public const string PartlyCutOff = "partly-cut-off";
 

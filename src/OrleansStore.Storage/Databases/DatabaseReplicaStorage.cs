@@ -48,7 +48,9 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     public StoreException? Failure => _log.Failure;
 
     /// <inheritdoc/>
-    public string? Impediment => _log.Impediment ?? _home.Claim.Impediment;
+    public string? Impediment => Outage ?? _environment.Database.Impediment;
+
+    string? IReplicaStorage.OldSnapshot => _environment.Database.OldSnapshot;
 
     /// <inheritdoc/>
     public DiskSpaceState Space => _log.Space;
@@ -70,6 +72,9 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
 
     /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
     internal StorageEncryption? Encryption { get; private init; }
+
+    /// <summary>Why flushes or renewals of the claim fail; null if they succeed, even if other calls do not.</summary>
+    internal string? Outage => _log.Impediment ?? _home.Claim.Impediment;
 
     internal DatabaseScrub Scrub => new(_environment, Identity.StoreId, _tables?.Store);
 

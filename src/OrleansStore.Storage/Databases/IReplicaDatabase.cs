@@ -14,6 +14,12 @@ internal interface IReplicaDatabase : IAsyncDisposable
     /// <summary>A description of the database, without secrets.</summary>
     string Name { get; }
 
+    /// <summary>Describes calls other than flushes and claims that keep failing or are overdue; null if there are none.</summary>
+    string? Impediment => null;
+
+    /// <inheritdoc cref="IReplicaStorage.OldSnapshot"/>
+    string? OldSnapshot => null;
+
     /// <summary>Checks that the database can hold a store of this release.</summary>
     /// <exception cref="StoreException">
     /// A permanent error: the schema is missing, older or newer (<see cref="ErrorCode.UnsupportedFormat"/>), or a setting could lose acknowledged writes.

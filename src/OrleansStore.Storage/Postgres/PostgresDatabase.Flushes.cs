@@ -54,10 +54,10 @@ internal sealed partial class PostgresDatabase
     {
         var mustTrim = changes.Any(static change => change.MustTrim);
         var key = _encryption?.Keyring.State.Current;
-        var written = await _flushLane.ExecuteAsync(
+        var written = await connections.Flushes.QueryAsync(
             key is null ? (mustTrim ? Trim : Append) : (mustTrim ? EncryptedTrim : EncryptedAppend),
             Bind(number, changes, mustTrim, key),
-            async reader => await ReadAllAsync(reader, BucketAt, cancellationToken),
+            BucketAt,
             cancellationToken);
         if (written.Count == 0 && _encryption is { } encryption)
         {
@@ -73,11 +73,7 @@ internal sealed partial class PostgresDatabase
         // The lock waits for any statement that is still running on a lost connection. A statement that has not even started will find either its flush number
         // already used or the rows unchanged.
         const string inspect = "SELECT bucket, writer_epoch, last_flush FROM orleansstore.replica WHERE bucket = ANY ($1) ORDER BY bucket FOR NO KEY UPDATE";
-        return await _flushLane.ExecuteAsync(
-            inspect,
-            [Buckets(buckets)],
-            async reader => await ReadAllAsync(reader, TraceAt, cancellationToken),
-            cancellationToken);
+        return await connections.Flushes.QueryAsync(inspect, [Buckets(buckets)], TraceAt, cancellationToken);
     }
 
     private static string RequireCurrentKey(string flush, int parameter) =>

@@ -11,7 +11,7 @@ internal sealed partial class PostgresDatabase
     private const int WipeSeconds = 3600;
 
     public async ValueTask<DatabaseOrigin?> ReadOriginAsync(CancellationToken cancellationToken) =>
-        await PoolAsync(connection => PostgresOriginReader.ReadAsync(connection, Name, cancellationToken), cancellationToken);
+        await Pool.RunAsync((connection, token) => PostgresOriginReader.ReadAsync(connection, Name, token), cancellationToken);
 
     public async ValueTask<FlushTrace?> FindFlushAsync(BucketId bucket, bool isForClaim, CancellationToken cancellationToken)
     {
@@ -23,8 +23,8 @@ internal sealed partial class PostgresDatabase
         return found.Count > 0 ? found[0] : null;
     }
 
-    public ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken) => PoolAsync(
-        async connection =>
+    public ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken) => Pool.RunLongAsync(
+        async (connection, cancellationToken) =>
         {
             // Epochs must increase even in a wipe. Otherwise a silo that was paused throughout could mistake a new writer's epoch for its own.
             const string fence = """

@@ -32,8 +32,8 @@ internal sealed partial class PostgresDatabase
     }
 
     private ValueTask<ReplicaOpening?> OpenStoredAsync(
-        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes, CancellationToken cancellationToken) => PoolAsync(
-        async connection =>
+        BucketId bucket, ClaimId claim, Func<StoredReplica, LogIndex> firstNeeded, long maxBytes, CancellationToken cancellationToken) => Pool.RunAsync(
+        async (connection, cancellationToken) =>
         {
             // First lock the row. That waits for a running flush of an earlier writer, and later flushes see the new epoch. The state that is read next can
             // therefore no longer change.

@@ -91,8 +91,8 @@ internal sealed partial class PostgresDatabase
         cancellationToken);
 
     public ValueTask<SwitchOutcome> SwitchSnapshotAsync(
-        long snapshot, ReplicaWriter writer, LogIndex lastIndex, long sizeBytes, byte[] header, CancellationToken cancellationToken) => PoolAsync(
-        async connection =>
+        long snapshot, ReplicaWriter writer, LogIndex lastIndex, long sizeBytes, byte[] header, CancellationToken cancellationToken) => Pool.RunAsync(
+        async (connection, cancellationToken) =>
         {
             // This takes two statements, because the unique index allows only one newest snapshot per bucket at any moment. The format version in
             // the header shows whether a snapshot has tables. The rule is that of SnapshotDescriptor.Replaces.

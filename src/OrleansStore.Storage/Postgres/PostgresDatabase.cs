@@ -1,5 +1,4 @@
 using System.Data;
-using System.Globalization;
 using Npgsql;
 using NpgsqlTypes;
 using OrleansStore.Storage.Databases;
@@ -12,60 +11,26 @@ namespace OrleansStore.Storage.Postgres;
 /// Statements run in autocommit mode, except for two short transactions (<c>PostgresDatabase.Replicas</c>, <c>PostgresDatabase.Snapshots</c>) and the wipe.
 /// Flushes and claims each have a dedicated connection, so they never wait behind other statements. All other calls use the pool.
 /// </remarks>
-internal sealed partial class PostgresDatabase : IEncryptingDatabase
+/// <param name="connections">The connections, which this object disposes of.</param>
+internal sealed partial class PostgresDatabase(PostgresConnections connections) : IEncryptingDatabase
 {
-    private readonly NpgsqlDataSource _pool;
-    private readonly NpgsqlDataSource _reads;
-    private readonly NpgsqlDataSource _flushes;
-    private readonly NpgsqlDataSource _claims;
-    private readonly PostgresLane _flushLane;
-    private readonly PostgresLane _claimLane;
     private volatile PostgresEncryption? _encryption;
 
-    /// <summary>Creates the data sources. Connections are opened on first use.</summary>
-    public PostgresDatabase(PostgresOptions options)
-    {
-        var builder = new NpgsqlConnectionStringBuilder(options.ConnectionString)
-        {
-            ApplicationName = "OrleansStore",
-            CommandTimeout = Math.Max(1, (int)options.StatementTimeout.TotalSeconds),
-            NoResetOnClose = true,
-            Pooling = true,
-            MinPoolSize = 0,
-            MaxPoolSize = Math.Max(1, options.MaxSharedConnections),
+    public string Name => connections.Primary.Name;
 
-            // On a timeout, close the connection and look up the outcome afterwards. Waiting for a cancellation is unsafe: if a commit is waiting for a
-            // standby, the server reports it as successful when it is canceled.
-            CancellationTimeout = -1,
-        };
-        if (!PostgresConnectionText.Sets(options.ConnectionString, "gssencryptionmode"))
-        {
-            // GSS encryption is negotiated on an extra connection before every connection, including the one for the cancel request that the driver always
-            // sends. Each of these would take a full timeout if the server is unreachable.
-            builder.GssEncryptionMode = GssEncryptionMode.Disable;
-        }
+    public string? Impediment => connections.Impediment;
 
-        Name = PostgresConnectionText.Describe(builder);
-        _pool = Build(builder, options.Database.ClaimDuration);
-        _reads = Build(builder, options.Database.ClaimDuration);
+    public string? OldSnapshot => connections.OldSnapshot;
 
-        // Disable pooling and keepalives for lanes, so that a connection can fail only during a call, where the caller can handle it.
-        (builder.Pooling, builder.KeepAlive) = (false, 0);
-        builder.Timeout = Math.Max(1, Math.Min(builder.Timeout, (int)options.Database.ClaimDuration.TotalSeconds));
-        _flushes = Build(builder, options.Database.ClaimDuration);
-        builder.CommandTimeout = Math.Max(1, (int)options.Database.RenewalInterval.TotalSeconds);
-        _claims = Build(builder, options.Database.ClaimDuration);
-        _flushLane = new PostgresLane(_flushes, Name);
-        _claimLane = new PostgresLane(_claims, Name);
-    }
+    public PostgresConnections Connections => connections;
 
-    public string Name { get; }
-
-    public PostgresPool Pool => field ??= new PostgresPool(_pool, _reads, Name);
+    public PostgresPool Pool => connections.Shared;
 
     public async ValueTask CheckAsync(CancellationToken cancellationToken)
     {
-        var version = await PoolAsync(connection => PostgresSchema.ReadVersionAsync(connection, cancellationToken), cancellationToken);
+        // This comes first, because the claim's connection finds the primary.
+        var hasFsync = await ClaimAsync("SELECT current_setting('fsync') = 'on'", [], static reader => reader.GetBoolean(0), cancellationToken) is [true];
+        var version = await Pool.RunAsync(PostgresSchema.ReadVersionAsync, cancellationToken);
         if (version != PostgresSchema.Version)
         {
             throw new StoreException(
@@ -77,14 +42,14 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
                 : $"{Name} has version {version} of the schema, but this release supports versions up to {PostgresSchema.Version}. Start a later release.");
         }
 
-        if (await QueryAsync("SELECT current_setting('fsync') = 'on'", [], reader => reader.GetBoolean(0), cancellationToken) is not [true])
+        if (!hasFsync)
         {
             throw new StoreException(
                 ErrorCode.StorageFailed,
                 $"{Name} runs with fsync off, so a crash of its machine would lose acknowledged writes. Turn fsync on to use it for the store.");
         }
 
-        if (await PoolAsync(connection => SharesSessionAsync(connection, cancellationToken), cancellationToken))
+        if (await Pool.RunAsync(SharesSessionAsync, cancellationToken))
         {
             throw new StoreException(
                 ErrorCode.StorageFailed,
@@ -130,24 +95,18 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
     public async ValueTask<ITableRows?> FindTablesAsync(CancellationToken cancellationToken) =>
         await HasSortedTablesAsync(cancellationToken) ? new PostgresTableRows(this, _encryption?.Keyring) : null;
 
-    public ValueTask<bool> HasSortedTablesAsync(CancellationToken cancellationToken) =>
-        PoolAsync(connection => PostgresSchema.HasSortedTablesAsync(connection, cancellationToken), cancellationToken);
+    public ValueTask<bool> HasSortedTablesAsync(CancellationToken cancellationToken) => Pool.RunAsync(PostgresSchema.HasSortedTablesAsync, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {
         _encryption?.Dispose();
-        await _flushLane.DisposeAsync();
-        await _claimLane.DisposeAsync();
-        await _pool.DisposeAsync();
-        await _reads.DisposeAsync();
-        await _flushes.DisposeAsync();
-        await _claims.DisposeAsync();
+        await connections.DisposeAsync();
     }
 
     /// <summary>Returns whether an open connection and a second connection share one server session, so that each sees the other's settings.</summary>
     private async Task<bool> SharesSessionAsync(NpgsqlConnection first, CancellationToken cancellationToken)
     {
-        await using var second = await _flushes.OpenConnectionAsync(cancellationToken);
+        await using var second = (await connections.Primary.OpenAsync(TimeSpan.FromSeconds(first.CommandTimeout), cancellationToken)).Connection;
         const string set = "SELECT set_config('orleansstore.connection', $1, false)";
         foreach (var (connection, name) in new[] { (first, "first"), (second, "second") })
         {
@@ -156,32 +115,6 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
 
         return await QueryAsync(
             first, "SELECT current_setting('orleansstore.connection')", [], static reader => reader.GetString(0), cancellationToken) is not ["first"];
-    }
-
-    private static NpgsqlDataSource Build(NpgsqlConnectionStringBuilder builder, TimeSpan claimDuration)
-    {
-        var source = new NpgsqlDataSourceBuilder(builder.ConnectionString);
-
-        // The first setting ensures that a confirmed commit is on disk, regardless of the server's or the login's defaults. A stronger setting is kept. The
-        // timeouts ensure that a silo that disappears during a transaction holds its locks no longer than its claim, because other silos must wait for those
-        // locks before they can delete the expired claim.
-        var settings = string.Create(CultureInfo.InvariantCulture, $"""
-            SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') IN ('off', 'local', 'remote_write');
-            SELECT set_config(name, '{(long)claimDuration.TotalMilliseconds}', false) FROM unnest(ARRAY['idle_in_transaction_session_timeout',
-            'tcp_user_timeout']) AS name
-            """);
-        source.UsePhysicalConnectionInitializer(
-            connection =>
-            {
-                using var command = new NpgsqlCommand(settings, connection);
-                command.ExecuteNonQuery();
-            },
-            async connection =>
-            {
-                await using var command = new NpgsqlCommand(settings, connection);
-                await command.ExecuteNonQueryAsync();
-            });
-        return source.Build();
     }
 
     internal static NpgsqlParameter Uuid(ClaimId claim) => new() { Value = claim.Value, NpgsqlDbType = NpgsqlDbType.Uuid };
@@ -216,7 +149,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
     /// <summary>Runs a statement on a connection of the pool and reads all its rows.</summary>
     internal ValueTask<List<T>> QueryAsync<T>(
         string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
-        PoolAsync(connection => QueryAsync(connection, text, parameters, read, cancellationToken), cancellationToken);
+        Pool.QueryAsync(text, parameters, read, cancellationToken);
 
     internal static async Task<List<T>> QueryAsync<T>(
         NpgsqlConnection connection, string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read,
@@ -259,7 +192,5 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
     /// <summary>Runs a statement on the claim's connection and reads all its rows.</summary>
     private ValueTask<List<T>> ClaimAsync<T>(
         string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
-        _claimLane.ExecuteAsync(text, parameters, async reader => await ReadAllAsync(reader, read, cancellationToken), cancellationToken);
-
-    internal ValueTask<T> PoolAsync<T>(Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken) => Pool.RunAsync(call, cancellationToken);
+        connections.Claims.QueryAsync(text, parameters, read, cancellationToken);
 }

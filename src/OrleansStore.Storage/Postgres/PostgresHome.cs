@@ -34,7 +34,7 @@ public static class PostgresHome
         }
 
         options.Database.Validate();
-        var database = new PostgresDatabase(options);
+        var database = new PostgresDatabase(new PostgresConnections(options, time, logger));
         return await DatabaseHome.OpenAsync(new DatabaseEnvironment(database, options.Database, scheduler, time, random, logger), cancellationToken);
     }
 }

@@ -25,8 +25,7 @@ internal sealed class PostgresKeyringStore : IKeyringStore
     /// <summary>See <see cref="IEncryptingDatabase.OpenKeyringAsync"/>.</summary>
     public static async ValueTask<IKeyringStore> OpenAsync(PostgresDatabase database, DatabaseEnvironment environment, SiloClaim claim, bool hasMasterKey)
     {
-        var hasTable = await environment.RetryAsync(
-            token => database.PoolAsync(connection => PostgresSchema.HasKeyringTableAsync(connection, token), token), CancellationToken.None);
+        var hasTable = await environment.RetryAsync(token => database.Pool.RunAsync(PostgresSchema.HasKeyringTableAsync, token), CancellationToken.None);
         var store = new PostgresKeyringStore(database, environment, claim, hasTable);
         if (hasMasterKey && !hasTable)
         {
@@ -89,7 +88,7 @@ internal sealed class PostgresKeyringStore : IKeyringStore
             // A claim that was lost and taken again has no mark.
             await MarkClaimAsync(cancellationToken);
             var others = await _environment.RetryAsync(
-                token => _database.PoolAsync(connection => TryCreateAsync(connection, keyring, current, token), token), cancellationToken);
+                token => _database.Pool.RunAsync((connection, call) => TryCreateAsync(connection, keyring, current, call), token), cancellationToken);
             if (others.Count == 0)
             {
                 return;

@@ -6,8 +6,8 @@ namespace OrleansStore.Storage.Postgres;
 public sealed class PostgresOptions
 {
     /// <summary>
-    /// The Npgsql connection string. The login must be a member of <c>orleansstore_runtime</c>, and the schema must already be applied. The connection timeout
-    /// is respected, but pool sizes are ignored.
+    /// The Npgsql connection string or a <c>postgresql://</c> URL. The login must be a member of <c>orleansstore_runtime</c>, and the schema must already be
+    /// applied. <c>Maximum Pool Size</c> limits all connections of the silo together.
     /// </summary>
     public required string ConnectionString { get; init; }
 

@@ -140,17 +140,15 @@ public static class PostgresSchema
 
     internal static async Task<T> RunAsync<T>(string connectionString, Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
     {
-        // Pooling is unnecessary, because the process exits after applying the schema.
-        var builder = new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false };
         try
         {
-            await using var connection = new NpgsqlConnection(builder.ConnectionString);
+            await using var connection = new NpgsqlConnection(PostgresConnectionText.ForSchema(connectionString));
             await connection.OpenAsync(cancellationToken);
             return await call(connection);
         }
         catch (Exception exception) when (PostgresErrors.IsKnown(exception))
         {
-            throw PostgresErrors.Translate(exception, PostgresConnectionText.Describe(builder));
+            throw PostgresErrors.Translate(exception, PostgresConnectionText.Describe(PostgresConnectionText.Parse(connectionString)));
         }
     }
 }

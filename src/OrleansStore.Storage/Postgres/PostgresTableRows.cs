@@ -96,13 +96,13 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
         return isOwn;
     }
 
-    public long GetLength(TableName name) => database.Pool
+    public long GetLength(TableName name) => database.Connections.Reads
         .Query($"SELECT coalesce(max(size_bytes), 0) FROM orleansstore.sorted_table WHERE {IsTable}", KeyOf(name), static row => row.GetInt64(0))[0];
 
     public int Read(TableName name, long offset, Span<byte> buffer)
     {
         var allowsPlaintext = keyring?.State.AllowsPlaintext ?? true;
-        var rows = database.Pool.Query(
+        var rows = database.Connections.Reads.Query(
             ReadFrames,
             [.. KeyOf(name), Number(offset / TableChunk.FrameBytes), Number(((offset + buffer.Length - 1) / TableChunk.FrameBytes) + 1)],
             row => (ChunkOf(name, row.GetInt32(0)), row.GetInt32(1), (uint)row.GetInt64(2), row.GetFieldValue<byte[]>(3)));
@@ -125,7 +125,7 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
         return read;
     }
 
-    public bool IsNewest(ReplicaWriter writer) => database.Pool.Query(
+    public bool IsNewest(ReplicaWriter writer) => database.Connections.Reads.Query(
         "SELECT 1 FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2",
         [Number(writer.Bucket.Packed), Number(writer.Epoch.Value)],
         static _ => true) is [_];
@@ -135,7 +135,7 @@ internal sealed class PostgresTableRows(PostgresDatabase database, Keyring? keyr
     private static TableChunk ChunkOf(TableName name, int chunk) => new((long)name.Bucket.Packed, (long)name.Number, chunk);
 
     private byte[]? ReadKeyring() =>
-        database.Pool.Query("SELECT data FROM orleansstore.keyring", [], static row => row.GetFieldValue<byte[]>(0)).FirstOrDefault();
+        database.Connections.Reads.Query("SELECT data FROM orleansstore.keyring", [], static row => row.GetFieldValue<byte[]>(0)).FirstOrDefault();
 
     private async ValueTask<bool> ChangeAsync(string text, ReplicaWriter writer, TableName name, params NpgsqlParameter[] values) =>
         await database.QueryAsync(text, [.. KeyOf(name), Number(writer.Epoch.Value), .. values], static _ => true, CancellationToken.None) is [_];

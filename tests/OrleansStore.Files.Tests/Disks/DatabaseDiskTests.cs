@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 using OrleansStore.Files.Disks;
@@ -11,11 +12,17 @@ using static OrleansStore.Files.Tests.Disks.DiskContract;
 namespace OrleansStore.Files.Tests.Disks;
 
 [Trait("Category", "Slow")]
-public sealed class DatabaseDiskTests(DatabaseDiskTests.Fixture fixture) : IClassFixture<DatabaseDiskTests.Fixture>
+public sealed class DatabaseDiskTests(DatabaseDiskTests.Fixture fixture) : IClassFixture<DatabaseDiskTests.Fixture>, IAsyncLifetime
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
+    private readonly List<PostgresConnections> _connections = [];
+
     private PostgresServer Server => fixture.Server!;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.WhenAll(_connections.Select(static each => each.DisposeAsync().AsTask()));
 
     [PostgresFact]
     public async Task Disk_KeepsTheContract_AndCountsItsBytesExactly()
@@ -83,7 +90,7 @@ public sealed class DatabaseDiskTests(DatabaseDiskTests.Fixture fixture) : IClas
         var database = Server.ConnectionString(new NpgsqlConnectionStringBuilder(owner).Database!, "store_runtime");
         await ExecuteAsync(owner, PostgresSchema.ReadScript("0001-initial.sql"));
         await ExecuteAsync(owner, PostgresSchema.ReadScript("0002-link-holder.sql"));
-        Assert.Null(await DatabaseDisk.OpenAsync(database, isWanted: false, new(), EnvironmentOf(new LocalFileSystem()), None));
+        Assert.Null(await DatabaseDisk.OpenAsync(Connect(database), isWanted: false, new(), EnvironmentOf(new LocalFileSystem()), None));
         Assert.Contains("ostore schema apply", (await Assert.ThrowsAsync<StoreException>(() => OpenAsync(database))).Message, StringComparison.Ordinal);
 
         await PostgresSchema.ApplyAsync(owner, None);
@@ -93,10 +100,10 @@ public sealed class DatabaseDiskTests(DatabaseDiskTests.Fixture fixture) : IClas
         Assert.Equal(2, await PostgresSchema.ReadVersionAsync(owner, None));
         await using var disk = await OpenAsync(database);
         await StoresReadsAndDropsAsync(disk);
-        await using var kept = await DatabaseDisk.OpenAsync(database, isWanted: false, new(), EnvironmentOf(new LocalFileSystem()), None);
+        await using var kept = await DatabaseDisk.OpenAsync(Connect(database), isWanted: false, new(), EnvironmentOf(new LocalFileSystem()), None);
         Assert.Equal(disk.Id, kept?.Id);
         var foreign = await Assert.ThrowsAsync<StoreException>(async () =>
-            await DatabaseDisk.OpenAsync(database, isWanted: true, new(), EnvironmentOf(new LocalFileSystem()) with { Store = new StoreId(9) }, None));
+            await DatabaseDisk.OpenAsync(Connect(database), true, new(), EnvironmentOf(new LocalFileSystem()) with { Store = new StoreId(9) }, None));
         Assert.Equal(ErrorCode.IdentityMismatch, foreign.Code);
     }
 
@@ -107,7 +114,7 @@ public sealed class DatabaseDiskTests(DatabaseDiskTests.Fixture fixture) : IClas
         await ExecuteAsync(database, $"ALTER DATABASE {new NpgsqlConnectionStringBuilder(database).Database} SET synchronous_commit = off");
         var time = new FakeTimeProvider();
         var environment = EnvironmentOf(new LocalFileSystem()) with { Time = time };
-        await using var disk = (await DatabaseDisk.OpenAsync(database, isWanted: true, new(), environment, None))!;
+        await using var disk = (await DatabaseDisk.OpenAsync(Connect(database), isWanted: true, new(), environment, None))!;
         using var pool = NewPool();
         using var block = TestBlocks.Encode(pool, TestBlocks.Noise(5000));
         await disk.StoreAsync(NameOf(1), block, None);
@@ -130,8 +137,14 @@ public sealed class DatabaseDiskTests(DatabaseDiskTests.Fixture fixture) : IClas
         Assert.Equal(CopyCondition.Intact, await disk.VerifyAsync(NameOf(1), block.Shape, None));
     }
 
-    private static async Task<DatabaseDisk> OpenAsync(string database, DatabaseDiskOptions? options = null, ulong seed = 1) =>
-        (await DatabaseDisk.OpenAsync(database, isWanted: true, options ?? new(), EnvironmentOf(new LocalFileSystem(), seed), None))!;
+    private async Task<DatabaseDisk> OpenAsync(string database, DatabaseDiskOptions? options = null, ulong seed = 1) =>
+        (await DatabaseDisk.OpenAsync(Connect(database), isWanted: true, options ?? new(), EnvironmentOf(new LocalFileSystem(), seed), None))!;
+
+    private PostgresPool Connect(string database)
+    {
+        _connections.Add(new(new() { ConnectionString = database, Database = new() { Owner = "a test" } }, new FakeTimeProvider(), NullLogger.Instance));
+        return _connections[^1].Blocks;
+    }
 
     private Task<object?> ExecuteAsync(string database, string statement) =>
         Server.ExecuteAsync(new NpgsqlConnectionStringBuilder(database).Database!, statement);

@@ -1,3 +1,4 @@
+using Npgsql;
 using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Storage.Tests.Postgres;
@@ -6,13 +7,76 @@ namespace OrleansStore.Storage.Tests.Postgres;
 public sealed class ConnectionTextTests
 {
     [Theory]
-    [InlineData("postgresql://store:secret@127.0.0.1/dc1?sslmode=require")]
-    [InlineData("Host=127.0.0.1;Database=dc1;Password=a;secret=b")]
-    public void Mistake_ShowsTheExpectedForm_AndNotTheInput(string text)
+    [InlineData("Host=127.0.0.1;Database=dc1;Password=a;secret=b", "Host=")]
+    [InlineData("Host=127.0.0.1;Database=dc1 Password=secret", "Host=")]
+    [InlineData("Host=store:secret@127.0.0.1;Database=dc1", "Host=")]
+    [InlineData("host=127.0.0.1 dbname=dc1 password=secret", "Database=")]
+    [InlineData("Host=postgresql://store:secret@127.0.0.1:5432;Database=dc1", "postgresql://")]
+    [InlineData("jdbc:postgresql://127.0.0.1/dc1?password=secret", "postgresql://")]
+    [InlineData("postgresql://store:12/secret@127.0.0.1/dc1", "%2F")]
+    [InlineData("postgresql://store:a@secret?b@127.0.0.1/dc1", "%40")]
+    [InlineData("postgresql://store:secret/dc1", "postgresql://")]
+    [InlineData("postgresql://127.0.0.1/dc1?password=a&secret=b", "postgresql://")]
+    [InlineData("postgresql://127.0.0.1/dc1?sslmode=secret", "postgresql://")]
+    public void Mistake_ShowsTheExpectedForm_AndNotTheInput(string text, string form)
     {
         var mistake = PostgresConnectionText.FindMistake(text);
 
-        Assert.Contains("Host=", mistake, StringComparison.Ordinal);
+        Assert.Contains(form, mistake, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", mistake, StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Theory]
+    [InlineData("postgresql://store:p%40s%2F;'+@db:5433/dc1?sslmode=require", "Host=db:5433;Database=dc1;Username=store;Password=\"p@s/;'+\";SSL Mode=Require")]
+    [InlineData("postgres://me@corp:a@b@db/dc1?sslmode=verify-full", "Host=db;Database=dc1;Username=me@corp;Password=a@b;SSL Mode=VerifyFull")]
+    [InlineData("postgresql://db/dc1?channel_binding=require&connect_timeout=9", "Host=db;Database=dc1;Channel Binding=Require;Timeout=9")]
+    [InlineData("postgresql://db/dc1?sslmode=require&sslrootcert=/ca.pem", "Host=db;Database=dc1;SSL Mode=VerifyCA;Root Certificate=/ca.pem")]
+    [InlineData("postgresql://db/dc1?sslrootcert=system", "Host=db;Database=dc1;SSL Mode=VerifyFull")]
+    [InlineData("postgresql://a:1,[::1]:2/dc1?target_session_attrs=read-write", "Host=a:1,[::1]:2;Database=dc1;Target Session Attributes=read-write")]
+    [InlineData("postgresql://db/dc1?target_session_attrs=read-write&maximum_pool_size=9", "Host=db;Database=dc1;Maximum Pool Size=9")]
+    [InlineData("postgresql:///dc1?host=/run/postgresql&options=-c%20a=b", "Host=/run/postgresql;Database=dc1;Options=-c a=b")]
+    [InlineData("postgresql://db.{datacenter}/store_{datacenter}", "Host=db.{datacenter};Database=store_{datacenter}")]
+    public void Url_MeansTheSameAsKeywords(string url, string keywords)
+    {
+        Assert.Null(PostgresConnectionText.FindMistake(url));
+        Assert.Equal(Sorted(PostgresConnectionText.Parse(keywords)), Sorted(PostgresConnectionText.Parse(url)));
+
+        static IEnumerable<string> Sorted(NpgsqlConnectionStringBuilder settings) => settings.ConnectionString.Split(';').Order(StringComparer.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--postgress=postgresql://store:secret@db/dc1", "<an argument with a password>")]
+    [InlineData("Host=db;Password=secret", "<an argument with a password>")]
+    [InlineData("http://127.0.0.1:5101", "http://127.0.0.1:5101")]
+    public void MisplacedArgument_IsHidden_IfItHasAPassword(string argument, string shown) =>
+        Assert.Equal($"Unknown: {shown}.", PostgresConnectionText.HideSecrets($"Unknown: {argument}.", [argument]));
+
+    [Fact]
+    public void Description_NamesEveryHost() => Assert.Equal(
+        "PostgreSQL database dc1 at a:1,b:7,[::1]:2,::1:7",
+        PostgresConnectionText.Describe(PostgresConnectionText.Parse("Host=a:1, b,[::1]:2,::1;Port=7;Database=dc1;Password=secret")));
+
+    [Fact]
+    public void OtherConnections_LookForThePrimary_WithoutGssEncryption()
+    {
+        const string url = "postgresql://a,b/dc1?target_session_attrs=any";
+        foreach (var text in (string[])[PostgresConnectionText.ForOrleans(url), PostgresConnectionText.ForSchema(url)])
+        {
+            var settings = new NpgsqlConnectionStringBuilder(text);
+            Assert.Equal(("primary", GssEncryptionMode.Disable), (settings.TargetSessionAttributes, settings.GssEncryptionMode));
+        }
+
+        Assert.Equal(GssEncryptionMode.Require, PostgresConnectionText.Parse(url + "&gssencmode=require").GssEncryptionMode);
+    }
+
+    [Fact]
+    public void Budget_StaysWithinTheLimit_AndLeavesEveryPoolAConnection()
+    {
+        for (var limit = 1; limit <= 100; limit++)
+        {
+            var budget = ConnectionBudget.Divide(limit);
+            Assert.Equal(Math.Clamp(limit, ConnectionBudget.MinTotal, 23), budget.Total);
+            Assert.True(budget is { Shared: >= 2, Reads: >= 1, Blocks: >= 1, Orleans: >= 1 }, budget.ToString());
+        }
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using OrleansStore.Storage.Databases;
 using OrleansStore.Storage.Encryption;
@@ -24,9 +25,10 @@ public sealed class PostgresTableTests(PostgresFixture fixture)
     public async Task BlockingRead_DoesNotWait_ForTheConnectionOfAnAsynchronousCall()
     {
         await using var host = await StartAsync();
-        await using var database = new PostgresDatabase(
-            new() { ConnectionString = _database!, Database = new() { Owner = "a test" }, MaxSharedConnections = 1 });
-        var rows = await database.PoolAsync(_ => Task.FromResult(database.Pool.Query("SELECT 7", [], static row => row.GetInt32(0))), CancellationToken.None);
+        await using var database = new PostgresConnections(
+            new() { ConnectionString = _database!, Database = new() { Owner = "a test" }, MaxSharedConnections = 1 }, TimeProvider.System, NullLogger.Instance);
+        var rows = await database.Shared.RunAsync(
+            (_, _) => Task.FromResult(database.Reads.Query("SELECT 7", [], static row => row.GetInt32(0))), CancellationToken.None);
         Assert.Equal([7], rows);
     }
 

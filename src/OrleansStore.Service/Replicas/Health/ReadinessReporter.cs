@@ -25,7 +25,7 @@ internal sealed class ReadinessReporter(
         LockedKeys = lockedKeys.Found,
         CatchUp = catchUp.State,
         OlderReleases = [.. topology.Placement.Topology.Silos.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
-        Health = [.. cluster.Health.Reasons, .. new[] { invalid.Warning, actors.Warning }.OfType<ReadinessReason>()],
+        Health = [.. cluster.Health.Reasons, .. new[] { invalid.Warning, actors.Warning, FindOldSnapshot() }.OfType<ReadinessReason>()],
         Unstable = [.. topology.Placement.Topology.Silos.Where(each => cluster.View.IsOnProbation(each.Id)).Select(static each => each.Name)],
         TableDamage = failures.TableDamage,
         FailedReplicas = failures.FailedReplicas,
@@ -38,6 +38,9 @@ internal sealed class ReadinessReporter(
         IsMemoryShort = cluster.View.IsMemoryShort,
         ClockComplaint = cluster.ClockSkew,
     };
+
+    private ReadinessReason? FindOldSnapshot() =>
+        storage.Current?.OldSnapshot is { } snapshot ? new ReadinessReason(ReadinessCodes.DatabaseSnapshotOld, snapshot, IsBlocking: false) : null;
 
     private bool IsOlderRelease(DatacenterId datacenter) =>
         datacenter != topology.Local && peers.IsReachable(datacenter) && !peers.SupportsPositions(datacenter);

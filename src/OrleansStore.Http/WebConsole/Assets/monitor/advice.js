@@ -18,6 +18,7 @@ export const ADVICE = new Map(Object.entries({
   'records-damaged': ['warning', 'Records are damaged', 'The datacenter copies them again once the others can do without it. Check its disk.'],
   'keys-locked': ['warning', 'Transactions hold keys', 'Bring back the datacenters that they wait for.'],
   'storage-slow': ['warning', 'A disk is slow', 'Check the device, and the other programs that use it. Healthier datacenters lead meanwhile.'],
+  'database-snapshot-old': ['warning', 'An old snapshot slows the database', 'Wait for the dump or the transaction that holds it, or end that session.'],
   'partly-cut-off': ['warning', 'One link is broken', 'Check the firewall and the route between the silos that report this.'],
   'datacenter-unstable': ['warning', 'A datacenter has failed repeatedly', 'Read its log, and check its line and its disk.'],
   'clock-off': ['warning', 'A clock is wrong', 'Repair the time synchronization of that machine.'],
