@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using OrleansStore.Client.Connections;
 using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Retries;
 
@@ -20,8 +21,9 @@ public sealed class StoreClientOptions : IRetryOptions
     /// its datacenter is up when the client starts.
     /// </summary>
     /// <remarks>
-    /// While there are requests, the client fetches the datacenters' addresses from the store once a minute. It uses an address only if the expected datacenter
-    /// responds there, and ranks it after <see cref="Endpoints"/>. Set this to false if requests must go to the configured addresses only.
+    /// While there are requests, the client fetches the datacenters' addresses from the store once a minute, and within seconds after a failure. It uses an
+    /// address only if the expected datacenter responds there, and ranks it after <see cref="Endpoints"/>.
+    /// Set this to false if requests must go to the configured addresses only.
     /// </remarks>
     public bool LearnsEndpoints { get; set; } = true;
 
@@ -54,8 +56,9 @@ public sealed class StoreClientOptions : IRetryOptions
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The timeout for opening a TCP connection, in [1 ms, 60 s]. Default 1 s. An address that drops packets delays each call that tries it by this long.
-    /// Together with its TLS handshake, a connection may take 10 s if that is longer. A call waits for it only within <see cref="AttemptTimeout"/>.
+    /// The timeout for opening a TCP connection to one address, in [1 ms, 60 s]. Default 1 s. An endpoint that drops packets delays each call that tries it
+    /// by this long. Together with its name lookup and TLS handshake, a connection may take 10 s if that is longer. A call waits for it only within
+    /// <see cref="AttemptTimeout"/>.
     /// </summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
@@ -152,6 +155,9 @@ public sealed class StoreClientOptions : IRetryOptions
 
     /// <summary>Returns the TLS options for a new connection, or null while the certificates and authorities above are current.</summary>
     internal Func<SslClientAuthenticationOptions?>? FindRenewedTls { get; set; }
+
+    /// <summary>Lets several clients share their name lookups; null if this client has its own.</summary>
+    internal HostDialer? Dialer { get; set; }
 
     // A program that configures the handler may rely on it to see or to change every request.
     internal bool IsMultiplexed => Multiplexes && ConfigureHandler is null;

@@ -6,6 +6,7 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using OrleansStore.Archive.Targets;
+using OrleansStore.Client.Connections;
 
 namespace OrleansStore.Silo.Backups;
 
@@ -32,6 +33,7 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         {
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+            HttpClientFactory = new DialingClients(),
         };
         if (endpoint is not null)
         {
@@ -121,5 +123,14 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         {
             throw new IOException("The service did not answer in time.", failure);
         }
+    }
+
+    /// <summary>The SDK's own handler waits minutes for an address that drops packets before it tries the next.</summary>
+    private sealed class DialingClients : HttpClientFactory
+    {
+        private readonly HostDialer _dialer = new(TimeProvider.System);
+
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) =>
+            new(new SocketsHttpHandler { AllowAutoRedirect = clientConfig.AllowAutoRedirect, ConnectCallback = _dialer.OpenAsync }) { Timeout = CallTimeout };
     }
 }

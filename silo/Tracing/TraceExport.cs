@@ -3,6 +3,7 @@ using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using OrleansStore.Client.Connections;
 using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Tracing;
@@ -15,6 +16,8 @@ internal sealed class TraceExport : IDisposable
 
     // With the timeouts of a stop, this stays below the 10 s that service managers commonly grant.
     private const int FlushMilliseconds = 1000;
+
+    private static readonly string[] CertificateVariables = ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE"];
 
     private readonly TracerProvider _provider;
 
@@ -33,6 +36,17 @@ internal sealed class TraceExport : IDisposable
             Protocol = settings.UsesGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
             Headers = settings.Headers,
         };
+
+        // Only the SDK's own client loads the certificates that its variables name.
+        if (CertificateVariables.All(static name => string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name))))
+        {
+            var dialer = new HostDialer(TimeProvider.System);
+            options.HttpClientFactory = () => new HttpClient(new SocketsHttpHandler { ConnectCallback = dialer.OpenAsync })
+            {
+                Timeout = TimeSpan.FromMilliseconds(options.TimeoutMilliseconds),
+            };
+        }
+
         var exporter = new LoggingOtlpExporter(options, loggers.CreateLogger("OrleansStore.Silo"));
         var batches = options.BatchExportProcessorOptions;
         var service = ResourceBuilder.CreateEmpty().AddService("orleansstore", serviceVersion: typeof(TraceExport).Assembly.GetName().Version!.ToString(3));

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Client;
+using OrleansStore.Client.Connections;
 using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Endpoints;
@@ -9,6 +10,9 @@ namespace OrleansStore.Cli.Endpoints;
 internal sealed class ConnectionSecurity
 {
     public static readonly ConnectionSecurity None = new();
+
+    // The probes that explain a failure have too little time for a slow name lookup, so they use the result of the failed call.
+    private readonly HostDialer _dialer = new(TimeProvider.System);
 
     /// <summary>The headers for a proxy in front of the store.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
@@ -46,6 +50,7 @@ internal sealed class ConnectionSecurity
         options.ClientCertificate = Chain.FirstOrDefault();
         options.ClientCertificateChain.AddRange(Chain.Skip(1).ToArray());
         options.FindRenewedTls = Renewal is null ? null : Renewal.FindTlsOptions;
+        options.Dialer = _dialer;
         return options;
     }
 

@@ -1,16 +1,19 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using OrleansStore.Client.Connections;
 using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Http.Multiplexing;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>Creates the HTTP handlers of one client. They share its token and certificates.</summary>
+/// <summary>Creates the HTTP handlers of one client. They share its token, its certificates and its name lookups.</summary>
 /// <param name="options">Valid options. The endpoints are not used.</param>
 /// <param name="time">The clock.</param>
 internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider time)
 {
+    private readonly HostDialer _dialer = options.Dialer ?? new(time);
+
     /// <summary>The token of the client; null if it has none.</summary>
     public TokenSource? Tokens { get; } = TokenSource.Create(options.Token, options.TokenProvider, time, options.TokenRefreshInterval);
 
@@ -62,7 +65,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
             ActivityHeadersPropagator = null,
         };
         options.ConfigureHandler?.Invoke(sockets);
-        ConnectTimeouts.Separate(sockets, time);
+        ConnectTimeouts.Separate(sockets, _dialer);
         if (options.ClientCertificateProvider is not null)
         {
             RenewedTls.Use(sockets, () => CreateTlsOptions(options));

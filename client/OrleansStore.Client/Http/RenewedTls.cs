@@ -7,12 +7,11 @@ namespace OrleansStore.Client.Http;
 internal static class RenewedTls
 {
     /// <summary>Adds the handshake to the handler's way to connect.</summary>
-    /// <param name="handler">A handler that has sent no request.</param>
+    /// <param name="handler">A handler that has a way to connect, and has sent no request.</param>
     /// <param name="createOptions">Returns new options for one connection, or null to leave the handshake to the handler.</param>
     public static void Use(SocketsHttpHandler handler, Func<SslClientAuthenticationOptions?> createOptions)
     {
-        var connect = handler.ConnectCallback
-            ?? (static (context, token) => ConnectTimeouts.ConnectAsync(context.DnsEndPoint, Timeout.InfiniteTimeSpan, TimeProvider.System, token));
+        var connect = handler.ConnectCallback!;
         handler.ConnectCallback = async (context, cancellationToken) =>
         {
             var request = context.InitialRequestMessage;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using OrleansStore.Client.Connections;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Discovery.Checks;
@@ -9,6 +10,8 @@ namespace OrleansStore.Discovery.Checks;
 internal sealed class AllowedNetworks(IReadOnlyList<IPNetwork> networks)
 {
     private const string Advice = "The operator allows networks with --check-networks.";
+
+    private readonly HostDialer _dialer = new(TimeProvider.System);
 
     /// <summary>Refuses a check that can never be run. A host name is checked at each connection, because its addresses may change.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>.</exception>
@@ -37,29 +40,13 @@ internal sealed class AllowedNetworks(IReadOnlyList<IPNetwork> networks)
     {
         var resolved = IPAddress.TryParse(host, out var literal) ? [literal]
             : networks.Count == 0 ? []
-            : await Dns.GetHostAddressesAsync(host, cancellationToken);
+            : await _dialer.ResolveAsync(host, cancellationToken);
 
         // The socket gets the addresses that were checked, never the name, which could resolve differently a second time.
         var allowed = resolved.Select(Unmap).Where(Allows).ToArray();
-        for (var i = 0; i < allowed.Length; i++)
-        {
-            var socket = new Socket(allowed[i].AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            try
-            {
-                await socket.ConnectAsync(allowed[i], port, cancellationToken);
-                return socket;
-            }
-            catch (Exception failure)
-            {
-                socket.Dispose();
-                if (failure is not SocketException || i == allowed.Length - 1)
-                {
-                    throw;
-                }
-            }
-        }
-
-        throw new IOException($"{host} is not in a network that checks may call. {Advice}");
+        return allowed.Length > 0
+            ? await _dialer.ConnectAsync(allowed, port, Timeout.InfiniteTimeSpan, cancellationToken)
+            : throw new IOException($"{host} is not in a network that checks may call. {Advice}");
     }
 
     private static IPAddress Unmap(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using OrleansStore.Client.Connections;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Certificates;
 
@@ -18,7 +19,13 @@ internal static class IssuerDiscovery
     {
         var (issuer, isLoopback) = (IssuerUrl.Normalize(options.Issuer), new Uri(options.Issuer).IsLoopback);
         var tls = options.AuthorityPath is { } path ? Trusting(CertificateFiles.ReadCertificates(path), time) : new();
-        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !isLoopback, SslOptions = tls });
+        using var http = new HttpClient(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = !isLoopback,
+            SslOptions = tls,
+            ConnectCallback = new HostDialer(TimeProvider.System).OpenAsync,
+        });
         (http.Timeout, http.MaxResponseContentBufferSize) = (RequestTimeout, MaxDocumentBytes);
         var discovery = new OpenIdConnectConfiguration(await http.GetStringAsync(new Uri($"{issuer}/.well-known/openid-configuration"), cancellationToken));
         if (IssuerUrl.Normalize(discovery.Issuer ?? string.Empty) != issuer)

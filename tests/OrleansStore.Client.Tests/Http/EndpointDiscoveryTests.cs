@@ -71,6 +71,26 @@ public sealed class EndpointDiscoveryTests
         Assert.Equal(2, _asked.Count);
     }
 
+    [Fact]
+    public async Task Search_IsRepeatedWithinSeconds_UntilTheStoreAndThenEachAddressHasAnswered()
+    {
+        var discovery = Create("http://a");
+        for (var attempt = 1; attempt <= 10; attempt++)
+        {
+            await SearchAsync(discovery);
+            await SearchAsync(discovery);
+            Assert.Equal(attempt, _asked.Count);
+            _time.Advance(TimeSpan.FromSeconds(5));
+        }
+
+        Serve("http://a", "dc1", ("dc2", "http://b"));
+        await SearchAsync(discovery);
+        Serve("http://b", "dc2");
+        _time.Advance(TimeSpan.FromSeconds(5));
+        await SearchAsync(discovery);
+        Assert.Equal("http://b/", Learnt);
+    }
+
     private string Learnt => string.Join(' ', _learnt);
 
     private EndpointDiscovery Create(params string[] given) =>

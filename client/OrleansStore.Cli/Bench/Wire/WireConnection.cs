@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using OrleansStore.Client.Connections;
 
 namespace OrleansStore.Cli.Bench.Wire;
 
@@ -16,7 +18,9 @@ internal sealed class WireConnection
     // An immediate retry would add load to a store that is already refusing requests.
     private static readonly TimeSpan PauseAfterError = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan PauseAfterBreak = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly HostDialer _dialer = new(TimeProvider.System);
     private readonly Uri _endpoint;
     private readonly SslClientAuthenticationOptions? _tls;
     private readonly WireRequests _requests;
@@ -73,13 +77,13 @@ internal sealed class WireConnection
     private async Task<string?> ServeAsync()
     {
         _wasAbandoned = false;
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket? socket = null;
         var isConnected = false;
         try
         {
+            socket = await _dialer.ConnectAsync(new DnsEndPoint(_endpoint.IdnHost, _endpoint.Port), ConnectTimeout, CancellationToken.None);
             Progress();
             _socket = socket;
-            await socket.ConnectAsync(_endpoint.Host, _endpoint.Port);
             await using var stream = await OpenAsync(socket);
             isConnected = true;
             return await ExchangeAsync(stream);
@@ -102,7 +106,7 @@ internal sealed class WireConnection
         {
             // The buffers are reused, so the pending write must end first.
             _socket = null;
-            socket.Dispose();
+            socket?.Dispose();
             await _writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Cli.Endpoints;
+using OrleansStore.Client.Connections;
 
 namespace OrleansStore.Cli.Mirror.Sources;
 
@@ -22,7 +23,7 @@ internal sealed class SourceConnection(IReadOnlyList<Uri> members, ConnectionSec
         UseCookies = false,
         UseProxy = false,
         ConnectTimeout = TimeSpan.FromSeconds(10),
-        ConnectCallback = ConnectAsync,
+        ConnectCallback = ConnectWith(new HostDialer(TimeProvider.System)),
         SslOptions = security.CreateTlsOptions(host: null),
     })
     { Timeout = ResponseTimeout };
@@ -98,15 +99,14 @@ internal sealed class SourceConnection(IReadOnlyList<Uri> members, ConnectionSec
     public void Dispose() => _client.Dispose();
 
     // An idle watch sends nothing, so only TCP keep-alives reveal that the network has dropped its connection.
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    private static Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> ConnectWith(HostDialer dialer) => async (context, token) =>
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await dialer.ConnectAsync(context.DnsEndPoint, Timeout.InfiniteTimeSpan, token);
         try
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 10);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 2);
-            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -114,7 +114,7 @@ internal sealed class SourceConnection(IReadOnlyList<Uri> members, ConnectionSec
             socket.Dispose();
             throw;
         }
-    }
+    };
 
     private async Task<T> GuardAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {

@@ -27,8 +27,14 @@ internal sealed class EndpointDiscovery(
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
+    // The delay after an incomplete search doubles. It stays short while the store has never answered, because the client cannot fail over until then.
+    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxDelayWithoutAnswer = TimeSpan.FromSeconds(5);
+
     private readonly long _origin = time.GetTimestamp();
     private long _nextTicks;
+    private TimeSpan _retryDelay = FirstRetryDelay;
+    private bool _hasAnswer;
     private ImmutableArray<Uri> _learnt = [];
 
     /// <summary>The search that runs, or ran last.</summary>
@@ -61,23 +67,48 @@ internal sealed class EndpointDiscovery(
 
         if (known is null)
         {
+            RetrySoon();
             return;
         }
 
+        var isComplete = _hasAnswer = true;
         var found = ImmutableArray.CreateBuilder<Uri>();
         foreach (var (datacenter, text, silo) in known.Endpoints.Take(MaxLearnt))
         {
-            if (!reached.Contains(silo ?? datacenter)
-                && Uri.TryCreate(text, UriKind.Absolute, out var address) && IsAcceptable(address) && !given.Contains(address)
-                && (_learnt.Contains(address)
-                    || (await FetchAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter)))
+            if (reached.Contains(silo ?? datacenter)
+                || !Uri.TryCreate(text, UriKind.Absolute, out var address) || !IsAcceptable(address) || given.Contains(address))
+            {
+                continue;
+            }
+
+            if (_learnt.Contains(address)
+                || (await FetchAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter))
             {
                 found.Add(address);
+            }
+            else
+            {
+                // The lookup of its name may have been slow.
+                isComplete = false;
             }
         }
 
         _learnt = found.ToImmutable();
         learn(_learnt);
+        if (isComplete)
+        {
+            _retryDelay = FirstRetryDelay;
+        }
+        else
+        {
+            RetrySoon();
+        }
+    }
+
+    private void RetrySoon()
+    {
+        Interlocked.Exchange(ref _nextTicks, (time.GetElapsedTime(_origin) + _retryDelay).Ticks);
+        _retryDelay = TimeSpan.FromTicks(Math.Min(2 * _retryDelay.Ticks, (_hasAnswer ? Interval : MaxDelayWithoutAnswer).Ticks));
     }
 
     private bool IsAcceptable(Uri address) =>
