@@ -74,7 +74,7 @@ internal sealed partial class PeerLink
                 _isFailureLogged = true;
                 break;
             case LinkState.Down when wasSendable && reason != Goodbye.OwnStop:
-                LogDown(logger, _ownName, Peer.Name, reason);
+                LogDown(logger, _ownName, Peer.Name, _reason);
                 _isFailureLogged = true;
                 break;
             default:

@@ -29,6 +29,10 @@ internal sealed partial class PeerLink
     private LinkState _state = LinkState.Down;
     private string? _reason = "not connected yet";
 
+    // The same without the address and the time, and when the link was last up or was created. Both are used on the scheduler only.
+    private string? _cause = "not connected yet";
+    private WallTime _downSince;
+
     // Invariant: set if the state is Up, or the peer is only suspect. Senders read it without the gate, and a late sender finds a closed queue.
     private volatile LinkSession? _sendable;
     private volatile LinkSession? _measured;
@@ -43,6 +47,7 @@ internal sealed partial class PeerLink
         Options = options;
         Environment = environment;
         OnDefect = onDefect;
+        _downSince = WallNow;
     }
 
     public PeerName Peer { get; }
@@ -53,6 +58,9 @@ internal sealed partial class PeerLink
 
     /// <summary>Called with exceptions that only a bug can cause.</summary>
     public Action<Exception> OnDefect { get; }
+
+    /// <summary>Names the peer's address while the link is down; null if the transport has no addresses.</summary>
+    public IAddressedTransport? Addresses { get; init; }
 
     public ClockFilter Clock { get; } = new();
 
@@ -111,6 +119,8 @@ internal sealed partial class PeerLink
             }
         }
     }
+
+    private WallTime WallNow => new(Environment.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
     public void SetHandler(IPeerHandler handler) => _handler = handler;
 
@@ -320,15 +330,17 @@ internal sealed partial class PeerLink
 
     private void Set(LinkState state, string? reason, LinkSession? sendable)
     {
-        var (before, reasonBefore, wasSendable) = (_state, _reason, _sendable is not null);
+        var (before, reasonBefore, wasSendable) = (_state, _cause, _sendable is not null);
         _sendable = sendable;
-        lock (_gate)
-        {
-            (_state, _reason) = (state, reason);
-        }
-
         if (state != before || reason != reasonBefore)
         {
+            (_cause, _downSince) = (reason, before == LinkState.Up ? WallNow : _downSince);
+            var described = state == LinkState.Down ? DescribeOutage(reason) : reason;
+            lock (_gate)
+            {
+                (_state, _reason) = (state, described);
+            }
+
             LogChange(state, reason, wasSendable);
         }
 
@@ -337,6 +349,9 @@ internal sealed partial class PeerLink
             _handler!.OnLinkChanged(Peer.Datacenter, state);
         }
     }
+
+    private string DescribeOutage(string? cause) =>
+        $"{cause?.TrimEnd('.')} ({(Addresses?.AddressOf(Peer) is { } address ? $"address {address}, " : string.Empty)}down since {_downSince})";
 
     private void SendState(LinkSession session)
     {

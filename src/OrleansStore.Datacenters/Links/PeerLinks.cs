@@ -67,7 +67,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         _exchange = exchange;
         _options = options;
         _environment = environment;
-        _links = [.. peers.OrderBy(peer => peer.Datacenter).Select(peer => new PeerLink(peer, _name, exchange, options, environment, Fail))];
+        _links = [.. peers.OrderBy(peer => peer.Datacenter).Select(CreateLink)];
         _probe = exchange is IRosterExchange rosters ? new RosterProbe(transport, rosters, options, environment) : null;
         _metrics = new LinkMetrics(_name, () => _links);
     }
@@ -191,7 +191,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         _links =
         [
             .. peers.OrderBy(static each => each.Peer.Datacenter).Select(each =>
-                Array.Find(before, link => link.Peer == each.Peer) ?? new PeerLink(each.Peer, _name, _exchange, _options, _environment, Fail)),
+                Array.Find(before, link => link.Peer == each.Peer) ?? CreateLink(each.Peer)),
         ];
         foreach (var link in before.Except(_links))
         {
@@ -365,4 +365,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
             link.Announce();
         }
     }
+
+    private PeerLink CreateLink(PeerName peer) =>
+        new(peer, _name, _exchange, _options, _environment, Fail) { Addresses = _transport as IAddressedTransport };
 }

@@ -72,6 +72,13 @@ internal sealed partial class RosterProbe(IPeerTransport transport, IRosterExcha
         {
             LogNoRoster(environment.Logger, link.Peer.Name, exception.Message);
             link.Explain(null);
+
+            // The side that does not dial the link has no other way to learn why the peer stays away.
+            if (link.State == LinkState.Down && link.Peer.Datacenter < exchange.Roster.Sender.Datacenter && !stop.IsCancellationRequested)
+            {
+                var silence = $"{link.Peer.Name} did not answer within {options.HandshakeTimeout.TotalMilliseconds:0} ms";
+                link.Report(new Goodbye(IsRefusal: false, timeout.IsCancellationRequested ? silence : exception.Message));
+            }
         }
         catch (Exception exception)
         {

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansStore.Client.Connections;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Peers;
 
@@ -15,7 +16,7 @@ namespace OrleansStore.Embedded.Links;
 /// The class uses Kestrel's transport without the Kestrel server. This lets the peer port open before the HTTP port and close after it, and lets a process have
 /// several peer ports.
 /// </remarks>
-public sealed class SocketPeerTransport : IPeerTransport
+public sealed class SocketPeerTransport : IPeerTransport, IAddressedTransport
 {
     private readonly IConnectionListener _listener;
     private readonly IReadOnlyDictionary<DatacenterId, PeerAddress> _peers;
@@ -24,6 +25,7 @@ public sealed class SocketPeerTransport : IPeerTransport
     private readonly ConcurrentDictionary<DatacenterId, PeerAddress> _learnt = new();
     private readonly PeerCredentials? _credentials;
     private readonly SocketConnectionContextFactory _factory;
+    private readonly HostDialer _dialer = new(TimeProvider.System);
     private int _isDisposed;
 
     private SocketPeerTransport(
@@ -70,25 +72,22 @@ public sealed class SocketPeerTransport : IPeerTransport
         }
 
         var (name, endpoint) = known;
-        var remote = endpoint.ToEndPoint();
-        var socket = remote is IPEndPoint ip
-            ? new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
-            : new Socket(SocketType.Stream, ProtocolType.Tcp);
+        Socket? socket = null;
         try
         {
-            socket.NoDelay = true;
-            await socket.ConnectAsync(remote, cancellationToken);
+            var addresses = endpoint.ToEndPoint() is IPEndPoint ip ? [ip.Address] : await _dialer.ResolveAsync(endpoint.Host, cancellationToken);
+            socket = await _dialer.ConnectAsync(addresses, endpoint.Port, Timeout.InfiniteTimeSpan, cancellationToken);
             return new SocketPeerConnection(
                 _factory.Create(socket), _credentials, (tls, token) => tls.AuthenticateAsClientAsync(_credentials!.ForClient(name), token));
         }
         catch (SocketException exception)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new IOException($"cannot connect to {name} at {endpoint}: {exception.Message}", exception);
         }
         catch
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw;
         }
     }
@@ -113,6 +112,9 @@ public sealed class SocketPeerTransport : IPeerTransport
             ? null
             : new SocketPeerConnection(context, _credentials, (tls, token) => tls.AuthenticateAsServerAsync(_credentials!.ForServer(), token));
     }
+
+    string? IAddressedTransport.AddressOf(PeerName peer) =>
+        _peers.TryGetValue(peer.Datacenter, out var known) || _learnt.TryGetValue(peer.Datacenter, out known) ? known.Endpoint.ToString() : null;
 
     /// <summary>Stops listening. Established connections stay open until their owners close them.</summary>
     public async ValueTask DisposeAsync()

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using Orleans.Messaging;
 using Orleans.Metadata;
+using OrleansStore.Client.Connections;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Links;
 using OrleansStore.Service.Peers;
@@ -19,6 +20,7 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
     private static readonly TimeSpan RefreshPeriod = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _logger = loggers.CreateLogger<ClusterClients>();
+    private readonly HostDialer _dialer = new(TimeProvider.System);
 
     // One set of credentials for all clients; it lives as long as the process.
     private readonly PeerCredentials? _credentials = options.Security.Load(options.Datacenter);
@@ -26,7 +28,7 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
     /// <summary>Creates the client for one silo of a datacenter, without connecting it.</summary>
     public RemoteGateway Connect(string silo, string datacenter, IReadOnlyList<PeerEndpoint> endpoints, LinkClass linkClass)
     {
-        var gateways = new NamedGateways(endpoints, RefreshPeriod, options.Time ?? TimeProvider.System);
+        var gateways = new NamedGateways(endpoints, RefreshPeriod, options.Time ?? TimeProvider.System, _dialer);
         return new RemoteGateway(silo, gateways, () => Build(datacenter, linkClass, gateways), _logger);
     }
 
@@ -57,9 +59,17 @@ internal sealed class ClusterClients(OrleansStoreOptions options, GrainManifest 
             client.Services.Configure<GatewayOptions>(gateway => gateway.GatewayListRefreshPeriod = RefreshPeriod);
             client.Services.Configure<ConnectionOptions>(connection =>
                 (connection.OpenConnectionTimeout, connection.ConnectionRetryDelay) = (ConnectTimeout, RetryDelay));
+            client.AddGatewayCountChangedHandler((_, change) =>
+            {
+                if (change.NumberOfConnectedGateways < change.PreviousNumberOfConnectedGateways)
+                {
+                    gateways.Reconsider();
+                }
+            });
             client.UseConnectionRetryFilter(async (reason, cancellationToken) =>
             {
-                gateways.LastError = reason.GetBaseException().Message;
+                gateways.ConnectError = reason.GetBaseException().Message;
+                gateways.Reconsider();
 
                 // Keep retrying indefinitely, because the datacenter may start much later.
                 await Task.Delay(RetryDelay, cancellationToken);

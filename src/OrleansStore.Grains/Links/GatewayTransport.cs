@@ -8,7 +8,7 @@ using OrleansStore.Service.Peers;
 namespace OrleansStore.Grains.Links;
 
 /// <summary>Byte streams to the other silos through their gateway grains.</summary>
-internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
+internal sealed class GatewayTransport : IPeerTransport, IRosterTransport, IAddressedTransport
 {
     // The limit for incoming streams that the links have not accepted yet (invariant "everything is bounded").
     private const int MaxWaiting = 64;
@@ -63,6 +63,9 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
         _names[peer.Datacenter] = peer.Name;
         _gateways.Learn(peer.Name, peer.Home, address);
     }
+
+    /// <inheritdoc/>
+    public string? AddressOf(PeerName peer) => _gateways.AddressOf(peer.Name);
 
     /// <inheritdoc/>
     public void Forget(PeerName peer) => _gateways.Remove(peer.Name);

@@ -74,9 +74,18 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
         var opening = linkClass == LinkClass.Blocks
             ? client.Gateway.OpenBlocksAsync(stream, from, Name)
             : client.Gateway.OpenAsync(stream, from, Name, linkClass == LinkClass.Bulk);
-        if (!await client.CallAsync(opening).AsTask().WaitAsync(cancellationToken))
+        try
         {
-            throw new IOException($"{Name} does not accept connections from {from} yet");
+            var isAccepted = await client.CallAsync(opening).AsTask().WaitAsync(cancellationToken);
+            _gateways.ConnectError = null;
+            if (!isAccepted)
+            {
+                throw new IOException($"{Name} does not accept connections from {from} yet");
+            }
+        }
+        catch (OrleansException reason) when (_gateways.LastError is not null)
+        {
+            throw Unreachable(reason);
         }
     }
 
@@ -88,6 +97,12 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
         {
             // This call does not count towards MissedCallLimit: a silo of an older release cannot answer it, although its gateway works.
             return await Client().Gateway.GetRosterAsync().AsTask().WaitAsync(cancellationToken);
+        }
+        catch (OrleansException reason)
+        {
+            // A client that has lost its gateway says only when it will try again. Rosters are requested in the background, so this delays no link.
+            _gateways.ConnectError = await _gateways.DiagnoseAsync(cancellationToken);
+            throw _gateways.LastError is null ? new IOException(reason.Message, reason) : Unreachable(reason);
         }
         catch (Exception reason) when (reason is not OperationCanceledException)
         {
@@ -130,7 +145,9 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
         _stop.Dispose();
     }
 
-    private ConnectedClient Client() => _client ?? throw new IOException($"no gateway of {Name} was reached yet");
+    private ConnectedClient Client() => _client ?? throw Unreachable(cause: null);
+
+    private IOException Unreachable(Exception? cause) => new($"no gateway of {Name} can be reached: {_gateways.LastError ?? "no answer yet"}", cause);
 
     private async Task RunAsync()
     {
@@ -145,8 +162,10 @@ internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
                 var grains = host.Services.GetRequiredService<IClusterClient>();
                 _client = new ConnectedClient(
                     grains, new GatewaySelector(Name, key => grains.GetGrain<IPeerGatewayGrain>(key), _gateways.Count, _gateways.Time, _logger));
+                _gateways.ConnectError = null;
                 _connected.TrySetResult();
                 await _client.Silent.WaitAsync(_stop.Token);
+                _gateways.ConnectError = "it has stopped answering";
                 _gateways.LeaveOutNext();
                 LogSilent(_logger, Name);
             }

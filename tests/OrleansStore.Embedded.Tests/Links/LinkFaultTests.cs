@@ -305,7 +305,7 @@ public sealed class LinkFaultTests
         using var links = new VirtualLinks(2, identity: Empty);
         links.World.RunUntil(() => links.Nodes.All(node => node.Exchange.Heard.Count == 1), TimeSpan.FromSeconds(1));
         links.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal("dc2 holds no store yet", links.Status(1, 2).Reason);
+        Assert.StartsWith("dc2 holds no store yet (down since ", links.Status(1, 2).Reason, StringComparison.Ordinal);
         Assert.False(links[1].Links.TrySend(Dc(2), LinkClass.Control, [1]));
 
         foreach (var node in links.Nodes)

@@ -45,6 +45,7 @@ public sealed class SocketLinkTests
         await two.DisposeAsync();
         await one.UntilAsync(2, LinkState.Down);
         Assert.False(one.Links.TrySend(Dc(2), LinkClass.Control, [1]));
+        Assert.Matches($@"\(address 127.0.0.1:{two.Port}, down since 2\S+Z\)$", one.Status(2).Reason);
 
         await using var again = await SocketLinks.ListenAsync(2, port: two.Port);
         again.Start((1, one.Port));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Client.Connections;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
@@ -25,16 +26,37 @@ public sealed class NamedGatewaysTests
         Assert.Equal("10.0.0.7", gateways[1].Host);
     }
 
-    [Fact]
-    public async Task NameWithBothFamilies_LeadsToTheAddressThatListens()
+    [LinuxFact]
+    public async Task NameWithSeveralAddresses_LeadsToTheOneThatListens_AlsoAfterItsServerHasMoved()
     {
-        using var server = new TcpListener(IPAddress.Loopback, 0);
-        server.Start();
-        var gateways = new NamedGateways([], TimeSpan.FromSeconds(1), new SteppedTime());
+        var port = FreePorts.Take();
+        IPAddress[] addresses = [IPAddress.IPv6Loopback, IPAddress.Parse("127.0.0.2"), IPAddress.Loopback];
+        var dialer = new HostDialer(TimeProvider.System, _ => Task.FromResult(addresses));
+        var gateways = new NamedGateways([new PeerEndpoint("dc2.test", port)], TimeSpan.FromSeconds(1), TimeProvider.System, dialer);
+        await gateways.GetGateways();
+        Assert.Contains($"Connection refused at 127.0.0.2:{port}", gateways.LastError, StringComparison.Ordinal);
 
-        var found = await gateways.FindListenerAsync([IPAddress.IPv6Loopback, IPAddress.Loopback], ((IPEndPoint)server.LocalEndpoint).Port);
+        foreach (var address in addresses[1..])
+        {
+            using var server = new TcpListener(address, port);
+            server.Start();
+            gateways.Reconsider();
 
-        Assert.Equal(IPAddress.Loopback, found);
+            Assert.Equal((address.ToString(), null), (Assert.Single(await gateways.GetGateways()).Host, gateways.LastError));
+        }
+    }
+
+    [Fact]
+    public async Task CallWithoutAGateway_NamesTheCause()
+    {
+        var dialer = new HostDialer(TimeProvider.System, _ => Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound)));
+        var gateways = new NamedGateways([Nowhere], TimeSpan.FromSeconds(1), TimeProvider.System, dialer);
+        await using var gateway = new RemoteGateway("dc2", gateways, () => throw new InvalidOperationException(), NullLogger.Instance);
+        await gateways.GetGateways();
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => gateway.GetRosterAsync(default));
+
+        Assert.Contains("gateway.invalid cannot be resolved", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
