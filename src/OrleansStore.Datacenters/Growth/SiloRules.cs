@@ -13,6 +13,9 @@ namespace OrleansStore.Datacenters.Growth;
 /// <param name="loss">Whether the existing copies can do without the silo in question.</param>
 internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable, Func<SiloId, ReplicaId> replicaOf, StopAdvice loss)
 {
+    /// <summary>The words by which a new silo recognizes that it is refused for the state of other silos, and not for its settings.</summary>
+    public const string LastCopy = "may hold the last copy of writes";
+
     private readonly Topology _topology = map.Topology;
 
     /// <exception cref="StoreException">There is no such silo.</exception>
@@ -39,8 +42,8 @@ internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable
 
         if (known is not null && request.Store == StoreId.None && replicaOf(known.Id) != ReplicaId.None && !loss.IsSafe)
         {
-            // Voters that are starting or catching up will soon count.
-            var isLasting = loss.Obstacles.Any(static each => each.Code is StopObstacle.Down or StopObstacle.TooFewReplicas);
+            // Voters that are unreachable, starting or catching up may soon count.
+            var isLasting = loss.Obstacles.Any(static each => each.Code == StopObstacle.TooFewReplicas);
             throw new StoreException(ErrorCode.Unsafe, DescribeLoss(known), isTransient: !isLasting);
         }
 
@@ -91,7 +94,7 @@ internal sealed class SiloRules(PlacementMap map, Func<SiloId, bool> isReachable
     }
 
     private string DescribeLoss(StoreSilo silo) =>
-        $"{silo.Name} may hold the last copy of writes, because {(loss.BucketCount > 0 ? loss.BucketCount : "some")} buckets have no confirmed majority "
+        $"{silo.Name} {LastCopy}, because {(loss.BucketCount > 0 ? loss.BucketCount : "some")} buckets have no confirmed majority "
         + $"without it. {loss.Obstacles[0].Text} Start {silo.Name} with its data, or the other silos of these buckets.";
 
     private StoreSilo Create(SiloRegistration request, DatacenterId home)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Growth;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Links;
 
@@ -82,6 +83,8 @@ internal sealed partial class SeedClient(Func<PeerEndpoint, RemoteGateway> dial,
                 return (name!, join!);
             }
 
+            // An outage of other silos can last for any time, and an exit would be taken for wrong settings.
+            began = refusal.Contains(SiloRules.LastCopy, StringComparison.Ordinal) ? Stopwatch.GetTimestamp() : began;
             if (!isTransient || Stopwatch.GetElapsedTime(began) > AdmissionTimeout)
             {
                 throw new StoreException(

@@ -39,6 +39,21 @@ public sealed class SiloGrowthTests
     }
 
     [Fact]
+    public void EmptiedSilo_MayTryAgain_WhileAnotherDatacenterIsUnreachable()
+    {
+        using var store = Grow(3, added: 1);
+        store.AwaitBalance();
+        store.Kill(4);
+        store.Kill(2);
+        store.RunUntil(() => !store[1].Buckets.IsReachable(new(2)) && !store[1].Buckets.IsReachable(new(4)));
+
+        var refusal = Assert.Throws<StoreException>(() => store.Register(4, seed: 1));
+
+        Assert.Contains("last copy", refusal.Message, StringComparison.Ordinal);
+        Assert.True(refusal.IsTransient);
+    }
+
+    [Fact]
     public void AbsentSilo_IsRebuilt_AndFilledAgainWhenItReturnsEmpty()
     {
         using var store = Grow(3, added: 1);
