@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Damage;
@@ -43,6 +44,9 @@ internal sealed class DatacenterStatus(
 
     /// <summary>The silos of the store. It is set together with <see cref="Files"/>.</summary>
     public ISiloControl? Silos { get; set; }
+
+    /// <summary>The backups of this process. It is set together with <see cref="Files"/>.</summary>
+    public BackupService? Backups { get; set; }
 
     public ISplitControl? Splits { get; set; }
 
@@ -105,6 +109,14 @@ internal sealed class DatacenterStatus(
             if (string.Join(", ", silo.Supervisor.ListDefective()) is { Length: > 0 } workers)
             {
                 readiness = Warn(ReadinessCodes.WorkerFailing, $"Background work has failed unexpectedly: {workers}. Run `ostore status --workers`.");
+            }
+
+            if (Backups?.FailingTargets is { Count: > 0 } targets)
+            {
+                // The error can name paths and accounts, and a health check needs no credential.
+                readiness = Warn(
+                    ReadinessCodes.BackupFailing,
+                    $"Backups to {string.Join(", ", targets)} fail here. Run `ostore backup list` with this address in --endpoints to see the error.");
             }
 
             readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);

@@ -108,6 +108,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Environment.Files = Files.Runtime;
         Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo, Files.Runtime.EntriesPerJob / 2);
+        status.Backups = Backups.Service;
         status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
         status.Protection.Start();
         var agreement = new TopologyAgreement(_silo, uplink, _topology, _time);

@@ -40,6 +40,16 @@ public sealed class ConsoleFileTests(HostFixture fixture) : IClassFixture<HostFi
         Assert.Contains(new Uri(_host.Address, "/console/ui/dom.js"), seen);
     }
 
+    // An export has no files and no users, and the setup deletes the root token.
+    [Fact]
+    public async Task AdviceForALostMajority_IsThatOfTheRunbook()
+    {
+        var advice = (await _host.GetAsync("/console/monitor/advice.js")).Text;
+
+        Assert.All(["ostore backup rescue", "ostore access root-token"], command => Assert.Contains(command, advice, StringComparison.Ordinal));
+        Assert.DoesNotContain("--from-survivor", advice, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task File_IsCompressedOnRequest_AndRevalidated()
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
@@ -17,6 +18,7 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SlowTargetWait = TimeSpan.FromSeconds(1);
 
+    private ImmutableSortedSet<string> _failing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private volatile StrongBox<StoreId>? _storeId;
 
     // The backup of the latest unfinished export. A large manifest takes much longer to read than a page.
@@ -43,6 +45,9 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public IReadOnlyList<string> TargetNames { get; } = [.. options.Targets.Keys.Order(StringComparer.Ordinal)];
 
+    /// <summary>The targets for which a scheduler in this process has found an error.</summary>
+    public IReadOnlyCollection<string> FailingTargets => Volatile.Read(ref _failing);
+
     /// <summary>Runs the schedules. The engine sets it before the store serves.</summary>
     public IScheduleDriver? Schedules { get; set; }
 
@@ -57,6 +62,9 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
         router.Environment.Backups as BackupService ?? throw new StoreException(ErrorCode.BadRequest, "This store runs without support for backups.");
 
     public void Start(StoreId store) => _storeId = new StrongBox<StoreId>(store);
+
+    public void SetFailing(string target, bool isFailing) =>
+        ImmutableInterlocked.Update(ref _failing, failing => isFailing ? failing.Add(target) : failing.Remove(target));
 
     /// <summary>Checks the name of a target. Null stands for the only one.</summary>
     public string NameOf(string? target) => (target, TargetNames) switch

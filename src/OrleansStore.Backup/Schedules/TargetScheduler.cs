@@ -65,6 +65,7 @@ internal sealed partial class TargetScheduler : IDisposable
     {
         _isDisposed = true;
         _metrics.Dispose();
+        _service.SetFailing(_target, isFailing: false);
     }
 
     private async Task CheckAfterAsync(Task previous)
@@ -101,6 +102,11 @@ internal sealed partial class TargetScheduler : IDisposable
         }
 
         _metrics.HasFailed = Error is not null;
+        if (!_isDisposed)
+        {
+            _service.SetFailing(_target, _metrics.HasFailed);
+        }
+
         if (_state != _saved && !_isDisposed)
         {
             await _save(_saved = _state);

@@ -111,6 +111,9 @@ public static class ReadinessCodes
     /// <summary>Warns. The processes of the store have different memory limits.</summary>
     public const string MemoryDiffers = "memory-differs";
 
+    /// <summary>Warns. A backup target cannot be used, or its last backup failed or is partial.</summary>
+    public const string BackupFailing = "backup-failing";
+
     /// <summary>Warns. The audit log cannot be written.</summary>
     public const string AuditLogFailing = "audit-log-failing";
 

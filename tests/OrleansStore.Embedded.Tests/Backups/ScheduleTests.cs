@@ -8,6 +8,7 @@ using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing;
@@ -65,12 +66,17 @@ public sealed class ScheduleTests : IDisposable
         _store.World.RunFor(2.5 * Minute);
 
         Assert.Contains("No space left", List(1).LastError, StringComparison.Ordinal);
+        Assert.Contains(_store[1].Store.Readiness.Reasons, WarnsOfMain);
         Assert.Single(Execute(1, new ListOperationsRequest()));
         Assert.EndsWith("/schedule", Assert.Single(_target.Names()), StringComparison.Ordinal);
         _target.Before = null;
         Assert.Null(Finish(2, Execute(2, new CreateBackupRequest("main"))).Error);
         _store.World.RunFor(Minute);
         Assert.Null(List(1).LastError);
+        Assert.DoesNotContain(_store[1].Store.Readiness.Reasons, WarnsOfMain);
+
+        static bool WarnsOfMain(ReadinessReason reason) =>
+            reason is { Code: ReadinessCodes.BackupFailing, IsBlocking: false } && reason.Text.Contains("main", StringComparison.Ordinal);
     }
 
     [Fact]

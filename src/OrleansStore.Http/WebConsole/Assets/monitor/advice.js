@@ -1,16 +1,19 @@
 // The level, the title and the remedy for each reason that a silo can report. Backticks mark commands.
 
 const WAIT = 'This only needs time. A restart does not help.';
-const BRING_BACK = 'Bring back one of the unreachable datacenters, and stop no other. If they are lost for good, run `ostore export FILE --from-survivor`.';
+const ROOT_TOKEN = 'Only a root token works without a majority. To make one, run `ostore access root-token FILE` on the machine of this server, '
+  + 'with the path of its setting RootTokenFile, and let the user of the server own that file.';
+const BRING_BACK = 'Bring back one of the unreachable datacenters, and stop no other. If they are lost for good, save the records, files and users with '
+  + '`ostore backup rescue`, and restore them into a new store. With access control, that needs a token from `ostore access root-token`.';
 
 export const ADVICE = new Map(Object.entries({
   'no-majority': ['critical', 'No majority', BRING_BACK],
   'buckets-without-majority': ['critical', 'Some buckets have no majority', BRING_BACK],
-  'buckets-lost': ['critical', 'Buckets are lost', 'Restore them from a backup, or save what remains with `ostore export FILE --from-survivor`.'],
+  'buckets-lost': ['critical', 'Buckets are lost', 'Restore them from a backup, or save what remains with `ostore backup rescue`.'],
   'files-damaged': ['critical', 'Files are damaged', 'Bring back missing disks if you can. Otherwise write the files again.'],
   'storage-failed': ['critical', 'Storage has failed', 'Read the log of the process, check its disk or database, and restart it.'],
   'storage-stalled': ['critical', 'Storage does not respond', 'Check the disk or the database of that datacenter.'],
-  'access-stale': ['critical', 'Users and roles are not confirmed', 'Restore the links to the other datacenters. The root token still works.'],
+  'access-stale': ['critical', 'Users and roles are not confirmed', `Restore the links to the other datacenters. ${ROOT_TOKEN}`],
   'not-formed': ['critical', 'The store is not formed yet', 'Start all its datacenters, and check their peer addresses.'],
   'disk-full': ['warning', 'A disk is full', 'Free some space on the volume, or delete records. Reads and deletes still work.'],
   'memory-short': ['warning', 'Memory is short', 'Delete records, or restart the datacenters one at a time with more memory.'],
@@ -27,6 +30,7 @@ export const ADVICE = new Map(Object.entries({
   'files-degraded': ['warning', 'Files lack copies', 'The store repairs them when it has somewhere to put the copies. Look for a disk that is away or full.'],
   'encryption-stalled': ['warning', 'Encryption has stalled', 'Check the master key, and run `ostore encryption status`.'],
   'worker-failing': ['warning', 'Background work fails', 'The page Datacenters shows the error. Report it with the stack trace from the log.'],
+  'backup-failing': ['warning', 'Backups fail', 'Check the target. A shared folder needs the same user number on all machines.'],
   'audit-log-failing': ['warning', 'The audit log fails', 'Check the free space and the permissions of its file.'],
   'access-off': ['warning', 'Access control is off', null],
   'access-insecure': ['warning', 'Tokens travel without TLS', 'Give the datacenter certificates for HTTP and for its peers.'],
