@@ -55,6 +55,21 @@ public sealed class DatacenterTests(ReplicatedStoreFixture real) : IClassFixture
         Assert.Equal("/v1/datacenters/dc4/add?address=10.0.4.1%3A5201", path);
         Assert.Contains("the change is committed; 48 bucket replicas will be copied", lines);
         Assert.Contains(lines, line => line.EndsWith("--join T1NUUA", StringComparison.Ordinal));
+        Assert.Contains(lines, line => line.Contains("ostore init", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Remove_ReportsNoMoves_WhileTheBucketsOnlyConfirmTheNewTopology()
+    {
+        const string body = """
+            {"epoch":4,"done":false,"settledBuckets":0,"buckets":8,"copies":0,
+            "datacenters":[{"id":2,"name":"dc2","weight":1,"state":"active","buckets":8,"epoch":4}]}
+            """;
+        await using var server = new ScriptedServer(request => ScriptedReply.Of(200, request.Target == "/v1/topology" ? Drained : body));
+
+        var lines = (await new Ostore(server.Address).RunAsync("datacenter", "remove", "dc1")).Ends(ExitCode.Ok).Lines;
+
+        Assert.Equal("dc1 is removed, and all 8 buckets are where they should be", lines[0]);
     }
 
     [Fact]

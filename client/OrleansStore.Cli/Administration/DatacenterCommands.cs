@@ -84,7 +84,7 @@ internal sealed class DatacenterCommands : CommandGroup
     {
         var topology = await session.Connection.GetTopologyAsync(cancellationToken: cancellationToken);
         var shown = arguments.GetValue(_listed) is { } name ? topology with { Datacenters = [TopologyReport.RequireDatacenter(topology, name)] } : topology;
-        return TopologyReport.Write(session, shown, isDryRun: false, added: null);
+        return TopologyReport.Write(session, shown, isDryRun: false, changed: null);
     }
 
     private Task<ExitCode> RemoveAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)

@@ -14,13 +14,19 @@ internal static class TopologyReport
             ErrorCode.NotFound,
             $"The store has no datacenter {name}. Its datacenters are {string.Join(", ", topology.Datacenters.Select(static each => each.Name))}.");
 
-    public static ExitCode Write(CliSession session, StoreTopology topology, bool isDryRun, string? added)
+    public static ExitCode Write(CliSession session, StoreTopology topology, bool isDryRun, string? changed)
     {
         var datacenters = topology.Datacenters.Select(static each =>
             new DatacenterOutput(each.Id, each.Name, each.Weight, each.State, each.Buckets, each.Region, each.Address, each.Epoch));
         var result = new TopologyOutput(
             topology.Epoch, topology.Done, topology.SettledBuckets, topology.Buckets, topology.RemainingSeconds, topology.Copies, topology.Join, datacenters);
-        return session.WriteResult(result, AdministrationJson.Default.TopologyOutput, [.. Summary(topology, isDryRun, added), "", .. Table(topology).Lines()]);
+        var isRemoved = !isDryRun && changed is not null && topology.Copies == 0 && topology.Datacenters.All(each => each.Name != changed);
+
+        // A removal needs all buckets in place. That they have not confirmed its topology yet is no move.
+        var summary = isRemoved
+            ? [$"{changed} is removed, and all {topology.Buckets} buckets are where they should be", "stop its servers, and take them out of your endpoints"]
+            : Summary(topology, isDryRun, changed);
+        return session.WriteResult(result, AdministrationJson.Default.TopologyOutput, [.. summary, "", .. Table(topology).Lines()]);
     }
 
     private static IEnumerable<string> Summary(StoreTopology topology, bool isDryRun, string? added)
@@ -38,7 +44,9 @@ internal static class TopologyReport
             : $"{topology.SettledBuckets} of {topology.Buckets} buckets are where they should be; the others are moving{estimate}";
         if (topology.Join is { } join)
         {
-            yield return $"start {added} with an empty data folder, all datacenters in --peers (on Orleans, the others in --remotes), and: --join {join}";
+            yield return $"for a store from `ostore init`, run that command on its folder again, with --datacenter {added}=HOST and the last option below";
+            yield return $"otherwise start {added} with an empty data folder, all datacenters in --peers (on Orleans, the others in --remotes), "
+                + $"and: --join {join}";
         }
     }
 

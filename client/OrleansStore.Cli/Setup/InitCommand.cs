@@ -22,10 +22,19 @@ internal sealed class InitCommand : CliCommand
     private readonly Option<string?> _postgres = NewOption.Text(
         "--postgres", "CONNECTION", "Keep the data of the new datacenters in PostgreSQL. {datacenter} is replaced by the datacenter's name.");
 
-    private readonly Option<string?> _join = NewOption.Text("--join", "TEXT", "For a datacenter that is added later: the text from `ostore datacenter add`.");
+    private readonly Option<string?> _join = NewOption.Text(
+        "--join", "TEXT", "For a datacenter that is added later, or replaced under its name: the text from `ostore datacenter add`.");
+
+    private readonly Option<string?> _restoreOf = NewOption.Text(
+        "--restore-of",
+        "FOLDER",
+        "For a new store that will restore a backup: the folder of the original. Its authority for clients, backup key, backup targets and ports are kept.");
 
     private readonly Option<string[]> _targets = NewOption.Texts(
         "--backup-target", "NAME=PLACE", "A place for backups that all servers reach: NAME=file:DIR or NAME=s3://BUCKET/PREFIX.");
+
+    private readonly Option<string?> _s3Endpoint = NewOption.Text(
+        "--backup-s3-endpoint", "URL", "The address of an S3-compatible service for the s3:// targets. Default: Amazon S3.");
 
     private readonly Dictionary<PortKind, Option<int?>> _ports = new()
     {
@@ -44,11 +53,12 @@ internal sealed class InitCommand : CliCommand
             runner,
             "init",
             "Writes the settings, certificates and keys of a store with TLS, access control and encryption.\n"
-                + "Each server gets a folder, and servers on the same host get successive ports. A later run adds a datacenter or a silo, "
-                + "by default with the ports and backup targets of the first run. It never overwrites a file, and exits with 4 instead.",
+                + "Each server gets a folder, and servers on the same host get successive ports. A later run adds or replaces a datacenter, or adds a silo, "
+                + "by default with the ports and backup targets of the first run. It never overwrites a key or a server's file, and exits with 4 instead.",
             "ostore init store --datacenter dc1=10.0.1.1 --datacenter dc2=10.0.2.1 --datacenter dc3=10.0.3.1",
-            "ostore init single --datacenter dc1=files.example.com,10.0.1.1 --s3-port 9000 --backup-target main=file:/mnt/backups") =>
-        this.AddAll([_folder, _datacenters, _silos, _postgres, _join, _targets, .. _ports.Values, _lifetime]);
+            "ostore init single --datacenter dc1=files.example.com,10.0.1.1 --s3-port 9000 --backup-target main=file:/mnt/backups",
+            "ostore init restored --restore-of store --datacenter dc1=10.0.4.1 --datacenter dc2=10.0.5.1 --datacenter dc3=10.0.6.1") =>
+        this.AddAll([_folder, _datacenters, _silos, _postgres, _join, _restoreOf, _targets, _s3Endpoint, .. _ports.Values, _lifetime]);
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
 
@@ -57,14 +67,15 @@ internal sealed class InitCommand : CliCommand
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var folder = new SetupFolder(arguments.GetValue(_folder) is { Length: > 0 } path ? path : throw new UsageException("The name of the folder is empty."));
-        var plan = new StorePlan(Override(folder.ReadDefaults(), arguments), folder.ReadServers());
+        var original = FindOriginal(folder, arguments);
+        var plan = new StorePlan(Override((original ?? folder).ReadDefaults(), arguments), folder.ReadServers());
         await AddServersAsync(plan, arguments, cancellationToken);
         CheckDatacenters(plan, arguments);
-        await folder.WriteAsync(plan, session.Host.Time.GetUtcNow(), _lifetime.Read(arguments));
+        await folder.WriteAsync(plan, original, session.Host.Time.GetUtcNow(), _lifetime.Read(arguments));
         var servers = plan.Added.Select(server => new InitServerOutput(
             server.Name, server.Datacenter, server.Address, server.PublicUrl(), server.PublicEndpoint(PortKind.Gateway), folder.SettingsPathOf(server)));
         var result = new InitOutput([.. servers], folder.EnvironmentPath, folder.AuthorityFolder);
-        return session.WriteResult(result, SetupJson.Default.InitOutput, Describe(result, plan).Select(TerminalText.Plain));
+        return session.WriteResult(result, SetupJson.Default.InitOutput, Describe(result, plan, isRestore: original is not null).Select(TerminalText.Plain));
     }
 
     private static Option<int?> PortOption(string name, string description)
@@ -84,7 +95,7 @@ internal sealed class InitCommand : CliCommand
         ? target
         : throw new UsageException("--backup-target must be NAME=file:DIR or NAME=s3://BUCKET/PREFIX, without a comma in the full path.");
 
-    private static IEnumerable<string> Describe(InitOutput result, StorePlan plan)
+    private static IEnumerable<string> Describe(InitOutput result, StorePlan plan, bool isRestore)
     {
         if (plan.Added.Any(static server => server.Postgres is not null && server.Name == server.Datacenter))
         {
@@ -108,12 +119,43 @@ internal sealed class InitCommand : CliCommand
             yield return $"Add \"{silo.Datacenter}={gateway}\" to Remotes in the settings of the other datacenters, and restart them one at a time.";
         }
 
+        if (plan.Replaced?.PublicEndpoint(PortKind.Gateway) is { } before && plan.Added[0].PublicEndpoint(PortKind.Gateway) is var after && before != after)
+        {
+            yield return $"Replace {before} by {after} in the Remotes of the other datacenters, and restart them one at a time.";
+        }
+
+        if (plan.Defaults.BackupTargets.Any(IsInS3))
+        {
+            yield return "Give each server its credentials for the backups, such as the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.";
+        }
+
         if (plan.Existing.Count == 0)
         {
             yield return "Then use the store as its administrator:";
             yield return $"  . {ShellText.Quote(result.Environment)} && ostore status";
+            if (isRestore)
+            {
+                yield return "Find the backup with `ostore backup list`, and load it with `ostore restore ID`. Add --with-credentials to keep the old tokens.";
+            }
+
             yield return $"Keep {result.Authority} safe and off the servers. It signs certificates, and has the keys of the data and the backups.";
         }
+    }
+
+    private static bool IsInS3(string target) => target.Split('=', 2) is [_, var place] && place.StartsWith("s3://", StringComparison.Ordinal);
+
+    // The text is not quoted, because a user may have put credentials into it.
+    private static string ParseS3Endpoint(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var address) && address is { Scheme: "http" or "https", PathAndQuery: "/", Fragment: "", UserInfo: "" }
+            ? address.GetLeftPart(UriPartial.Authority)
+            : throw new UsageException("--backup-s3-endpoint must be an http or https address without a path or a user, such as https://minio.example.com.");
+
+    private SetupFolder? FindOriginal(SetupFolder folder, ParseResult arguments)
+    {
+        arguments.Refuse("for an existing store. Name a new folder", folder.HasStore ? [_restoreOf] : []);
+        return arguments.GetValue(_restoreOf) is not { } path ? null
+            : new SetupFolder(path) is { HasStore: true } original ? original
+            : throw new UsageException($"--restore-of must name the folder of an earlier `ostore init`, but '{path}' has no authority/store.json.");
     }
 
     private StoreDefaults Override(StoreDefaults defaults, ParseResult arguments)
@@ -127,7 +169,11 @@ internal sealed class InitCommand : CliCommand
             }
         }
 
-        return new StoreDefaults(ports, arguments.GetValue(_targets) is [_, ..] targets ? Array.ConvertAll(targets, ParseTarget) : defaults.BackupTargets);
+        var targets = arguments.GetValue(_targets) is [_, ..] given ? Array.ConvertAll(given, ParseTarget) : defaults.BackupTargets;
+        var usesS3 = targets.Any(IsInS3);
+        arguments.Refuse("without --backup-target NAME=s3://BUCKET/PREFIX", usesS3 ? [] : [_s3Endpoint]);
+        var endpoint = arguments.GetValue(_s3Endpoint) is { } text ? ParseS3Endpoint(text) : defaults.BackupS3Endpoint;
+        return new StoreDefaults(ports, targets, usesS3 ? endpoint : null);
     }
 
     private async Task AddServersAsync(StorePlan plan, ParseResult arguments, CancellationToken cancellationToken)

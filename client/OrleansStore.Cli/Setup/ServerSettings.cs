@@ -43,6 +43,11 @@ internal static class ServerSettings
             ["BackupKeyFile"] = "{config}/backup.key",
             ["BackupTarget"] = ArrayOf(store.Defaults.BackupTargets),
         };
+        if (store.Defaults.BackupS3Endpoint is { } endpoint)
+        {
+            settings["BackupS3Endpoint"] = endpoint;
+        }
+
         if (server.UsesSeed())
         {
             var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name).Take(MaxSeeds);

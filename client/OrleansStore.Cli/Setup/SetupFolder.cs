@@ -47,15 +47,19 @@ internal sealed class SetupFolder(string root)
     ];
 
     /// <summary>Writes the files of the added servers, and in the first run also those of the store.</summary>
+    /// <remarks>
+    /// With an original, the first run takes its backup key and the authority that its clients trust. The authority of the peers is always new, so that a
+    /// lost machine of the original cannot connect to the new store.
+    /// </remarks>
     /// <inheritdoc cref="NewFiles.WriteAsync" path="/exception"/>
-    public async Task WriteAsync(StorePlan plan, DateTimeOffset now, TimeSpan lifetime)
+    public async Task WriteAsync(StorePlan plan, SetupFolder? original, DateTimeOffset now, TimeSpan lifetime)
     {
-        using var http = FindAuthority(CertificateFolder.HttpAuthority, "HTTP", now);
+        using var http = original is null ? FindAuthority(CertificateFolder.HttpAuthority, "HTTP", now) : CopyHttpAuthority(original, now);
         using var peers = FindAuthority(CertificateFolder.PeerAuthority, "peer", now);
         if (!HasStore)
         {
             _files.Add(DefaultsPath, JsonSerializer.Serialize(plan.Defaults, SetupJson.Default.StoreDefaults) + "\n");
-            _files.Add(BackupKeyPath, MasterKeys.NewKey() + "\n");
+            _files.Add(BackupKeyPath, original is null ? MasterKeys.NewKey() + "\n" : _files.Read(original.BackupKeyPath));
             AddAdministrator(plan);
         }
 
@@ -64,12 +68,14 @@ internal sealed class SetupFolder(string root)
             AddPair(PathOf(server, "http"), http.IssueForServer(server.Hosts.Append(server.Address), now, lifetime));
             AddPair(PathOf(server, "peer"), peers.Issue(server.Datacenter, [server.Datacenter], CertificateUse.Peer, now, lifetime));
             _files.Add(PathOf(server, "peer-ca.pem"), _files.Read(Path.Combine(AuthorityFolder, $"{CertificateFolder.PeerAuthority}.pem")));
-            AddKeys(server);
+            var isReplacement = server.Name == plan.Replaced?.Name;
+            AddKeys(server, isReplacement);
             _files.Add(SettingsPathOf(server), ServerSettings.Format(server, plan));
-            _files.Add(Path.Combine(AuthorityFolder, server.Name + PlanSuffix), JsonSerializer.Serialize(server, SetupJson.Default.ServerPlan) + "\n");
+            Action<string, string> save = isReplacement ? _files.Replace : _files.Add;
+            save(Path.Combine(AuthorityFolder, server.Name + PlanSuffix), JsonSerializer.Serialize(server, SetupJson.Default.ServerPlan) + "\n");
         }
 
-        await _files.WriteAsync();
+        await _files.WriteAsync(plan.Replaced is { } lost ? $"Move {Path.Combine(root, lost.Name)}, the folder of the lost server, out of the way." : null);
     }
 
     private static bool IsValid(ServerPlan server) =>
@@ -102,6 +108,16 @@ internal sealed class SetupFolder(string root)
         return authority;
     }
 
+    private Authority CopyHttpAuthority(SetupFolder original, DateTimeOffset now)
+    {
+        foreach (var file in (string[])[$"{CertificateFolder.HttpAuthority}.key", $"{CertificateFolder.HttpAuthority}.pem"])
+        {
+            _files.Add(Path.Combine(AuthorityFolder, file), _files.Read(Path.Combine(original.AuthorityFolder, file)));
+        }
+
+        return original.FindAuthority(CertificateFolder.HttpAuthority, "HTTP", now);
+    }
+
     // Servers that are added later get no root token, because the operator may have ended it by then.
     private void AddAdministrator(StorePlan plan)
     {
@@ -122,11 +138,11 @@ internal sealed class SetupFolder(string root)
         }
     }
 
-    // The silos of a datacenter share its master key, and all servers share the backup key.
-    private void AddKeys(ServerPlan server)
+    // The silos of a datacenter share its master key, and all servers share the backup key. A replacement keeps the key, unless that was lost too.
+    private void AddKeys(ServerPlan server, bool isReplacement)
     {
         var masterKeyPath = Path.Combine(AuthorityFolder, $"{server.Datacenter}.master.key");
-        if (server.Name == server.Datacenter)
+        if (server.Name == server.Datacenter && !(isReplacement && File.Exists(masterKeyPath)))
         {
             _files.Add(masterKeyPath, MasterKeys.NewKey() + "\n");
         }

@@ -3,7 +3,8 @@ namespace OrleansStore.Cli.Setup;
 /// <summary>The options of the first run of <c>ostore init</c> that later runs inherit.</summary>
 /// <param name="FirstPorts">The ports of the first server on each machine.</param>
 /// <param name="BackupTargets">The entries of the server's <c>--backup-target</c>.</param>
-internal sealed record StoreDefaults(Dictionary<PortKind, int> FirstPorts, string[] BackupTargets)
+/// <param name="BackupS3Endpoint">The service of the targets in S3, or null for Amazon's.</param>
+internal sealed record StoreDefaults(Dictionary<PortKind, int> FirstPorts, string[] BackupTargets, string? BackupS3Endpoint = null)
 {
     public static StoreDefaults Initial => new(new() { [PortKind.Http] = 5101, [PortKind.Gateway] = 5201, [PortKind.Silo] = 5301 }, []);
 

@@ -12,6 +12,7 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
     private const int MaxNameLength = 63;
 
     private readonly List<ServerPlan> _added = [];
+    private readonly List<ServerPlan> _all = [.. existing];
 
     public StoreDefaults Defaults => defaults;
 
@@ -19,20 +20,37 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
 
     public IReadOnlyList<ServerPlan> Added => _added;
 
-    public IEnumerable<ServerPlan> All => existing.Concat(_added);
+    /// <summary>The lost server whose name an added one takes; null if there is none.</summary>
+    public ServerPlan? Replaced { get; private set; }
+
+    /// <summary>The servers of the store after this run.</summary>
+    public IEnumerable<ServerPlan> All => _all;
 
     // Servers that share a database are one silo of the topology.
     private IEnumerable<string> SiloNames =>
         All.Where(static server => server.Name == server.Datacenter || server.UsesSeed()).Select(static server => server.SiloName());
 
-    /// <exception cref="FailureException">The store has a datacenter of that name.</exception>
+    /// <summary>Adds a datacenter. With a text to join, it replaces an existing one of that name, and by default keeps its database.</summary>
+    /// <exception cref="FailureException">The store has a datacenter of that name, and this is no replacement.</exception>
     /// <exception cref="UsageException">The server does not fit the others.</exception>
     public void AddDatacenter(string name, Machine machine, string? postgres, string? join)
     {
+        if (join is { Length: > 0 } && Replaced is null && existing.FirstOrDefault(server => server.Name == name) is { } lost)
+        {
+            var place = _all.IndexOf(Replaced = lost);
+            _all.RemoveAt(place);
+            Add(name, name, machine, postgres ?? lost.Postgres, join, place);
+            return;
+        }
+
         if (All.Any(server => server.Datacenter.Equals(name, StringComparison.OrdinalIgnoreCase)))
         {
             throw new FailureException(new Failure(
-                ExitCode.PreconditionFailed, "exists", $"The datacenter {name} already exists. Nothing was written.", "For a new store, use another folder."));
+                ExitCode.PreconditionFailed,
+                "exists",
+                $"The datacenter {name} already exists. Nothing was written.",
+                $"To replace its machine, add the --join text that `ostore datacenter add {name}` prints. "
+                    + "For a new store, use another folder, and add --restore-of if it will restore a backup of this one."));
         }
 
         if (All.DistinctBy(static server => server.Datacenter).Count() >= MaxDatacenters)
@@ -78,7 +96,7 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
         }
     }
 
-    private void Add(string name, string datacenter, Machine machine, string? postgres, string? join)
+    private void Add(string name, string datacenter, Machine machine, string? postgres, string? join, int? place = null)
     {
         // Debian resolves the machine's own name to 127.0.1.1.
         if (All.FirstOrDefault(server => IPAddress.IsLoopback(IPAddress.Parse(server.Address)) != IPAddress.IsLoopback(machine.Address)) is { } other)
@@ -89,6 +107,7 @@ internal sealed class StorePlan(StoreDefaults defaults, IReadOnlyList<ServerPlan
         }
 
         _added.Add(new ServerPlan(name, datacenter, machine.Hosts, machine.Address.ToString(), ChoosePorts(machine), postgres, join));
+        _all.Insert(place ?? _all.Count, _added[^1]);
     }
 
     private Dictionary<PortKind, int> ChoosePorts(Machine machine)

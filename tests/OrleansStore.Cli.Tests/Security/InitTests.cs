@@ -75,7 +75,51 @@ public sealed class InitTests : IDisposable
         Assert.Null(PeerCredentials.FindNameMismatch(peer, "dc1"));
     }
 
+    [Fact]
+    public async Task Replacement_KeepsTheNameAndTheKeys_AndLaterServersKnowItsHost()
+    {
+        const string Replace = "--datacenter dc1=10.0.9.1 --join ticket";
+        (await RunAsync($"{Two} --postgres Database={{datacenter}}")).Ends(ExitCode.Ok);
+        var masterKey = Read("dc1/master.key");
+        await RefusesAsync("--datacenter dc1=10.0.9.1", ExitCode.PreconditionFailed, "ostore datacenter add dc1");
+        await RefusesAsync(Replace, ExitCode.PreconditionFailed, "the folder of the lost server");
+        Directory.Delete(_folder.Child("dc1"), recursive: true);
+
+        var result = (await RunAsync(Replace)).Ends(ExitCode.Ok);
+        (await RunAsync("--datacenter dc3=10.0.3.1 --join later")).Ends(ExitCode.Ok);
+
+        Assert.Contains("Replace 10.0.1.1:5201 by 10.0.9.1:5201", result.Output, StringComparison.Ordinal);
+        Assert.Equal((masterKey, "ticket", "Database={datacenter}"), (Read("dc1/master.key"), Setting("dc1", "Join"), Setting("dc1", "Postgres")));
+        Assert.Equal(("dc2=10.0.2.1:5201", "dc1=10.0.9.1:5201,dc2=10.0.2.1:5201"), (Setting("dc1", "Remotes"), Setting("dc3", "Remotes")));
+        Assert.False(File.Exists(_folder.Child("dc1/root-token")));
+    }
+
+    [Fact]
+    public async Task StoreForARestore_KeepsWhatClientsAndBackupsNeed_AndNoOtherSecret()
+    {
+        (await RunAsync($"{Two} --http-port 443 --backup-target main=s3://backups --backup-s3-endpoint https://127.0.0.1:9000/")).Ends(ExitCode.Ok);
+
+        (await RunAsync($"--datacenter dc1=10.0.4.1 --restore-of {_folder.Path}", "new")).Ends(ExitCode.Ok);
+
+        Assert.All(["admin/ca.pem", "authority/ca.key", "dc1/backup.key"], file => Assert.Equal(Read(file), Read($"new/{file}")));
+        Assert.All(["admin/token", "dc1/peer-ca.pem", "dc1/master.key"], file => Assert.NotEqual(Read(file), Read($"new/{file}")));
+        Assert.Equal(("10.0.4.1:443", "https://127.0.0.1:9000"), (Setting("new/dc1", "Http"), Setting("new/dc1", "BackupS3Endpoint")));
+        await RefusesAsync($"--datacenter dc3=10.0.3.1 --restore-of {_folder.Child("new")}", ExitCode.Usage, "Name a new folder");
+    }
+
+    [Fact]
+    public async Task FolderOfAnEarlierRelease_NeedsNoS3Endpoint()
+    {
+        (await RunAsync(Two)).Ends(ExitCode.Ok);
+        await File.WriteAllTextAsync(_folder.Child("authority/store.json"), """{"firstPorts":{"Http":1,"Gateway":2,"Silo":3},"backupTargets":[]}""");
+
+        (await RunAsync("--silo dc1=10.0.1.2")).Ends(ExitCode.Ok);
+    }
+
     [Theory]
+    [InlineData($"{Two} --restore-of nowhere", "an earlier `ostore init`")]
+    [InlineData($"{Two} --backup-s3-endpoint https://127.0.0.1", "without --backup-target")]
+    [InlineData($"{Two} --backup-target main=s3://backups --backup-s3-endpoint https://user:secret@127.0.0.1", "without a path or a user")]
     [InlineData("", "Name the datacenters")]
     [InlineData("--datacenter dc1", "needs the host")]
     [InlineData("--datacenter dc1=0.0.0.0", "without a wildcard")]
@@ -151,8 +195,8 @@ public sealed class InitTests : IDisposable
         Assert.Equal(before, Snapshot());
     }
 
-    private Task<CliResult> RunAsync(string arguments) =>
-        new Ostore(new Uri("https://127.0.0.1:1")).RunAsync(["init", _folder.Path, .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+    private Task<CliResult> RunAsync(string arguments, string child = "") => new Ostore(new Uri("https://127.0.0.1:1"))
+        .RunAsync(["init", Path.Combine(_folder.Path, child), .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 
     private string Read(string name) => File.ReadAllText(_folder.Child(name));
 
