@@ -1,6 +1,7 @@
 using System.Net;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using OrleansStore.Integration.Deployment;
 
 namespace OrleansStore.Integration;
 
@@ -21,6 +22,18 @@ public sealed partial class MonitoringTests
         Assert.All(alerts, alert => Assert.Contains($"- alertname: {alert}\n", tests, StringComparison.Ordinal));
     }
 
+    // Over a range, a stat panel shows the last value of a series that has ended, so a dead datacenter would stay green.
+    [Fact]
+    public void Dashboard_ShowsThePresentInItsStats_AndUsesOnlyDocumentedMetrics()
+    {
+        var reference = File.ReadAllText(Repository.PathOf("infra/docs/reference/metrics.md"));
+        var stats = Panels().Where(panel => panel.Text("type") == "stat").SelectMany(panel => panel.Items("targets"));
+
+        Assert.All(stats, target => Assert.True(target["instant"]?.GetValue<bool>()));
+        Assert.All(Panels().SelectMany(QueriesOf).SelectMany(query => MetricName().Matches(query)), name =>
+            Assert.Contains($"`{name.Value.Replace("seconds_bucket", "seconds", StringComparison.Ordinal)}`", reference, StringComparison.Ordinal));
+    }
+
     [ProgramFact("promtool")]
     public async Task Rules_PassTheirUnitTests()
     {
@@ -32,7 +45,7 @@ public sealed partial class MonitoringTests
     public async Task Prometheus_AnswersEveryQuery_AndAlertsWhenADatacenterDies()
     {
         using var folder = new TestFolder();
-        await using var cluster = await Cluster.StartAsync(_ => "--buckets 4");
+        await using var cluster = await Cluster.StartAsync(_ => $"--buckets 4 --backup-target main=file:{folder.Child("backups")}");
         var port = FreePorts.Take(2);
         var (prometheusAddress, alertmanagerAddress) = ($"127.0.0.1:{port}", $"127.0.0.1:{port + 1}");
         Configure(folder, cluster, alertmanagerAddress);
@@ -44,22 +57,53 @@ public sealed partial class MonitoringTests
         using var prometheus = new StoreClient(new Uri($"http://{prometheusAddress}"));
         using var alertmanager = new StoreClient(new Uri($"http://{alertmanagerAddress}"));
 
-        foreach (var query in DashboardQueries().Concat(AlwaysExportedRuleMetrics()))
+        foreach (var query in Panels().SelectMany(QueriesOf).Concat(AlwaysExportedRuleMetrics()))
         {
             await Until.TrueAsync($"{query} returns data", async () =>
             {
                 await cluster.Clients[0].SendAsync("PUT", "/v1/files/file", new string('x', 10_000));
                 var answer = await prometheus.TrySendAsync("GET", $"/api/v1/query?query={Uri.EscapeDataString(query)}");
-                return answer?.Status == HttpStatusCode.OK && answer.Body.Contains("\"value\"", StringComparison.Ordinal);
+                return answer?.Status == HttpStatusCode.OK && (NeedsTlsOrAFront(query) || answer.Body.Contains("\"value\"", StringComparison.Ordinal));
             });
         }
 
+        await ShowsAsync(prometheus, ("Processes down", "0"), ("Ready", "dc1=1 dc2=1 dc3=1"), ("Unreachable peers", "0"), ("Backups fail", "main=0"));
+
         await cluster[2].KillAsync();
 
+        await ShowsAsync(prometheus, ("Processes down", "1"), ("Ready", "dc1=1 dc2=1 dc3=0"), ("Unreachable peers", "1"));
+        await Until.TrueAsync("only two links have a round trip", async () => (await ReadAsync(prometheus, "Round trip")).Count == 2);
+        await Until.TrueAsync("dc1 names the cause", async () => (await cluster.Clients[0].SendAsync("GET", "/health/ready")).Body is var health
+            && health.Contains("refused", StringComparison.OrdinalIgnoreCase) && health.Contains("down since", StringComparison.Ordinal));
         string[] expected = ["OrleansStoreDown", cluster.Clients[2].Address.Authority, "OrleansStoreLinkDown", "dc1 has no link to dc3."];
         await Until.TrueAsync("the alerts have arrived", async () =>
             (await alertmanager.TrySendAsync("GET", "/api/v2/alerts"))?.Body is { } alerts
             && expected.All(text => alerts.Contains(text, StringComparison.Ordinal)));
+
+        await cluster[1].KillAsync();
+
+        await ShowsAsync(prometheus, ("Processes down", "2"), ("Ready", "dc1=0 dc2=0 dc3=0"), ("Unreachable peers", "2"));
+    }
+
+    private static async Task ShowsAsync(StoreClient prometheus, params (string Panel, string Values)[] expected)
+    {
+        foreach (var (panel, values) in expected)
+        {
+            await Until.TrueAsync($"{panel} shows {values}", async () => string.Join(' ', await ReadAsync(prometheus, panel)) == values);
+        }
+    }
+
+    /// <summary>Returns the present series of a panel, each as its labels and its value.</summary>
+    private static async Task<List<string>> ReadAsync(StoreClient prometheus, string title)
+    {
+        var query = QueriesOf(Panels().Single(panel => panel.Text("title") == title)).Single();
+        var answer = JsonNode.Parse((await prometheus.SendAsync("GET", $"/api/v1/query?query={Uri.EscapeDataString(query)}")).Body)!;
+        return
+        [
+            .. answer.Items("data.result")
+                .Select(series => string.Concat(series.At("metric").AsObject().Select(label => $"{label.Value}=")) + series.Text("value.1"))
+                .Order(StringComparer.Ordinal),
+        ];
     }
 
     /// <summary>Writes the shipped configuration with the addresses of the test, and with times of one second.</summary>
@@ -74,18 +118,14 @@ public sealed partial class MonitoringTests
         File.WriteAllText(folder.Child("alertmanager.yml"), "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n");
     }
 
-    private static List<string> DashboardQueries()
-    {
-        using var dashboard = JsonDocument.Parse(File.ReadAllText(Path.Combine(Folder, "dashboard.json")));
-        var queries = dashboard.RootElement.GetProperty("panels").EnumerateArray()
-            .Where(panel => panel.GetProperty("type").GetString() != "row")
-            .SelectMany(panel => panel.GetProperty("targets").EnumerateArray())
-            .Select(target => target.GetProperty("expr").GetString()!
-                .Replace("$datacenter", ".+", StringComparison.Ordinal).Replace("$__rate_interval", "1m", StringComparison.Ordinal))
-            .ToList();
-        Assert.NotEmpty(queries);
-        return queries;
-    }
+    private static IEnumerable<JsonNode> Panels() =>
+        JsonNode.Parse(File.ReadAllText(Path.Combine(Folder, "dashboard.json")))!.Items("panels").Where(panel => panel.Text("type") != "row");
+
+    private static IEnumerable<string> QueriesOf(JsonNode panel) => panel.Items("targets").Select(target =>
+        target.Text("expr").Replace("$datacenter", ".+", StringComparison.Ordinal).Replace("$__rate_interval", "1m", StringComparison.Ordinal));
+
+    private static bool NeedsTlsOrAFront(string query) =>
+        ((string[])["_certificate_", "_s3_", "_etcd_", "_consul_"]).Any(part => query.Contains(part, StringComparison.Ordinal));
 
     // A healthy store without TLS, fronts and a backup target has no metrics of reasons, bad copies, certificates, fronts and backups.
     private static IEnumerable<string> AlwaysExportedRuleMetrics() => MetricName().Matches(Rules).Select(match => match.Value).Distinct()
