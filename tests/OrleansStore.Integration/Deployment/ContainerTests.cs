@@ -29,6 +29,11 @@ public sealed class ContainerTests
     public void ImageFromTheArchive_RunsLikeTheImageFromTheSources(string instruction) =>
         Assert.Equal(Containerfile.Arguments(instruction).Single(), Containerfile.Arguments(instruction, "Containerfile.archive").Last());
 
+    // Podman creates the folder of a WORKDIR only when a later step adds files.
+    [Fact]
+    public void ImageFromTheArchive_AddsFilesAfterItsWorkingFolder() => Assert.Matches(
+        @"\nWORKDIR /folders/orleansstore\nADD ", File.ReadAllText(Path.Combine(Folder, "Containerfile.archive")).ReplaceLineEndings("\n"));
+
     [Fact]
     public void Compose_PublishesOnlyOnLoopback_AndMountsFilesThatExist()
     {
