@@ -8,7 +8,8 @@ lint() {
   if command -v "$1" >/dev/null; then "$@" || status=1; else echo "lint.sh: $1 is not installed, so its checks are skipped"; fi
 }
 
-lint shellcheck ../.ci/{precompile,run,two-commands} fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
+lint shellcheck ../.ci/{precompile,run,two-commands} ../tests/OrleansStore.Client.Tests/Guides/machines.sh \
+  fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent \
   bench/{run,loads,delays,callers,faults,gauges,resources,workloads}.py bench/scenarios/{compare,distance,etcd,failover,floods,heap,large,recovery,soak,transfers}.py
 exit "$status"

@@ -38,6 +38,9 @@ internal sealed partial class GuideShell(TimeSpan timeout, int? runningServer = 
     /// <summary>Whether the examples unpack the commands from a release in <see cref="Folder"/>. They then run without privileges.</summary>
     public bool UsesRelease { get; init; }
 
+    /// <summary>A command that runs the shell, such as <c>unshare</c>. The examples then start their own servers.</summary>
+    public string[] Launcher { get; init; } = [];
+
     /// <summary>The pages use the ports 510x, 520x and 530x. This returns the first of three free groups of ten ports, without the last digit.</summary>
     public static int TakePortGroups() => (FreePorts.Take(40) + 9) / 10;
 
@@ -45,7 +48,7 @@ internal sealed partial class GuideShell(TimeSpan timeout, int? runningServer = 
     public async Task CheckAsync(IReadOnlyList<GuideExample> examples)
     {
         var script = new StringBuilder("set -e -o pipefail\ntrap 'set +e; kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n").Append(PinAwsEndpoint);
-        if (runningServer is null && !examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
+        if (runningServer is null && Launcher is [] && !examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
         {
             script.Append(MovePorts(StartServer));
         }
@@ -90,10 +93,8 @@ internal sealed partial class GuideShell(TimeSpan timeout, int? runningServer = 
     /// <summary>Returns how the script failed, or null.</summary>
     private async Task<string?> RunScriptAsync()
     {
-        var start = new ProcessStartInfo("bash", UsesRelease && Environment.IsPrivilegedProcess ? ["-c", RunAsNobody] : ["guide.sh"])
-        {
-            WorkingDirectory = _folder.Path,
-        };
+        string[] command = UsesRelease && Environment.IsPrivilegedProcess ? ["bash", "-c", RunAsNobody] : [.. Launcher, "bash", "guide.sh"];
+        var start = new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = _folder.Path };
         start.Environment["PATH"] = PathOf("tools") + Path.PathSeparator + start.Environment["PATH"];
         start.Environment["OSTORE_ENDPOINTS"] = MovePorts("http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103");
         start.Environment["DOTNET_TC_CallCounting"] = "0"; // The servers live too briefly to gain from compiling a method again.

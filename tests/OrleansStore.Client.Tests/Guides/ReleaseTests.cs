@@ -3,13 +3,22 @@ using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Guides;
 
-/// <summary>The files that <c>infra/release.sh</c> builds, used as the setup page says.</summary>
+/// <summary>The files that <c>infra/release.sh</c> builds, unpacked as the setup page says.</summary>
 [Collection(AloneCollection.Name), Trait("Category", "Slow"), Trait("Category", "Long")]
 public sealed class ReleaseTests
 {
-    private const string Page = "infra/docs/operate/setup.md";
+    private const string StartStore = """
+        ostore init store --datacenter dc1=127.0.0.1 --datacenter dc2=127.0.0.1 --datacenter dc3=127.0.0.1 --backup-target main=file:backups
+        for i in 1 2 3; do ostore-server --config store/dc$i/settings.json > dc$i.log 2>&1 & done
+        . store/admin/env
+        for i in 1 2 3; do until curl -sf --cacert "$OSTORE_CA" https://127.0.0.1:510$i/health/ready > /dev/null; do sleep 0.2; done; done
+        ostore put greeting hello --timeout 60s
+        ostore backup verify "$(ostore backup create --timeout 60s)" --from backups --backup-key-file store/authority/backup.key
+        [ -s orleansstore/monitoring/alerts.yml ]
 
-    // The page leaves its last server in $!.
+        """;
+
+    // The last server is in $!.
     private const string CheckRelease = """
         set -x
         [ "$(id -u)" != 0 ]
@@ -25,29 +34,14 @@ public sealed class ReleaseTests
 
         """;
 
-    // Building an archive takes minutes, so this test replaces the first example, which unpacks it.
-    [ProgramFact("bash", "curl", "jq")]
-    public async Task BuiltPrograms_RunTheSetupPage()
-    {
-        var examples = await GuideExample.ReadAsync(Page);
-        examples[0] = new GuideExample(0, "sh", $"mkdir orleansstore && cp -R '{Repository.PathOf("infra/monitoring")}' orleansstore\n", Output: null);
-        using var shell = new GuideShell(TimeSpan.FromMinutes(12));
-
-        await shell.CheckAsync(examples);
-    }
-
     [ProgramFact("bash", "curl", "jq", "dpkg-deb", "setpriv")]
-    public async Task Archive_RunsTheSetupPage_AsAnUnprivilegedUser()
+    public async Task Archive_RunsASecureStore_AsAnUnprivilegedUser()
     {
         var platform = $"linux-{RuntimeInformation.OSArchitecture}".ToLowerInvariant();
         using var shell = new GuideShell(TimeSpan.FromMinutes(12)) { UsesRelease = true };
         await ProgramRun.SucceedAsync(TimeSpan.FromMinutes(20), shell.Folder, Repository.PathOf("infra/release.sh"), "--quick", ".", platform);
+        var unpack = (await GuideExample.ReadAsync(SetupPageTests.Page))[0];
 
-        await shell.CheckAsync([.. await GuideExample.ReadAsync(Page), new GuideExample(0, "sh", CheckRelease, Output: null)]);
-
-        if (ProgramFactAttribute.Find("promtool") is { } promtool)
-        {
-            await ProgramRun.SucceedAsync(shell.Folder, promtool, "check", "config", "prometheus/prometheus.yml");
-        }
+        await shell.CheckAsync([unpack, new GuideExample(0, "sh", StartStore + CheckRelease, Output: null)]);
     }
 }
