@@ -12,8 +12,9 @@ public sealed class SetupPageTests
     // dc1 dials the link to dc2, and dc3 accepts it.
     private const string KillSecondServer = """
         ssh dc2.example.com 'kill -9 $(cat /run/orleansstore.pid)'
+        health() { curl -s --cacert "$OSTORE_CA" -H "Authorization: Bearer $(cat "$OSTORE_TOKEN_FILE")" https://$1.example.com:5101/health/ready; }
         for dc in dc1 dc3; do
-          until [[ $(curl -s --cacert "$OSTORE_CA" https://$dc.example.com:5101/health/ready) = *'refused at 192.0.2.2:'*'down since'* ]]; do sleep 1; done
+          until [[ $(health $dc) = *'refused at 192.0.2.2:'*'down since'* ]]; do sleep 1; done
         done
 
         """;
