@@ -28,6 +28,6 @@ public sealed class FileVersionState
     /// <summary>Whether it was written while versioning was off or suspended, so that it may have replaced a version without a trace.</summary>
     internal bool IsUnversioned { get; init; }
 
-    /// <summary>Equal for versions whose copies get the same ACL, tags and stored headers. Empty if there are none, and null if the server is too old.</summary>
+    /// <summary>Equal for versions whose copies get the same ACL, tags and stored headers. Empty for none, and null if the server is too old.</summary>
     internal string? AttributeDigest { get; init; }
 }

@@ -43,7 +43,8 @@ public static class StoreFacadeExtensions
         // Long responses have their own timeout. The server's grace period of 5 s would cut off a steady reader whose system acknowledges in large steps.
         server.Limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromMinutes(5));
         server.Limits.MaxRequestLineSize = Math.Max(server.Limits.MaxRequestLineSize, MaxRequestLineBytes);
-        server.ConfigureEndpointDefaults(endpoint => endpoint.Use(next => connection => connections.ServeAsync(SendBuffer.Limit(connection), next, servesOperators)));
+        server.ConfigureEndpointDefaults(endpoint =>
+            endpoint.Use(next => connection => connections.ServeAsync(SendBuffer.Limit(connection), next, servesOperators)));
     }
 
     /// <summary>

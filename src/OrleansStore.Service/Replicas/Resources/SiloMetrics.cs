@@ -139,7 +139,7 @@ internal sealed class SiloMetrics : IDisposable
     }
 
     public void ObservePayloads(Func<long> countDropped) =>
-        Count("orleansstore.links.invalid_payloads", "{payload}", "Messages of other silos that were dropped, because they could not be decoded.", countDropped);
+        Count("orleansstore.links.invalid_payloads", "{payload}", "Messages of other silos that were dropped as invalid.", countDropped);
 
     public void ObserveActors(Func<long> countActive, Func<long> countCalls, Func<long> countFailed)
     {
