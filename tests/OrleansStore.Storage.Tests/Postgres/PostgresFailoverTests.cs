@@ -37,13 +37,12 @@ public sealed class PostgresFailoverTests(PostgresFixture fixture)
     {
         var database = new NpgsqlConnectionStringBuilder(await Server.CreateStoreAsync());
         await using var process = await PostgresProcess.StartAsync(database.ConnectionString, NoRetries);
-        await Server.ExecuteAsync("postgres", $"ALTER DATABASE {database.Database} CONNECTION LIMIT 0");
-
-        // Only the connection of the claim keeps running statements.
-        var start = (DateTime)(await Server.ExecuteAsync("postgres", "SELECT now()"))!;
         var sessions = $"FROM pg_stat_activity WHERE datname = '{database.Database}' AND usename = '{database.Username}'";
-        await UntilAsync(async () => await Server.ExecuteAsync("postgres", $"SELECT count(*) {sessions} AND query_start > '{start:O}'") is > 0L);
-        await Server.ExecuteAsync("postgres", $"SELECT count(pg_terminate_backend(pid, 5000)) {sessions} AND query_start < '{start:O}'");
+        object? claim = null;
+        await UntilAsync(async () => (claim = await Server.ExecuteAsync("postgres", $"SELECT pid {sessions} AND query LIKE '%h.claim_id = $1%'")) is int);
+
+        await Server.ExecuteAsync("postgres", $"ALTER DATABASE {database.Database} CONNECTION LIMIT 0");
+        await Server.ExecuteAsync("postgres", $"SELECT count(pg_terminate_backend(pid, 5000)) {sessions} AND pid <> {claim}");
         Assert.NotNull(await TryOpenAsync(process));
 
         await UntilAsync(() => process.Storage.Impediment?.Contains("too many connections", StringComparison.Ordinal) == true);
