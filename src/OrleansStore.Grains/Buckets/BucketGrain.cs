@@ -152,14 +152,8 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
     // With a shared database, the next activation may be in another silo, to which a reference cannot follow.
     bool IRequestActor.TryAdopt(IRequestHost host) => (_host = grains.IsShared ? null : host) is not null;
 
-    void IRequestActor.Send(RequestBatch batch)
-    {
-        // A one-way call completes at once, unless a call filter of the application delays it.
-        if (_self!.ServeAsync(new GatheredRequests(batch)) is { IsCompletedSuccessfully: false } call)
-        {
-            _ = grains.ObserveAsync(call, _bucket);
-        }
-    }
+    // A one-way call completes at once, unless a call filter of the application delays it.
+    void IRequestActor.Send(RequestBatch batch) => _ = grains.ObserveAsync(_self!.ServeAsync(new GatheredRequests(batch)), _bucket);
 
     /// <summary>Deactivates the grain if it has no replica. Callable from any thread.</summary>
     public void LeaveUnlessOwner()
