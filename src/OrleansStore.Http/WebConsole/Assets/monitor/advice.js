@@ -30,6 +30,8 @@ export const ADVICE = new Map(Object.entries({
   'files-degraded': ['warning', 'Files lack copies', 'The store repairs them when it has somewhere to put the copies. Look for a disk that is away or full.'],
   'encryption-stalled': ['warning', 'Encryption has stalled', 'Check the master key, and run `ostore encryption status`.'],
   'worker-failing': ['warning', 'Background work fails', 'The page Datacenters shows the error. Report it with the stack trace from the log.'],
+  'payloads-dropped': ['warning', 'Messages of another silo are dropped', 'This is a bug. Report it with the error from the log.'],
+  'grain-calls-failing': ['warning', 'Calls to bucket grains fail', 'Check the links between the silos of that datacenter, and any call filters.'],
   'backup-failing': ['warning', 'Backups fail', 'Check the target. A shared folder needs the same user number on all machines.'],
   'audit-log-failing': ['warning', 'The audit log fails', 'Check the free space and the permissions of its file.'],
   'access-off': ['warning', 'Access control is off', null],
