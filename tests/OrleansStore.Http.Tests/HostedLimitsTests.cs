@@ -14,9 +14,9 @@ public sealed class HostedLimitsTests(StoreFixture store) : IClassFixture<StoreF
     private const int Mebibyte = 1 << 20;
 
     [Theory]
-    [InlineData(12 * (64 << 10), int.MaxValue, 12)]
-    [InlineData(1024 * Mebibyte, 16, ConnectionLimit.AlwaysServed)]
-    public async Task Connection_IsRefused_WithoutMemoryOrDescriptors(long memoryBytes, int descriptors, int fitting)
+    [InlineData(12 * (64 << 10), int.MaxValue, 12, true)]
+    [InlineData(1024 * Mebibyte, 16, ConnectionLimit.AlwaysServed, false)]
+    public async Task Connection_IsRefused_WithoutMemoryOrDescriptors(long memoryBytes, int descriptors, int fitting, bool hasReserve)
     {
         var address = new IPEndPoint(IPAddress.Loopback, FreePorts.Take(1));
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -33,7 +33,16 @@ public sealed class HostedLimitsTests(StoreFixture store) : IClassFixture<StoreF
         }
 
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        await Assert.ThrowsAnyAsync<Exception>(() => client.GetAsync($"http://{address}/health/live"));
+        if (hasReserve)
+        {
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, (await client.GetAsync($"http://{address}/v1/kv/a")).StatusCode);
+            Assert.Equal(HttpStatusCode.OK, (await client.GetAsync($"http://{address}/health/live")).StatusCode);
+        }
+        else
+        {
+            // The process has far more files open than this limit, so no descriptor is left even for the reserve.
+            await Assert.ThrowsAnyAsync<Exception>(() => client.GetAsync($"http://{address}/health/live"));
+        }
 
         foreach (var upload in uploads)
         {

@@ -90,7 +90,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
     private static readonly Type[] OnlyForSilos =
     [
         typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain), typeof(IBackupGrain),
-        typeof(IBalancerGrain),
+        typeof(IBalancerGrain), typeof(IBucketRequestGrain),
     ];
 
     // Peers are cluster clients too, so these calls pass. Nothing is opened or delivered for a caller that is no peer.

@@ -26,7 +26,7 @@ public sealed class PipelineCoverageTests
     private static readonly Type[] BehindThePipeline =
     [
         typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain),
-        typeof(IBackupGrain), typeof(IBalancerGrain), typeof(ISiblingGrain),
+        typeof(IBackupGrain), typeof(IBalancerGrain), typeof(ISiblingGrain), typeof(IBucketRequestGrain),
     ];
 
     [Fact]

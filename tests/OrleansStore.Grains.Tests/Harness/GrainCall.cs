@@ -1,6 +1,7 @@
 using System.Reflection;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Clustering;
 
 namespace OrleansStore.Grains.Tests.Harness;
@@ -24,7 +25,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         new StreamId(1), new StreamBatch(new StreamId(1), "not a name", 0, [1], IsLast: false), new MembershipCopy(SiloAddress.Zero, 0, []),
         0L, 0U, NoTerms, new BodyMessage(0, 0, []), new DescriptionMessage("", []), Array.Empty<PartMessage>(), Array.Empty<ReadOnlyMemory<byte>>(),
         (byte)0, VersioningMessage.Of(new() { State = VersioningState.Suspended }),
-        new SiloIntroduction(0, "not a name", "not a name", "nowhere"),
+        new SiloIntroduction(0, "not a name", "not a name", "nowhere"), default(GatheredRequests),
         new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
     ];
 

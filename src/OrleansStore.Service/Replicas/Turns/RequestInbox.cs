@@ -3,7 +3,7 @@ namespace OrleansStore.Service.Replicas.Turns;
 /// <summary>Gathers the requests of one bucket on their way through its actor to its mailbox. Safe for concurrent use.</summary>
 /// <remarks>
 /// Invariant: each request reaches the mailbox once and in order. The inbox keeps a batch until it is posted, so a call that is lost, late or repeated
-/// cannot change that. Without an actor, requests go straight to the mailbox, where they make the host activate one.
+/// cannot change that. Without an actor, requests go straight to the mailbox, and the host then activates one.
 /// </remarks>
 internal sealed class RequestInbox(IRequestHost host, Mailbox mailbox, ActorCourier courier, int maxRequests)
 {
