@@ -44,7 +44,8 @@ internal abstract partial class RequestSkeleton<TExchange>(string protocol)
 
                 FindRoute(exchange);
                 BeginTrace(exchange);
-                if (!headersFit || open > exchange.Facade.Options.MaxOpenRequests || connection?.TryAdmitBody(exchange.Http.Request) == false)
+                var isTooMany = open > exchange.Facade.Options.MaxOpenRequests && connection is not { IsInReserve: true };
+                if (!headersFit || isTooMany || connection?.TryAdmitBody(exchange.Http.Request) == false)
                 {
                     // The brake would keep this request open too.
                     exchange.Facade.Requests.CountRefused();
