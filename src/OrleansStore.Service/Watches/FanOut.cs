@@ -3,7 +3,7 @@ namespace OrleansStore.Service.Watches;
 /// <summary>Wakes the many watches of one change a few at a time, behind the other work of the process. Safe for concurrent use.</summary>
 /// <remarks>
 /// If hundreds of watches were woken at once, the next write would queue behind them all. This way it passes them, and each watch then sends several events
-/// for one wake-up. No timer is involved, so an idle process delivers as soon as before.
+/// for one wake-up. No timer is involved, so an idle process adds no delay.
 /// </remarks>
 internal sealed class FanOut
 {
