@@ -10,6 +10,8 @@ namespace OrleansStore;
 /// time to live 8, milliseconds | nonce 8 | end 1 | lock-delay 4, milliseconds
 /// </code>
 /// <para>The nonce distinguishes successive leases with the same id.</para>
+/// <para>Each expiry gets its own revision, so that no key has two events in one. The router never registers the bucket with itself, because the late deletion
+/// of that reference would end the next lease with the id.</para>
 /// </remarks>
 /// <param name="TimeToLive">From <see cref="StoreLimits.MinLeaseTimeToLive"/> to <see cref="MaxTimeToLive"/>, or <see cref="Endless"/>.</param>
 /// <param name="End">The effect of its end on its records.</param>

@@ -14,6 +14,8 @@ namespace OrleansStore.Consensus;
 /// only pace elections and heartbeats. The core never reads a clock, creates its own randomness, blocks, or allocates per heartbeat.</para>
 /// <para>The class is not thread-safe, so the driver must serialize its calls. If any member throws <see cref="InvariantViolationException"/>, the replica must
 /// stop permanently.</para>
+/// <para>A replica installs a snapshot that does not list it, because the snapshot may be older than its membership. An invalid membership change is refused
+/// when it is proposed, because once committed it would stop every replica.</para>
 /// </remarks>
 public sealed class RaftCore
 {

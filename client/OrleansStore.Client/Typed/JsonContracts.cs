@@ -7,6 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace OrleansStore.Client.Typed;
 
 /// <summary>Derives contracts from a caller's options: one that reads a value back whole, and one that refuses a value for which that is impossible.</summary>
+/// <remarks>A trimmed program cannot restore members without a public setter, so it refuses to write them unless they are constructor parameters.</remarks>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = GuardedReflection)]
 [UnconditionalSuppressMessage("AOT", "IL3050", Justification = GuardedReflection)]
 internal sealed class JsonContracts

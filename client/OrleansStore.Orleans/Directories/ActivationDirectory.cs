@@ -6,6 +6,7 @@ using OrleansStore.Orleans.Records;
 namespace OrleansStore.Orleans.Directories;
 
 /// <summary>A grain directory with one record for each active grain. Every change is conditional, so all silos agree on one registration.</summary>
+/// <remarks>An entry also counts as dead if its silo has no membership row, so the membership table can be replaced without clearing the directory.</remarks>
 internal partial class ActivationDirectory(ProviderStore store, string clusterId, string name, SiloRoster roster, ILogger<ActivationDirectory> logger)
     : IGrainDirectory
 {

@@ -1,7 +1,10 @@
 namespace OrleansStore.Buckets.Parts;
 
 /// <summary>The outcome that one attempt presumes for a transaction with two branches, and the facts that one participant must confirm for it.</summary>
-/// <remarks>The default value presumes that all guards hold and the first branch is applied.</remarks>
+/// <remarks>
+/// The default value presumes that all guards hold and the first branch is applied.
+/// <para>The fingerprint omits the presumption, so a retry finds the remembered result whichever branch it presumes.</para>
+/// </remarks>
 /// <param name="TakesOtherwise">Whether the second branch is taken. If not, each participant confirms that its guards hold.</param>
 /// <param name="HasFalseGuard">Whether this participant confirms that one of its guards is false.</param>
 /// <param name="Rejection">The failure of the branch, which a commit records in place of any change. Its step is an index into the whole branch.</param>

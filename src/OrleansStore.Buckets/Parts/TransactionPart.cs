@@ -5,6 +5,10 @@ using OrleansStore.Buckets.Commands;
 namespace OrleansStore.Buckets.Parts;
 
 /// <summary>One bucket's share of an attempt at a cross-bucket transaction. Immutable.</summary>
+/// <remarks>
+/// The fingerprint of a request covers the local steps and the list of the other participants. An id that another transaction has used is therefore refused,
+/// even if the two share some steps.
+/// </remarks>
 public sealed class TransactionPart
 {
     /// <summary>The most buckets that a transaction can have: one for each guard and operation, so that no split makes it too wide.</summary>

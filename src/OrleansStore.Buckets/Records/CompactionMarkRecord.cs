@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 namespace OrleansStore.Buckets.Records;
 
 /// <summary>The system record that holds the compaction mark of a bucket, as 8 little-endian bytes. Writing it takes no revision and makes no event.</summary>
+/// <remarks>Clients of etcd expect that a read below a compacted revision fails, and the mark provides that.</remarks>
 internal static class CompactionMarkRecord
 {
     private static readonly StoreKey Key = new(NamespaceId.System, "compacted"u8.ToArray());

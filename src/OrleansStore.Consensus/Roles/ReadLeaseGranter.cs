@@ -8,6 +8,12 @@ using OrleansStore.Consensus.State;
 namespace OrleansStore.Consensus.Roles;
 
 /// <summary>Answers the requests for a <see cref="ReadLease"/>, as the leader or as a follower. A request that is not granted gets no response.</summary>
+/// <remarks>
+/// A grant is a promise not to vote, which survives sleep and restarts, because another leader would not know the holders. The leader grants only after a
+/// commit in its term, and names an index to apply first, because earlier entries were committed without the holder. A lagging holder gets no grant, and a
+/// follower grants only while it hears its leader, or writes and elections would wait for ever. After a failed transfer, the leader grants nothing for the rest
+/// of its term, because its request to campaign may still arrive.
+/// </remarks>
 internal sealed class ReadLeaseGranter(
     InputClock clock,
     ReplicaState self,

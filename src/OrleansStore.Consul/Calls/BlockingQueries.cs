@@ -10,7 +10,12 @@ using OrleansStore.Service.Routing.Scans;
 namespace OrleansStore.Consul.Calls;
 
 /// <summary>Reads that first wait for a change if the request has an <c>index</c>. Each sets the index of the response.</summary>
-/// <remarks>A query waits for its own keys or service alone, and holds no admission slot meanwhile.</remarks>
+/// <remarks>
+/// A query waits for its own keys or service alone, and holds no admission slot meanwhile.
+/// <para>If the history does not reach back to the client's index, a query for a tree or a missing key answers at once. An index above the current revision
+/// comes from another store, and the lower index of the next change makes the client start over. One write can wake thousands of queries, so only a limited
+/// number read again at a time, instead of competing for admission.</para>
+/// </remarks>
 internal static class BlockingQueries
 {
     /// <summary>Reads one record. The index is its revision, or that of the read if it does not exist.</summary>

@@ -5,7 +5,10 @@ using OrleansStore.Service;
 namespace OrleansStore.Consul.Services;
 
 /// <summary>Presents the datacenters that have announced a Consul port as the instances of the service <c>consul</c>.</summary>
-/// <remarks>They are found only by name. A proxy such as Traefik publishes every listed service, and must not publish the API of the store.</remarks>
+/// <remarks>
+/// They are found only by name. A proxy such as Traefik publishes every listed service, and must not publish the API of the store.
+/// <para>The servers are computed from the topology, so a backup carries none into another store.</para>
+/// </remarks>
 internal static class ServerEntries
 {
     public const string ServiceName = "consul";

@@ -10,6 +10,8 @@ namespace OrleansStore.Datacenters.Uplinks;
 /// <remarks>
 /// A folder joins as soon as a member connects to it, and its predecessor is then refused for good. A volume that was not mounted must not have that effect.
 /// The check is that of <c>ok-to-stop</c>. It takes a round trip, so the first attempt to connect only starts it.
+/// <para>The first folder of a silo is exempt, so that it can relieve a store whose moves are stuck. All members must confirm that they know no earlier
+/// one.</para>
 /// </remarks>
 internal sealed class ReplacementGuard(StoreFormation formation, BucketSilo buckets)
 {

@@ -13,7 +13,11 @@ using static OrleansStore.Etcd.Protocol.RangeRequest.Types;
 namespace OrleansStore.Etcd.Queues;
 
 /// <summary>The wait queue of a lock or an election: the keys <c>NAME/LEASE</c> in the order of their creation.</summary>
-/// <remarks>It does not use the store's own locks, because clients run the same recipe on the same keys themselves, and read them.</remarks>
+/// <remarks>
+/// It does not use the store's own locks, because clients run the same recipe on the same keys themselves, and read them.
+/// <para>Clients mix the lock service with their own implementation of the recipe. A waiter that gives up deletes its key unless that has become the first,
+/// since its retry may already hold the lock.</para>
+/// </remarks>
 /// <param name="call">The call.</param>
 /// <param name="name">The name of the lock or election.</param>
 internal sealed class KeyQueue(EtcdCall call, ByteString name)

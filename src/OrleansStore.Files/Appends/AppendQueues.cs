@@ -1,7 +1,12 @@
 namespace OrleansStore.Files.Appends;
 
 /// <summary>Orders the appends of this process to each file in rounds, so that they do not conflict with each other. Safe for concurrent use.</summary>
-/// <remarks>A round has the oldest waiting appends. The next one begins when each of them has ended or has asked for another turn.</remarks>
+/// <remarks>
+/// A round has the oldest waiting appends. The next one begins when each of them has ended or has asked for another turn.
+/// <para>The appends of a round are sent as a chain, without waiting for their results. Each writes an empty receipt, and its successor requires that receipt
+/// and the next version of the name. If one fails or is overtaken, the rest fail too, and join the next round. One combined write would be cheaper, but a
+/// caller's revision would then cover bytes that it has not seen.</para>
+/// </remarks>
 internal sealed class AppendQueues
 {
     private const int MaxRound = 128;

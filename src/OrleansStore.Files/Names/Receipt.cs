@@ -13,6 +13,7 @@ namespace OrleansStore.Files.Names;
 /// <remarks>
 /// The request ids of the engine cannot do this, because the attempts of a file request differ in their content ids and in the revisions that they compare.
 /// The value has a hash of the request (16 bytes), the error code or 0 (1) and the durability (1), and then the file's header or the error's message.
+/// <para>If the file has been deleted and the history no longer has the write, a repeated response says that it did not create the file.</para>
 /// </remarks>
 internal sealed class Receipt
 {

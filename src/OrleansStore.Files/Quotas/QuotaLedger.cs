@@ -4,6 +4,7 @@ using OrleansStore.Service.Routing.Keyspaces;
 namespace OrleansStore.Files.Quotas;
 
 /// <summary>The measured usage of a keyspace's file quota, and what the requests of this process have reserved since. Safe for concurrent use.</summary>
+/// <remarks>The measurement is about a second old, so the silo measures again before a large write or a refusal.</remarks>
 internal sealed class QuotaLedger(KeyspaceRouter router)
 {
     private const int StaleIntervals = 5;

@@ -10,6 +10,9 @@ namespace OrleansStore.Files.Transfer;
 /// <remarks>
 /// The silo writes its own disks, and sends the block once to a chain of the others. If a copy fails, or the write takes too long, it sends the block directly
 /// under a new copy id. A copy that broke off is never continued. A small block goes to each distant datacenter directly, without waiting for credit.
+/// <para>Disks change places in the chain at random, because a slow one in the middle looks like a slow chain. A chain through two distant datacenters takes
+/// three round trips, so there a small block is sent directly, and an upload stores several blocks at once. Neither helps if bandwidth or memory is the limit,
+/// so a slow or refused write turns both off for a minute.</para>
 /// </remarks>
 internal sealed class BlockReplication
 {

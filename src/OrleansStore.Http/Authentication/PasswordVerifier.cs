@@ -8,7 +8,10 @@ using OrleansStore.Service.Access.Tables;
 namespace OrleansStore.Http.Authentication;
 
 /// <summary>Checks passwords one at a time, so that logins use at most one processor. Safe for concurrent use.</summary>
-/// <remarks>Unlike a token, a password can be guessed. After too many wrong ones for a user from an address, that pair is refused without a check.</remarks>
+/// <remarks>
+/// Unlike a token, a password can be guessed. After too many wrong ones for a user from an address, that pair is refused without a check.
+/// <para>The address alone would not do, because many programs share the address of a proxy.</para>
+/// </remarks>
 internal sealed class PasswordVerifier(FailureLimiter failures) : IDisposable
 {
     private const int MaxQueuedChecks = 1024;

@@ -9,6 +9,10 @@ using OrleansStore.Service.Work;
 namespace OrleansStore.Http.Batches;
 
 /// <summary>Reads many records, which need not be from one instant.</summary>
+/// <remarks>
+/// More than 64 linearizable gets become one query for each bucket. The batch first samples eight values at the nearest replicas, and asks only for twice as
+/// many keys as are likely to fit into the response. If a shared query is refused, each key is tried on its own, so it keeps its own result.
+/// </remarks>
 internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consistency)
 {
     public static readonly string[] Parameters = [ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];

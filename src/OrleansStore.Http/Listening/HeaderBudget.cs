@@ -1,6 +1,10 @@
 namespace OrleansStore.Http.Listening;
 
 /// <summary>The memory that the large request lines and headers of all connections may take. Safe for concurrent use.</summary>
+/// <remarks>
+/// The size of a request is that of its headers plus twice that of its URL. Each byte beyond 4 KiB takes two bytes of the budget, until the connection's next
+/// request.
+/// </remarks>
 internal sealed class HeaderBudget(long maxBytes)
 {
     /// <summary>A request line and headers of up to this size need no reservation.</summary>

@@ -10,7 +10,11 @@ using PipeReadResult = System.IO.Pipelines.ReadResult;
 namespace OrleansStore.Http.Listening;
 
 /// <summary>Pauses or ends the input of an HTTP/2 connection that holds too much of the <see cref="Http2Budget"/>.</summary>
-/// <remarks>Kestrel limits streams and unread input only for each connection, and allocates both before a front can refuse a request.</remarks>
+/// <remarks>
+/// Kestrel limits streams and unread input only for each connection, and allocates both before a front can refuse a request.
+/// <para>A connection with too many streams is closed, because a pause could block the bodies that its requests wait for. Uploads are paused when their share
+/// is full, because smaller windows would slow every distant caller.</para>
+/// </remarks>
 internal sealed class Http2Input(IDuplexPipe transport, ReadAheadAccount account, StreamAccount streams, ConnectionEntry entry) : PipeReader, IDuplexPipe
 {
     /// <summary>A paused connection cannot notice that its client has left, so it is ended after this time.</summary>

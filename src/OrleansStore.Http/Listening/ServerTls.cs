@@ -14,6 +14,7 @@ using OrleansStore.Service.Requests;
 namespace OrleansStore.Http.Listening;
 
 /// <summary>Serves an endpoint over TLS, with HTTP/1.1 and HTTP/2. Each handshake uses the newest valid content of the certificate files.</summary>
+/// <remarks>Sessions are not resumed while client certificates are accepted, because only a full handshake has the intermediate certificates.</remarks>
 internal sealed partial class ServerTls : IDisposable
 {
     /// <summary>How often the files are read. Handshakes never read them.</summary>

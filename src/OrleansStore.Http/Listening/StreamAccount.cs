@@ -3,6 +3,7 @@ namespace OrleansStore.Http.Listening;
 /// <summary>Charges the stream objects that Kestrel keeps for one HTTP/2 connection to the <see cref="Http2Budget"/>. Safe for concurrent use.</summary>
 /// <remarks>
 /// Such an object exists before a front can refuse its request. After the response it waits for the rest of the body, and then it waits to be reused.
+/// <para>Beyond the budget, a connection is closed if it needs more than 4 streams, and more than it had in the last seconds.</para>
 /// </remarks>
 internal sealed class StreamAccount(Http2Budget budget) : IDisposable
 {

@@ -8,6 +8,9 @@ namespace OrleansStore.Placement.Keyspaces;
 /// <remarks>
 /// Each bucket is placed with one bucket of the default keyspace, its <em>companion</em>. Keyspaces therefore need no ring of their own, are balanced as well
 /// as the default keyspace, and move with it. The choice of companion is part of the stored format, because it determines a bucket's initial members.
+/// <para>Bucket i of n in keyspace k has this companion, modulo their count N: <c>((k * 2654435769 mod 2^32) &gt;&gt; (32 - log2 N)) + i * max(1, N / n)</c>. A
+/// keyspace's own primary comes first in the list, and replaces the last datacenter if necessary. If a keyspace names s synchronous datacenters, they are
+/// listed in ascending order from position <c>(k + i) mod s</c>, with the witness last.</para>
 /// </remarks>
 internal sealed class KeyspacePlacement
 {

@@ -4,6 +4,11 @@ using System.Numerics;
 namespace OrleansStore.Placement.Rings;
 
 /// <summary>The replicas and the primary of each bucket under one placement goal, and the transition to the next goal. Immutable.</summary>
+/// <remarks>
+/// The movement has no bound if a datacenter is entitled to more than 60 % of the buckets, but not to all. When another datacenter leaves, the large one
+/// already holds most of its buckets, and can grow only by displacing other replicas. With the weights 1, 1, 2, 1 and two replicas, no placement keeps every
+/// departure below 1.167 times its share. The worst measured ratio is 1.641.
+/// </remarks>
 internal sealed class RingPlacement
 {
     private readonly BucketCount _bucketCount;

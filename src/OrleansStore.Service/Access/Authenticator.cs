@@ -8,6 +8,8 @@ namespace OrleansStore.Service.Access;
 /// <remarks>
 /// It refuses no request: a bad credential gives a caller of the kind <see cref="CallerKind.Rejected"/>, and the mode decides what that caller may do. A known
 /// credential is found without waiting. Safe for concurrent use.
+/// <para>Without a majority, an unknown token gets 503 within half a second. Clients would otherwise time out, and their handshakes would delay the
+/// recovery.</para>
 /// </remarks>
 internal sealed class Authenticator(TableFollower follower, RootLogins root, Func<WallTime> wall)
 {

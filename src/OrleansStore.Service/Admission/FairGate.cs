@@ -4,7 +4,12 @@ using OrleansStore.Service.Work;
 namespace OrleansStore.Service.Admission;
 
 /// <summary>Admits the requests of a silo. It queues the excess of a heavy flow, which would delay other flows in the log and the links.</summary>
-/// <remarks>infra/docs/design/requests.md gives the reasons. It does no IO. Safe for concurrent use.</remarks>
+/// <remarks>
+/// infra/docs/design/requests.md gives the reasons. It does no IO. Safe for concurrent use.
+/// <para>Request slots and memory are taken in order of arrival, and each has a further quarter for the flows that did not exhaust it. Dividing the limit
+/// itself would cost every request some bookkeeping, and would give a single caller less. While merges are behind, each keyspace can still make about a hundred
+/// small writes a second.</para>
+/// </remarks>
 internal sealed class FairGate(int maxRequests, int maxScans, TimeProvider time, Func<TimeSpan> readDistance)
 {
     private const int MaxQuickRefusals = 500;

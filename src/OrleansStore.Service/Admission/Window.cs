@@ -4,6 +4,7 @@ namespace OrleansStore.Service.Admission;
 /// <remarks>
 /// On a saturated store, latency is proportional to the work in flight (Little's law). So each round scales the window by the ratio of the target to the mean
 /// latency. A round lasts until a request that began in it has ended, so that a change is judged by its own effect.
+/// <para>The smallest windows of lists, deletions and transactions grow with the distance, because their number of round trips varies.</para>
 /// </remarks>
 internal sealed class Window(WorkKind kind, MonotonicTime created)
 {

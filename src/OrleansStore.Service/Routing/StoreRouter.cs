@@ -20,6 +20,8 @@ namespace OrleansStore.Service.Routing;
 /// <remarks>
 /// Opening a keyspace, announcing the address, preparing to stop, and the calls between buckets go straight to the router. It does no IO of its own and starts
 /// no threads; it runs in the continuations of its ports. Safe for concurrent use.
+/// <para>An <c>IAuthorizer</c> is consulted in every access mode. If an application passes its own <c>IStoreService</c> to the REST front instead, the steps of
+/// locks and leases run as the caller, which mode <c>on</c> refuses.</para>
 /// </remarks>
 public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrier, ITopologyObserver, IDisposable
 {

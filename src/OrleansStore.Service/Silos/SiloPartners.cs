@@ -6,6 +6,7 @@ namespace OrleansStore.Service.Silos;
 /// <remarks>
 /// A silo that replicates with few others sends larger batches. The silos that share the most buckets are paired first, so the pairs need not be stored, and
 /// the replacement of one silo leaves the other pairs as they are.
+/// <para>A datacenter adopts the assignment of another with equally many silos, if that is nearly even and moves at most a third of its records.</para>
 /// </remarks>
 internal sealed class SiloPartners
 {

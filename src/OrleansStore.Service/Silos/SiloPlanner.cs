@@ -5,7 +5,12 @@ using OrleansStore.Storage.Space;
 namespace OrleansStore.Service.Silos;
 
 /// <summary>Plans the next moves between the silos of one datacenter: rebuilds, drains, relief of full disks, alignment and balance. Does no IO.</summary>
-/// <remarks>Each move for balance lowers the sum of the squared sizes and loads, so the moves end as long as those stay the same.</remarks>
+/// <remarks>
+/// Each move for balance lowers the sum of the squared sizes and loads, so the moves end as long as those stay the same.
+/// <para>The size is that of the records, because the size on disk varies with merges. Load alone moves a bucket at most once an hour. A target needs twice the
+/// bucket's size, and must not need relief afterwards. Balancing fills no volume above 85 % unless the source is as full, because rebuilds need the rest. Only
+/// rebuilds run during a backup, which reads the replicas at which it began.</para>
+/// </remarks>
 internal sealed class SiloPlanner
 {
     // Balancing starts at the first deviation from the mean and goes on to the second, so that small changes do not start it again.

@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Replicas;
 namespace OrleansStore.Service.Watches;
 
 /// <summary>Produces the events of one watch in order, at the pace of its consumer.</summary>
+/// <remarks>An initial list alternates its pages with the changes to the records already sent, so the history has to cover only one page's time.</remarks>
 /// <param name="watch">The watch.</param>
 /// <param name="buckets">The source of the data that the feeds do not have.</param>
 /// <param name="memory">Counts the changes that are read before the consumer asks for them.</param>

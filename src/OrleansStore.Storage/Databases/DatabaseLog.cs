@@ -12,6 +12,7 @@ namespace OrleansStore.Storage.Databases;
 /// statement on the old connection has finished, and (3) only the missing changes are resent.</para> <para>Invariants: (1) An append is reported as durable
 /// only after its commit was confirmed or found in the database. (2) A superseded writer fails only its own bucket. (3) Nothing fails while the database is
 /// unavailable: appends wait in a bounded queue. (4) After a permanent failure, every operation fails with the first error.</para>
+/// <para>Most of a flush's cost is fixed, so the loop first yields to other work. It uses no timer, which would add latency on an idle machine.</para>
 /// </remarks>
 internal sealed partial class DatabaseLog : IAsyncDisposable
 {

@@ -6,6 +6,10 @@ namespace OrleansStore.Storage.Encryption;
 /// <remarks>
 /// Safe for concurrent use, also by several silos of one database. Calls may block their scheduler on file IO. They throw <see cref="StoreException"/> if the
 /// storage fails or is short of space, and <see cref="CorruptionException"/> if data is damaged. An interrupted rotation continues with the next calls.
+/// <para>Storage does the rewriting itself, because a witness keeps its log and an idle bucket takes no snapshot. No progress is stored, since the remaining
+/// work is whatever has an old key.</para>
+/// <para>A key may be dropped only if no data can get it later. In a folder, data is counted when its key is chosen, and directories are synced before the
+/// drop. On PostgreSQL, each write checks its key under a lock on the keyring, so a silo may be paused for any time.</para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle is never used has nothing to release.")]
 internal sealed class StorageEncryption(Keyring keyring, IEncryptedData data)

@@ -6,6 +6,7 @@ namespace OrleansStore.Storage.Space;
 /// <remarks>
 /// Its base is not reported as free, so only the writes from <see cref="SpaceUse.Relief"/> on count on it. The surplus that it holds for a split is
 /// reported as free, because a split would otherwise need that space twice.
+/// <para>The file grows during a doubling, because a crash discards the prepared halves, and their space could be gone at the replay.</para>
 /// </remarks>
 internal sealed class Ballast(IAllocatingFileSystem files, string path)
 {

@@ -4,7 +4,11 @@ using System.Diagnostics.CodeAnalysis;
 namespace OrleansStore.Client.Http.Endpoints;
 
 /// <summary>Chooses the endpoint for each attempt of one request. Not safe for concurrent use.</summary>
-/// <remarks>It chooses the endpoint that is available soonest. Ties go to the endpoint with the fewest attempts, and then to the preferred one.</remarks>
+/// <remarks>
+/// It chooses the endpoint that is available soonest. Ties go to the endpoint with the fewest attempts, and then to the preferred one.
+/// <para>A first attempt that goes directly to the leader gets half of <c>AttemptTimeout</c>, which is about the time in which a hung leader is
+/// replaced.</para>
+/// </remarks>
 internal sealed class CallRoute
 {
     private readonly EndpointList _list;

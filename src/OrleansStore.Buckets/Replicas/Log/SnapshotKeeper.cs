@@ -6,6 +6,11 @@ using OrleansStore.Diagnostics;
 namespace OrleansStore.Buckets.Replicas.Log;
 
 /// <summary>Decides when the replica takes a snapshot, and tracks the ones that it has taken and received (Raft section 7).</summary>
+/// <remarks>
+/// A snapshot is due when it would reclaim more bytes than the state has. Before the bucket sleeps, a quarter of that is enough, because the next request must
+/// wait for the replay. A snapshot without tables also rewrites the history, so a busy replica waits for a log of a quarter of its history too.
+/// <para>A bucket with tables also flushes after each MiB of log, which bounds the replay at a start.</para>
+/// </remarks>
 internal sealed class SnapshotKeeper(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, LogCompactor compactor, ReplicaEffects effects,
     long minLogBytes, RaftSnapshot? loaded)

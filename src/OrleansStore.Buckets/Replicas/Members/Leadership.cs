@@ -5,6 +5,10 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas.Members;
 
 /// <summary>Decides when this replica campaigns without waiting for an election timeout, and when it gives up its leadership.</summary>
+/// <remarks>
+/// A leader without links to a majority steps down unless its followers answer within a heartbeat interval, because its own heartbeats may still prevent an
+/// election.
+/// </remarks>
 internal sealed class Leadership(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, TimeSpan stallTimeout)
 {

@@ -14,6 +14,7 @@ namespace OrleansStore.Buckets.Replicas.Members;
 /// <remarks>
 /// Invariant "a majority has the records": at most one voter may lack them, and it is never the only voter. Changes to <see cref="StatelessMembers"/> and to
 /// the membership are therefore made one at a time.
+/// <para>The leader takes a replica off the list of log-only members only after it has sent it a snapshot that is at least as recent as the listing.</para>
 /// </remarks>
 internal sealed class LogOnlyMembers(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, SnapshotKeeper snapshots, ReplicaEffects effects,

@@ -8,7 +8,10 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas.Queues;
 
 /// <summary>The writes and votes that a nearby router has sent to the leader. A follower answers them when it applies their entries.</summary>
-/// <remarks>The entry may be that of an earlier attempt, so only a result that binds all attempts is returned. Any other is left to the leader.</remarks>
+/// <remarks>
+/// The entry may be that of an earlier attempt, so only a result that binds all attempts is returned. Any other is left to the leader.
+/// <para>Acknowledgements between followers would give five voters 1.5 round trips, but need messages between all pairs.</para>
+/// </remarks>
 internal sealed class ForwardedWrites(ReplicaClock clock, Responder responder, TimeSpan maxClockDifference)
 {
     private readonly Dictionary<CommandId, (ulong Token, BucketRequest Request, WallTime Since)> _waiting = [];

@@ -8,6 +8,7 @@ namespace OrleansStore.Buckets.Replicas.Tables;
 /// <remarks>
 /// A replica that cannot flush goes on up to a ceiling, because it may have to apply a split, or the deletes that free the disk. There, a follower stops
 /// applying. A leader stops proposing instead, because it must apply its log to serve reads and to move the bucket.
+/// <para>A start or a new leader applies all committed entries regardless. <c>BoundedMemoryTests</c> has a row for each command and query.</para>
 /// </remarks>
 internal sealed class FlushBarrier(RaftCore core, AppliedState applied, ReplicaConditions conditions, SnapshotKeeper snapshots)
 {

@@ -4,6 +4,10 @@ using OrleansStore.Placement;
 namespace OrleansStore.Datacenters.Identity.Formation;
 
 /// <summary>Chooses the acceptors of the topology register, and the one among them that proposes changes of the acceptors.</summary>
+/// <remarks>
+/// With one or two acceptors, a draining silo passes that role to its sibling only when the sibling votes in a bucket. Otherwise the loss of an empty silo
+/// could lose the latest topologies.
+/// </remarks>
 internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
 {
     private const int MaxPerDatacenter = 3;

@@ -8,6 +8,7 @@ namespace OrleansStore.Files.Keeping.Checks;
 /// <remarks>
 /// Each pass covers a range of content ids that has at most <paramref name="maxContents"/> owners, which must be 2 or more. The store keeps running, so the
 /// lists are not of one moment. Each suspect entry is read again before it is reported.
+/// <para>A content whose file is renamed during each of five lists could still be reported as having no owner.</para>
 /// </remarks>
 internal sealed class FileCheck(FileRecords records, BlockInspector inspector, FileCheckProgress progress, int maxContents)
 {

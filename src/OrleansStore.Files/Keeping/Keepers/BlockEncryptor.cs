@@ -5,7 +5,10 @@ using OrleansStore.Files.Records;
 namespace OrleansStore.Files.Keeping.Keepers;
 
 /// <summary>Replaces a block in plaintext by an encrypted one with the same bytes, in all datacenters. Safe for concurrent use.</summary>
-/// <remarks>To readers this looks like a move of all copies. The block gets a new id, so that no repair can mix old and new frames.</remarks>
+/// <remarks>
+/// To readers this looks like a move of all copies. The block gets a new id, so that no repair can mix old and new frames.
+/// <para>A keeper replaces a plaintext block before it copies one to an encrypted silo, but copies the plaintext if the new block cannot be stored.</para>
+/// </remarks>
 internal sealed class BlockEncryptor(CopyDropper dropper, MoveSlots slots)
 {
     /// <summary>Encrypts the block of a record, unless it is encrypted or gone.</summary>

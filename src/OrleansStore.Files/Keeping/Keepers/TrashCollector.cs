@@ -5,7 +5,10 @@ using OrleansStore.Placement.Hashing;
 namespace OrleansStore.Files.Keeping.Keepers;
 
 /// <summary>Drops the contents of due trash entries, and the parts that commits left over. Safe for concurrent use.</summary>
-/// <remarks>Every step can be repeated, and the record that asks for the work is deleted last. So another keeper can take over at any point.</remarks>
+/// <remarks>
+/// Every step can be repeated, and the record that asks for the work is deleted last. So another keeper can take over at any point.
+/// <para>A large trash can be collected a tenth of the keyspace's history late.</para>
+/// </remarks>
 internal sealed class TrashCollector(HashRange bucket, FileRecords records, KeeperContext context, int queueLength)
 {
     // The end of a file and the time of a backup come from the clocks of different datacenters.

@@ -1,7 +1,11 @@
 namespace OrleansStore.Service.Access.Tables;
 
 /// <summary>Keeps the table of a process current. It reads the version of the stored table, and loads the table if the version has changed.</summary>
-/// <remarks>At most one refresh runs at a time, and all callers that wait for the next one share it. Safe for concurrent use.</remarks>
+/// <remarks>
+/// At most one refresh runs at a time, and all callers that wait for the next one share it. Safe for concurrent use.
+/// <para>It polls, because a watch would need the same read to prove that it has missed nothing. Mode <c>audit</c> can report a denial for a grant that is
+/// under a second old.</para>
+/// </remarks>
 /// <param name="records">The stored table.</param>
 /// <param name="environment">The scheduler and the supervisor.</param>
 /// <param name="time">The timers.</param>

@@ -4,6 +4,7 @@ namespace OrleansStore.Service.Replicas.Callers;
 /// <remarks>
 /// A datacenter decides only whether it claims the leaders itself, and the others follow its claim. Silos whose counts differ therefore do not pass leaders
 /// back and forth. Time is counted in windows of one second.
+/// <para>Silos exchange their request counts in each window. A claim is not stored.</para>
 /// </remarks>
 internal sealed class KeyspaceLoad(DatacenterId local)
 {

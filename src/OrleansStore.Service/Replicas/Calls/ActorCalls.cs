@@ -11,6 +11,7 @@ namespace OrleansStore.Service.Replicas.Calls;
 /// <remarks>
 /// Invariant "unknown is not failed": a request counts as not sent only if the actor replied so. A failed call counts as lost, because the engine cannot
 /// tell whether it arrived.
+/// <para>With local disks, a request also goes in a batch if the cluster cannot identify its silo, or if a call to that silo has just failed.</para>
 /// </remarks>
 /// <param name="actors">The engine's actors.</param>
 /// <param name="onBadReply">Logs a reply that cannot be decoded.</param>

@@ -4,6 +4,10 @@ using OrleansStore.Storage.Space;
 namespace OrleansStore.Service.Replicas.Effects;
 
 /// <summary>Limits the log that all buckets of a silo retain for lagging members, and how much of it is in flight. Safe for concurrent use.</summary>
+/// <remarks>
+/// A bucket with tables keeps its stored log for a lagging member, up to its own size or 4 MiB, whichever is more. A silo keeps at most 1 GiB or a quarter of
+/// its free space for this, and nothing if space is short.
+/// </remarks>
 internal sealed class RetentionBudget(Func<SpaceReport> readSpace)
 {
     public const long MaxBytes = 1L << 30;

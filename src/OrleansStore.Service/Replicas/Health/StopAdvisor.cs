@@ -8,6 +8,9 @@ using OrleansStore.Service.Replicas.Resources;
 namespace OrleansStore.Service.Replicas.Health;
 
 /// <summary>Finds out whether the store can do without a silo, by comparing the positions of all silos. Safe for concurrent use.</summary>
+/// <remarks>
+/// A founder of the buckets of a new keyspace may already have lost its folder. Its successor does not count until those buckets have added it.
+/// </remarks>
 internal sealed class StopAdvisor(
     PeerPositions peerPositions, LocalPositions localPositions, PositionResponder responder, SiloTopology topology, ClusterMonitor cluster, SiloStorage storage,
     SiloClock clock)

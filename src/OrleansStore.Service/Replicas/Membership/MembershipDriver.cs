@@ -6,6 +6,11 @@ using OrleansStore.Service.Replicas.Cluster;
 namespace OrleansStore.Service.Replicas.Membership;
 
 /// <summary>Has the leader of one bucket move its group to the members and the witness that the topology assigns. Used only in the bucket's turns.</summary>
+/// <remarks>
+/// In a move between silos, a leaving leader sends the copy before it hands over, so that the copy is local. The copy may fill the new silo's disk, so that
+/// silo gets no vote until it has stored a further entry, and none while half of its reserve is used.
+/// <para>A leaving leader removes itself only if no voter takes over within five seconds.</para>
+/// </remarks>
 /// <param name="bucket">The bucket.</param>
 /// <param name="id">The local replica.</param>
 /// <param name="topology">The target placement.</param>

@@ -3,7 +3,11 @@ using Microsoft.Extensions.Logging;
 namespace OrleansStore.Service.Replicas.Resources;
 
 /// <summary>Limits the replicas in memory, for a silo that has more buckets than <see cref="MemoryPlan.Replicas"/>. Safe for concurrent use.</summary>
-/// <remarks>The checks reserve nothing, so the loads that run at the same time can exceed the limit by their number.</remarks>
+/// <remarks>
+/// The checks reserve nothing, so the loads that run at the same time can exceed the limit by their number.
+/// <para>A silo may have more buckets than its memory plan allows, because a store may use few at a time. It then unloads sleeping replicas at once, and
+/// refuses loads from an eighth above the plan. A peer's message can load up to a quarter above it, so that an awake group can fall asleep again.</para>
+/// </remarks>
 internal sealed class ReplicaBudget(Func<MemoryPlan> readPlan, ILogger logger)
 {
     // A bucket keeps its host when its replica is unloaded. This many hosts take the memory of one loaded replica.

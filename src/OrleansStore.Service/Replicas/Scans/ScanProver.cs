@@ -7,7 +7,11 @@ using OrleansStore.Service.Replicas.Hosts;
 namespace OrleansStore.Service.Replicas.Scans;
 
 /// <summary>Collects the proof of a scan, and waits until the local replicas can meet it. Safe for concurrent use.</summary>
-/// <remarks>Safety does not depend on the wait, because each view is checked against the proof. A replica that fails it is read through its leader.</remarks>
+/// <remarks>
+/// Safety does not depend on the wait, because each view is checked against the proof. A replica that fails it is read through its leader.
+/// <para>A leader that reports its log end also offers its new entries, so a busy replica catches up within the same round trip. Read indexes would do that
+/// too, but cost a message for every bucket. The offer is not part of the proof, and needs at most three voters.</para>
+/// </remarks>
 internal sealed class ScanProver(HostTable hosts, LogEndExchange logEnds, ClusterMonitor cluster, TimeProvider time)
 {
     // With more voters, a leader cannot offer its entries, and a read index arrives sooner than their commit.

@@ -13,7 +13,11 @@ using OrleansStore.Storage;
 namespace OrleansStore.Service.Replicas.Snapshots;
 
 /// <summary>Sends snapshots to other datacenters: offers each one, sends its chunks within a window, and resumes at the receiver's offset.</summary>
-/// <remarks>Safe for concurrent use. The first transfer id is random, because a peer may still respond to the transfers of a previous process.</remarks>
+/// <remarks>
+/// Safe for concurrent use. The first transfer id is random, because a peer may still respond to the transfers of a previous process.
+/// <para>Before a transfer resumes, both sides must read up to the offset, which can take minutes. Meanwhile the sender repeats its offer and the receiver its
+/// progress, so that neither takes the other for dead.</para>
+/// </remarks>
 internal sealed class SnapshotSender(
     SiloStorage storage, PeerMessenger messenger, SiloTopology topology, RateLimiter? copyRate, SiloClock clock, WorkGroup work,
     FailureReporter failures, ILogger logger, ulong lastTransferId)

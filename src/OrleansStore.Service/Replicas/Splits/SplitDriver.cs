@@ -17,6 +17,10 @@ using OrleansStore.Storage.Space;
 namespace OrleansStore.Service.Replicas.Splits;
 
 /// <summary>Splits the buckets of the open doublings that this silo leads, a few at a time. It stores nothing, so any later leader continues.</summary>
+/// <remarks>
+/// A replica that has not prepared its halves does that work when it applies the split. It may then use the whole reserve and the ballast, because a bucket
+/// cannot move until a majority has divided it. If the space is still too small, it keeps trying, and the status names its silo.
+/// </remarks>
 internal sealed class SplitDriver(SplitServices services, SiloCalls calls, ClusterMonitor cluster, BucketWaker waker, ContentFeed contents)
 {
     private const int MaxRunning = 4;

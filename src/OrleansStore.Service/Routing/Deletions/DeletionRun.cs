@@ -6,6 +6,7 @@ namespace OrleansStore.Service.Routing.Deletions;
 /// <remarks>
 /// The id of each command is derived from the run's id and the batch number. A repeated or resumed request therefore gets the original results, and no record
 /// is deleted or counted twice, even if a response was lost.
+/// <para>Two attempts could count different records, so a run first logs whether the count matched the expected one.</para>
 /// </remarks>
 /// <param name="request">The deletion request.</param>
 /// <param name="countBuckets">Returns the number of buckets of the prefix, which splits raise.</param>

@@ -8,6 +8,7 @@ namespace OrleansStore.Service.Routing.Sessions;
 /// long that the bucket may soon expire it. A retired session is left to expire, so that the bucket can still report its outcomes.</para>
 /// <para>New sessions are rate-limited, because the bucket remembers each until its idle timeout. If none may be created, a session with an unknown outcome
 /// stays in use. Its answered numbers stop below that write, so no outcome is forgotten, but its window fills up.</para>
+/// <para>A user that gets no session writes with a random idempotency key.</para>
 /// </remarks>
 internal sealed class SessionPool(RequestScope scope, RateLimiter allowance, RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {

@@ -1,6 +1,11 @@
 namespace OrleansStore.Storage.Tables.Reading;
 
 /// <summary>Counts the reads from storage, and judges whether they wait for a device or come from the operating system's cache.</summary>
+/// <remarks>
+/// A read from the page cache costs less than a switch of threads, but a read from a device would delay a whole round of buckets. While reads are slow, queries
+/// therefore finish on a reader thread, and the keys of new entries are fetched ahead. Lagging watches, backups and the checks before a proposal still block
+/// their turn.
+/// </remarks>
 internal sealed class ReadMeter(TimeProvider time)
 {
     private const int SlowMicroseconds = 100;
