@@ -6,7 +6,7 @@ namespace OrleansStore.Placement.Tests.Hashing;
 public sealed class KeyHashTests
 {
     /// <summary>Namespace, key in hexadecimal, hash, bucket of 64. Worked out by a second implementation in another language; infra/docs/design/placement.md
-    /// shows the same.</summary>
+    /// shows some of them.</summary>
     public static readonly TheoryData<uint, string, ulong, uint> Golden = new()
     {
         { 0, "", 0x1dd8cbcade7d4891UL, 7 }, // b''
