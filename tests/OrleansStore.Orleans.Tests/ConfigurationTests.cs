@@ -20,7 +20,7 @@ public sealed class ConfigurationTests(StoreSilo store)
     [Fact]
     public async Task SettingsOfTheManual_SelectAllProviders()
     {
-        var page = await File.ReadAllTextAsync(Repository.PathOf("infra/docs/guides/orleans-providers.md"));
+        var page = await File.ReadAllTextAsync(Repository.PathOf("infra/docs/guides/orleans.md"));
         var json = page.Split("```json")[1].Split("```")[0].Replace("http://127.0.0.1:5101", store.Address, StringComparison.Ordinal);
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));

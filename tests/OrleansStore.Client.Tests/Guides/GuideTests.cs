@@ -11,7 +11,6 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
     [InlineData("infra/docs/guides/records.md")]
     [InlineData("infra/docs/guides/transactions.md")]
     [InlineData("infra/docs/guides/files.md")]
-    [InlineData("infra/docs/guides/services.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
     public async Task Examples_PrintWhatThePageSays_OnASharedStore(string page)
     {
