@@ -24,7 +24,7 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
     [InlineData("infra/docs/start/getting-started.md")]
     [InlineData("infra/docs/operate/security.md")]
     [InlineData("infra/docs/operate/monitoring.md")]
-    [InlineData("infra/docs/operate/disks.md")]
+    [InlineData("infra/docs/operate/operations.md")]
     [InlineData("infra/docs/operate/backup.md")]
     [InlineData("infra/docs/guides/keyspaces.md")]
     [InlineData("infra/docs/reference/client.md")]
@@ -49,7 +49,7 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
     public Task ExamplesOfConsul_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(8));
 
     [ShellTheory, Trait("Category", "Slow"), Trait("Category", "Long")]
-    [InlineData("infra/docs/operate/drill.md")]
+    [InlineData("infra/docs/operate/runbook.md")]
     public Task Drill_LosesNoAcknowledgedWrite(string page) => RunAsync(page, TimeSpan.FromMinutes(20));
 
     [Theory, Trait("Category", "Unit")]
