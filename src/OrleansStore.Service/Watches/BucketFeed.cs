@@ -67,8 +67,8 @@ internal sealed class BucketFeed(BucketId bucket)
     /// <summary>When the feed was created.</summary>
     public MonotonicTime CreatedAt { get; init; }
 
-    /// <summary>Wakes the watches of a change that concerns many. The feeds of a process share it.</summary>
-    public FanOut FanOut { private get; init; } = new();
+    /// <summary>Wakes the watches of a change that concerns many; null to wake them at once. The feeds of a process share it.</summary>
+    public FanOut? FanOut { private get; init; }
 
     /// <summary>The number of watches that hold the feed, attached or not.</summary>
     public int Count { get; private set; }
@@ -345,15 +345,16 @@ internal sealed class BucketFeed(BucketId bucket)
 
     private void Call(HashSet<WatchCursor> cursors, Revision revision)
     {
+        var fanOut = cursors.Count > FanOut.Step ? FanOut : null;
         foreach (var cursor in cursors)
         {
             // A watch that is ahead has already received the revision from another datacenter.
             if (!cursor.IsCalled && cursor.Next <= revision)
             {
                 (cursor.Next, cursor.IsCalled) = (revision, true);
-                if (cursors.Count > FanOut.Step)
+                if (fanOut is not null)
                 {
-                    cursor.Watch.Call(cursor.Index, FanOut);
+                    cursor.Watch.Call(cursor.Index, fanOut);
                 }
                 else
                 {

@@ -1,24 +1,27 @@
 namespace OrleansStore.Service.Watches;
 
-/// <summary>Wakes the many watches of one change a few at a time, behind the other work of the process. Safe for concurrent use.</summary>
+/// <summary>Wakes the many watches of one change in rounds, and rests after each round. Safe for concurrent use.</summary>
 /// <remarks>
-/// If hundreds of watches were woken at once, the next write would queue behind them all. This way it passes them, and each watch then sends several events
-/// for one wake-up. No timer is involved, so an idle process adds no delay.
+/// Hundreds of woken watches take all processors, so writes would proceed only between two rounds, and every watch would wake for every event. During the
+/// rest, several writes complete, and each watch then sends their events together. A change that follows a quiet period is not delayed.
 /// </remarks>
-internal sealed class FanOut
+internal sealed class FanOut(TimeProvider time)
 {
-    /// <summary>The number of watches that are woken together.</summary>
+    /// <summary>The number of watches that are woken together. Other work of the process runs between these steps.</summary>
     public const int Step = 16;
 
+    /// <summary>A rest lasts as long as the round before it, up to this time.</summary>
+    public static readonly TimeSpan MaxRest = TimeSpan.FromMilliseconds(20);
+
     private readonly Lock _gate = new();
-    private readonly Queue<Watch> _waiting = new();
+    private List<Watch> _waiting = [];
     private bool _isRunning;
 
     public void Add(Watch watch)
     {
         lock (_gate)
         {
-            _waiting.Enqueue(watch);
+            _waiting.Add(watch);
             if (_isRunning)
             {
                 return;
@@ -27,34 +30,34 @@ internal sealed class FanOut
             _isRunning = true;
         }
 
-        // The task does not fault, and ends when the queue is empty.
+        // The task does not fault, and ends when no watch waits.
         _ = RunAsync();
     }
 
     private async Task RunAsync()
     {
-        for (var woken = 0; ; woken++)
+        await Task.Yield();
+        while (TakeRound() is [_, ..] round)
         {
-            if (woken % Step == 0)
+            var began = time.GetTimestamp();
+            foreach (var step in round.Chunk(Step))
             {
+                Array.ForEach(step, static watch => watch.WakeFromFanOut());
                 await Task.Yield();
             }
 
-            if (TakeNext() is not { } watch)
-            {
-                return;
-            }
-
-            watch.WakeFromFanOut();
+            var took = time.GetElapsedTime(began);
+            await Task.Delay(took < MaxRest ? took : MaxRest, time);
         }
     }
 
-    private Watch? TakeNext()
+    private List<Watch> TakeRound()
     {
         lock (_gate)
         {
-            _isRunning = _waiting.TryDequeue(out var next);
-            return next;
+            var round = _waiting;
+            (_waiting, _isRunning) = ([], round.Count > 0);
+            return round;
         }
     }
 }

@@ -17,6 +17,9 @@ internal sealed class Watch
     private bool _isTokenOld;
     private bool _isInFanOut;
 
+    // The delivered revisions by bucket, from that of the first cursor on. Every event needs them all for its token, and the cursors are scattered in memory.
+    private Revision[]? _positions;
+
     // Invariant: no revision up to the delivered ones was applied later than this.
     private WallTime _latestTime;
 
@@ -246,7 +249,7 @@ internal sealed class Watch
             Splits = parent.Splits,
         };
         NoteTime(parent.Feed.LatestTime);
-        Cursors = isSingle ? [child] : [.. Cursors, child];
+        (Cursors, _positions) = (isSingle ? [child] : [.. Cursors, child], null);
         if (isSingle)
         {
             parent.Feed.Detach(parent);
@@ -269,8 +272,15 @@ internal sealed class Watch
 
     private void MoveTo(WatchCursor cursor, Revision position)
     {
-        _isTokenOld |= position > cursor.Delivered;
-        cursor.Delivered = position > cursor.Delivered ? position : cursor.Delivered;
+        if (position > cursor.Delivered)
+        {
+            (cursor.Delivered, _isTokenOld) = (position, true);
+            if (_positions is not null && Cursors[cursor.Index] == cursor)
+            {
+                _positions[OffsetOf(cursor)] = position;
+            }
+        }
+
         while (Cursors[cursor.Index] == cursor && cursor.Feed.FindSplit(cursor.Splits) is { } split && split.Revision <= cursor.Delivered)
         {
             if (Pass(cursor, split) is { } child)
@@ -283,23 +293,17 @@ internal sealed class Watch
 
     private string EncodeToken()
     {
-        // This runs for each event of each watch, so it reads only the cursors, and none of their feeds.
-        var (first, last) = (Cursors[0].Bucket, 0u);
-        foreach (var cursor in Cursors)
+        if (_positions is null)
         {
-            last = Math.Max(last, cursor.Bucket.Number);
-        }
-
-        Span<Revision> positions = stackalloc Revision[(int)(last - first.Number) + 1];
-        positions.Clear();
-        foreach (var cursor in Cursors)
-        {
-            positions[(int)(cursor.Bucket.Number - first.Number)] = cursor.Delivered;
+            _positions = new Revision[Cursors.Max(OffsetOf) + 1];
+            Array.ForEach(Cursors, cursor => _positions[OffsetOf(cursor)] = cursor.Delivered);
         }
 
         _isTokenOld = false;
-        return WatchToken.Encode(_store, first, positions, UsesTimedTokens() ? _latestTime : null);
+        return WatchToken.Encode(_store, Cursors[0].Bucket, _positions, UsesTimedTokens() ? _latestTime : null);
     }
+
+    private int OffsetOf(WatchCursor cursor) => (int)(cursor.Bucket.Number - Cursors[0].Bucket.Number);
 
     // The reader may be updating the positions concurrently. A progress event then comes one interval early or late.
     private bool HasMoved() => _isTokenOld || Array.Exists(Cursors, static cursor => cursor.Feed.PositionOf(cursor) > cursor.Delivered);

@@ -33,7 +33,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private readonly Dictionary<BucketId, RunningFeed> _feeds = [];
     private readonly HashSet<Watch> _watches = [];
     private readonly WatchMemory _memory = new(() => buckets.MaxEventBytes);
-    private readonly FanOut _fanOut = new();
+    private readonly FanOut _fanOut = new(buckets.Time);
     private readonly CancellationTokenSource _stop = new();
     private CancellationTokenSource? _pause;
     private MonotonicTime _nextProgress;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using OrleansStore.Service.Wire;
@@ -31,6 +30,10 @@ internal static class WatchToken
     private const byte Version = 2;
     private const int CheckBytes = sizeof(uint);
     private const int MaxPositionBytes = 2 * MaxBuckets;
+    private const int MaxVarintBytes = 10;
+
+    // Covers all fields besides the revisions.
+    private const int MaxOtherBytes = 80;
 
     /// <summary>Refuses a watch of more buckets than a token can cover.</summary>
     public static void RequireBuckets(int count)
@@ -51,20 +54,13 @@ internal static class WatchToken
     public static string Encode(StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime? time)
     {
         var offset = time is null ? 0 : FindBase(positions);
-        var counter = default(WireWriter);
-        WriteRevisions(ref counter, positions, offset);
-        var width = time is null || counter.Length <= MaxPositionBytes ? 0 : Math.Min(MaxPositionBytes / positions.Length, sizeof(ulong));
-
-        var output = new ArrayBufferWriter<byte>(64 + (4 * positions.Length));
-        counter = default;
-        Write(ref counter, store, first, positions, time, width, offset);
-        counter.TryReserve(output, out var writer);
+        var width = time is null || IsShort(positions, offset) ? 0 : Math.Min(MaxPositionBytes / positions.Length, sizeof(ulong));
+        Span<byte> bytes = stackalloc byte[MaxOtherBytes + (MaxVarintBytes * positions.Length)];
+        var writer = new WireWriter(bytes);
         Write(ref writer, store, first, positions, time, width, offset);
-        writer.Commit(output);
-        var check = PositionToken.Check(output.WrittenSpan);
-        BinaryPrimitives.WriteUInt32LittleEndian(output.GetSpan(CheckBytes), check);
-        output.Advance(CheckBytes);
-        return Base64Url.EncodeToString(output.WrittenSpan);
+        var length = (int)writer.Length;
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[length..], PositionToken.Check(bytes[..length]));
+        return Base64Url.EncodeToString(bytes[..(length + CheckBytes)]);
     }
 
     /// <summary>Reads a token of either version.</summary>
@@ -177,6 +173,18 @@ internal static class WatchToken
         }
 
         writer.Fixed64(ResumePoint.HashOf(positions));
+    }
+
+    private static bool IsShort(ReadOnlySpan<Revision> positions, ulong offset)
+    {
+        if (MaxVarintBytes * positions.Length <= MaxPositionBytes)
+        {
+            return true;
+        }
+
+        var counter = default(WireWriter);
+        WriteRevisions(ref counter, positions, offset);
+        return counter.Length <= MaxPositionBytes;
     }
 
     private static void WriteRevisions(ref WireWriter writer, ReadOnlySpan<Revision> positions, ulong offset)

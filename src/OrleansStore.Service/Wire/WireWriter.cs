@@ -15,7 +15,8 @@ internal ref struct WireWriter
     private readonly Span<byte> _bytes;
     private readonly bool _isWriting;
 
-    private WireWriter(Span<byte> bytes)
+    /// <summary>Creates a writer without counting first. The caller must know that the fields fit.</summary>
+    public WireWriter(Span<byte> bytes)
     {
         _bytes = bytes;
         _isWriting = true;

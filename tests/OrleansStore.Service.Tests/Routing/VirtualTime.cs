@@ -64,6 +64,9 @@ internal sealed class VirtualTime : TimeProvider
     /// <summary>Lets time pass, with all that happens in it.</summary>
     public void Advance(TimeSpan duration) => Run(() => Task.Delay(duration, this));
 
+    /// <summary>Lets time pass while nothing else runs, as it does during a computation.</summary>
+    public void Spend(TimeSpan duration) => Now += duration;
+
     private bool TryStep(long lastDue)
     {
         if (_ready.TryDequeue(out var work))
