@@ -68,6 +68,10 @@ internal sealed class HistoryLog
         return Current;
     }
 
+    /// <summary>As <see cref="HistoryView.From"/>. A watch reads the latest revision after each write, so this finds it without passing all chunks.</summary>
+    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0) =>
+        (_last != _first && _last[0].Revision < revision ? new HistoryView(_last, 0, _last.Count, _last.Count, Compacted) : Current).From(revision, skip);
+
     /// <summary>Returns a copy that any thread may read, and that must not be changed.</summary>
     public HistoryLog Freeze()
     {

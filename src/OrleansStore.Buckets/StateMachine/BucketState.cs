@@ -218,6 +218,9 @@ public sealed class BucketState
     /// <summary>The history. Valid until the next command.</summary>
     internal HistoryView CurrentHistory => _state.Journal.History.Current;
 
+    /// <inheritdoc cref="HistoryView.From"/>
+    internal IEnumerable<ChangeEvent> ListChanges(Revision from, int skip = 0) => _state.Journal.History.From(from, skip);
+
     /// <inheritdoc cref="BucketView.ReadHistory"/>
     public HistoryPage ReadHistory(Revision from, int maxEvents, List<ChangeEvent> page)
     {

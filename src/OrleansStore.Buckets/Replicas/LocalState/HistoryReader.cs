@@ -88,7 +88,7 @@ internal static class HistoryReader
     private static IEnumerable<ChangeEvent> ReadFrom(BucketState state, Revision from, int skip) =>
         from <= state.CompactedRevision && state.Evicted is { } evicted
             ? evicted.Current.From(from, skip).Concat(state.CurrentHistory.From(from))
-            : state.CurrentHistory.From(from, skip);
+            : state.ListChanges(from, skip);
 
     private static RecordChange Describe(in ChangeEvent change)
     {
