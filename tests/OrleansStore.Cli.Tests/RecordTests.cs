@@ -3,7 +3,7 @@ using OrleansStore.Cli.Tests.Support;
 namespace OrleansStore.Cli.Tests;
 
 /// <summary>put, get and del against a real store.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class RecordTests(ReplicatedStoreFixture real) : IClassFixture<ReplicatedStoreFixture>
 {
     private static readonly byte[] AllBytes = [.. Enumerable.Range(0, 256).Select(value => (byte)value), (byte)'\n', 0];

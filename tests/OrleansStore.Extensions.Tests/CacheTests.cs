@@ -9,7 +9,7 @@ using OrleansStore.Client;
 namespace OrleansStore.Extensions.Tests;
 
 /// <summary>The cache by itself and under its consumers. Times are hours on the store's clock, so the speed of the machine does not matter.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class CacheTests : StoreTest
 {
     private static readonly DistributedCacheEntryOptions Sliding = new() { SlidingExpiration = TimeSpan.FromHours(10) };

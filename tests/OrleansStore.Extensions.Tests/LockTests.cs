@@ -6,7 +6,7 @@ using OrleansStore.DistributedLock;
 namespace OrleansStore.Extensions.Tests;
 
 /// <summary>The locks as the interfaces and extension methods of DistributedLock use them.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class LockTests : StoreTest
 {
     private static readonly LockOptions Lasting = new() { TimeToLive = TimeSpan.FromMinutes(10) };

@@ -6,7 +6,7 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests;
 
 // REST interface v1, "Keys and values".
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class KeyTests : IAsyncLifetime
 {
     private TestHost _host = null!;

@@ -3,6 +3,7 @@ using OrleansStore.Placement.Rings;
 namespace OrleansStore.Placement.Tests;
 
 /// <summary>What holds of every placement: shares within one bucket, distinct datacenters, and nothing but the topology decides.</summary>
+[Trait("Category", "Virtual")]
 public sealed class FairnessTests
 {
     [Theory, Trait("Category", "Property")]

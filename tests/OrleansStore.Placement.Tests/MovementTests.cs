@@ -12,6 +12,7 @@ namespace OrleansStore.Placement.Tests;
 /// share rounded up, the bound is the share rounded up, for so much has to move when the rounding goes against it; of replicas one more where the
 /// share is below 4 buckets.
 /// </remarks>
+[Trait("Category", "Virtual")]
 public sealed class MovementTests(ITestOutputHelper output)
 {
     // Where weights differ and a datacenter is entitled to more of all buckets than this, but not to all, the bound on replicas is not promised: see

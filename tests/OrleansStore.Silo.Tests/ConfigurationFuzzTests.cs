@@ -7,7 +7,7 @@ namespace OrleansStore.Silo.Tests;
 
 /// <summary>Settings that are anything: read or refused with a sentence, never thrown, and never taken for something else. The corpus is what the mutations
 /// start from.</summary>
-[Trait("Category", "Property")]
+[Trait("Category", "Property"), Trait("Category", "Virtual")]
 public sealed class ConfigurationFuzzTests : IDisposable
 {
     private const ulong Seed = 0x5E77;

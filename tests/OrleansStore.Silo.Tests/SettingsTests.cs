@@ -5,7 +5,7 @@ using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Tests;
 
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Quick")]
 public sealed class SettingsTests
 {
     [Fact]

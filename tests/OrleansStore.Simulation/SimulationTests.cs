@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace OrleansStore.Simulation;
 
 /// <summary>Production datacenters in virtual time, under faults.</summary>
+[Trait("Category", "Quick")]
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     private const SimFeatures AllFeatures = SimFeatures.Files | SimFeatures.Backup | SimFeatures.Encryption | SimFeatures.Access | SimFeatures.Http;

@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Map;
 
 namespace OrleansStore.Buckets.Tests.Map;
 
+[Trait("Category", "Virtual")]
 public sealed class ByteTreeTests
 {
     // Items are a key and a trailing byte that is not part of it, so that a replacement can be told from what it replaced.

@@ -3,7 +3,7 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Buckets.Tests.Snapshots;
 
 /// <summary>The bytes of a state as written by format version 1. Snapshots in the field hold them.</summary>
-[Trait("Category", "Conformance")]
+[Trait("Category", "Conformance"), Trait("Category", "Virtual")]
 public sealed class GoldenStateTests
 {
     private const string Golden =

@@ -7,6 +7,7 @@ using OrleansStore.Buckets.Tests.StateMachine;
 
 namespace OrleansStore.Buckets.Tests.Snapshots;
 
+[Trait("Category", "Virtual")]
 public sealed class SnapshotTests
 {
     [Fact, Trait("Category", "Property")]

@@ -6,6 +6,7 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Tests.StateMachine;
 
+[Trait("Category", "Virtual")]
 public sealed class ModelTests
 {
     [Fact, Trait("Category", "Property")]

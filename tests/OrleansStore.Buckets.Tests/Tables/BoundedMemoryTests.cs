@@ -18,6 +18,7 @@ namespace OrleansStore.Buckets.Tests.Tables;
 
 /// <summary>Runs the worst case of every command and query on a state in tables. The tests run alone, because they measure the heap.</summary>
 [Collection(nameof(BoundedMemoryTests)), CollectionDefinition(nameof(BoundedMemoryTests), DisableParallelization = true)]
+[Trait("Category", "Virtual")]
 public sealed class BoundedMemoryTests
 {
     private const long MaxBytes = 14 << 20;

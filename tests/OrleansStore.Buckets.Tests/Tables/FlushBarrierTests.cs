@@ -9,7 +9,7 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Buckets.Tests.Tables;
 
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Virtual")]
 public sealed class FlushBarrierTests
 {
     private const int Count = 200;

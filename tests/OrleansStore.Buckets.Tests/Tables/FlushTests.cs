@@ -12,6 +12,7 @@ using OrleansStore.Placement.Hashing;
 namespace OrleansStore.Buckets.Tests.Tables;
 
 /// <summary>Where a replica keeps its state must never show in a result (invariant "state from the log alone").</summary>
+[Trait("Category", "Virtual")]
 public sealed class FlushTests
 {
     private static readonly WallTime Start = new(1_000_000);

@@ -9,7 +9,7 @@ using OrleansStore.Placement.Hashing;
 namespace OrleansStore.Buckets.Tests.Tables;
 
 /// <summary>Applies each command to a state in tables and to one in memory. Ending the names of inline files must not load their bytes.</summary>
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Virtual")]
 public sealed class VersionStubTests
 {
     private const int Count = 40;

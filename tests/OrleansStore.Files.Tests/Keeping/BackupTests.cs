@@ -9,7 +9,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 namespace OrleansStore.Files.Tests.Keeping;
 
 /// <summary>A backup holds the blocks of the files of its cut, whatever the keepers do meanwhile.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class BackupTests
 {
     private readonly TestBackups _backups = new();

@@ -8,7 +8,7 @@ using static OrleansStore.Files.Tests.Keeping.PlannerScene;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Virtual")]
 public sealed class BlockHealthTests
 {
     // Each case has ten blocks, of which four are young.

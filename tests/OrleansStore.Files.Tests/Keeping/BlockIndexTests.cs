@@ -5,7 +5,7 @@ using static OrleansStore.Files.Tests.Keeping.PlannerScene;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Virtual")]
 public sealed class BlockIndexTests
 {
     private const int QueueLength = 8;

@@ -9,7 +9,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 namespace OrleansStore.Files.Tests.Keeping;
 
 /// <summary>Keepers and checks that have far more files than they may hold in memory.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class BoundedKeepingTests
 {
     [Fact]

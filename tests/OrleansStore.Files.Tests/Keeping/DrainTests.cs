@@ -10,7 +10,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class DrainTests
 {
     [Fact]

@@ -12,7 +12,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class EncryptionTests : IDisposable
 {
     private static readonly byte[] Secret = Bytes((2 * Block) + 5000);

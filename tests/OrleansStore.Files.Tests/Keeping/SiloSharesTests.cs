@@ -3,7 +3,7 @@ using OrleansStore.Files.Keeping.Plans;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Virtual")]
 public sealed class SiloSharesTests
 {
     private const int Block = FileLimits.MaxBlockBytes;

@@ -9,7 +9,7 @@ using static OrleansStore.Files.Tests.Keeping.KeptStore;
 
 namespace OrleansStore.Files.Tests.Keeping;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class VolumeTests
 {
     private const string Folder = "/data/disk1";

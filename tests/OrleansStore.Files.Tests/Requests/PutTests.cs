@@ -6,6 +6,7 @@ using static OrleansStore.Files.Tests.Requests.FileCalls;
 
 namespace OrleansStore.Files.Tests.Requests;
 
+[Trait("Category", "Quick")]
 public sealed class PutTests : IDisposable
 {
     private readonly FileCalls _store = new();

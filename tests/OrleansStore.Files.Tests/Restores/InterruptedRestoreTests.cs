@@ -9,7 +9,7 @@ using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>A store while a restore runs, and after its process has died.</summary>
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class InterruptedRestoreTests : IDisposable
 {
     private static readonly byte[] FileBytes = ClusterCalls.RandomBytes(ClusterSettings.BlockBytes + 1);

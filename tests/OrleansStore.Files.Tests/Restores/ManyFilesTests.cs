@@ -14,7 +14,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>The parts of a backup and a restore that must not hold an entry for each file.</summary>
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Virtual")]
 public sealed class ManyFilesTests
 {
     private static readonly ObjectReference TenBytes = new(default, 0, string.Empty, 10, 10, 0);

@@ -6,7 +6,7 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>A restore that cannot succeed changes nothing.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class RefusedRestoreTests : IDisposable
 {
     private readonly RestoreScene _scene = new();

@@ -11,7 +11,7 @@ using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>Saving the survivors of a store that has lost its majority.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class RescueTests : IDisposable
 {
     private readonly RestoreScene _scene = new();

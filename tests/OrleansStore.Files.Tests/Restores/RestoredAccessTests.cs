@@ -10,7 +10,7 @@ using OrleansStore.Storage.Encryption;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>Users, roles and credentials in a restore.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class RestoredAccessTests : IDisposable
 {
     private static readonly AccessRole Reader = new("reader") { Rules = [new AccessRule("default", "app/"u8.ToArray(), KeyRights.Read)] };

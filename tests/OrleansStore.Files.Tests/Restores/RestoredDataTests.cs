@@ -11,7 +11,7 @@ using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>The state of a store after a restore.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Quick"), Trait("Category", "Virtual")]
 public sealed class RestoredDataTests : IDisposable
 {
     private readonly RestoreScene _scene = new();

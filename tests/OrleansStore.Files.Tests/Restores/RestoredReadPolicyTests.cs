@@ -5,7 +5,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Files.Tests.Restores;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class RestoredReadPolicyTests : IDisposable
 {
     private static readonly KeyspaceWish Config = new("config") { Buckets = 1, Policy = new KeyspacePolicy { Reads = ReadPolicy.Local } };

@@ -13,7 +13,7 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>Restores of a part of a backup, and into keyspaces that exist.</summary>
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class SelectiveRestoreTests : IDisposable
 {
     private static readonly string[] Paths = ["key-1.txt", "other"];

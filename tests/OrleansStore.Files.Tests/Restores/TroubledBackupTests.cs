@@ -18,7 +18,7 @@ using OrleansStore.Storage.Encryption;
 namespace OrleansStore.Files.Tests.Restores;
 
 /// <summary>A backup works in a shortage or an outage, and never reports a success that cannot be restored.</summary>
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class TroubledBackupTests : IDisposable
 {
     private readonly RestoreScene _scene = new();

@@ -14,7 +14,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Files.Tests.Silos;
 
 /// <summary>Files and backups in a store whose first datacenter has grown.</summary>
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class AddedSiloTests : IDisposable
 {
     private const int Blocks = 24;

@@ -8,7 +8,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Files.Tests.Silos;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class ListSilosTests
 {
     [Fact]

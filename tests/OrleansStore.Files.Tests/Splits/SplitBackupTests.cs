@@ -7,7 +7,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Files.Tests.Splits;
 
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class SplitBackupTests : IDisposable
 {
     private const int Records = 60;

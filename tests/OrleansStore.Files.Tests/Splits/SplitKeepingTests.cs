@@ -7,7 +7,7 @@ using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Files.Tests.Splits;
 
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class SplitKeepingTests
 {
     private static readonly string[] Paths = [.. Enumerable.Range(0, 12).Select(static i => $"file-{i}")];

@@ -10,7 +10,7 @@ using static OrleansStore.Embedded.Testing.ClusterCalls;
 namespace OrleansStore.Files.Tests.Sweeping;
 
 /// <summary>The sweep and the scrub against real buckets and links.</summary>
-[Trait("Category", "Simulation"), Trait("Category", "Slow")]
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
 public sealed class ClusterSweepTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -5,7 +5,7 @@ using static OrleansStore.Files.Tests.Sweeping.UpkeepBench;
 
 namespace OrleansStore.Files.Tests.Sweeping;
 
-[Trait("Category", "Simulation")]
+[Trait("Category", "Simulation"), Trait("Category", "Virtual")]
 public sealed class ScrubTests : IDisposable
 {
     private const int Frame = 64 << 10;

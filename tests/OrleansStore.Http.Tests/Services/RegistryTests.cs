@@ -5,7 +5,7 @@ using static OrleansStore.Http.Tests.Services.RegistryFixture;
 
 namespace OrleansStore.Http.Tests.Services;
 
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class RegistryTests(RegistryFixture fixture) : IClassFixture<RegistryFixture>
 {
     private static readonly HealthCheck Passing = new("c", CheckKind.Ttl) { TimeToLive = TimeSpan.FromHours(1), Status = CheckStatus.Passing };

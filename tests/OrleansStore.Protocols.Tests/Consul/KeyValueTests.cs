@@ -4,7 +4,7 @@ using static OrleansStore.Consul.Tests.Support.ConsulFixture;
 
 namespace OrleansStore.Consul.Tests;
 
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class KeyValueTests(ConsulFixture store) : IClassFixture<ConsulFixture>
 {
     private IKVEndpoint KV => store.Client.KV;

@@ -8,7 +8,7 @@ using static OrleansStore.Etcd.Tests.Support.Connection;
 
 namespace OrleansStore.Etcd.Tests;
 
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class KeyValueTests(EtcdFixture store) : IDisposable, IClassFixture<EtcdFixture>
 {
     private readonly Connection _etcd = store.Connect();

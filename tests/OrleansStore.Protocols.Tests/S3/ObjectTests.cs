@@ -13,7 +13,7 @@ using static OrleansStore.S3.Tests.Support.S3Fixture;
 
 namespace OrleansStore.S3.Tests;
 
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Trait("Category", "Quick")]
 public sealed class ObjectTests(S3Fixture store) : IClassFixture<S3Fixture>
 {
     private AmazonS3Client S3 => store.S3;

@@ -9,7 +9,7 @@ using static OrleansStore.Storage.Tests.Backups.ModelStore;
 
 namespace OrleansStore.Storage.Tests.Backups;
 
-[Trait("Category", "Property")]
+[Trait("Category", "Property"), Trait("Category", "Quick")]
 public sealed class FormatTests
 {
     private readonly MemoryBackupTarget _target = new();

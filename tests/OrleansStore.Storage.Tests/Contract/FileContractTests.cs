@@ -1,6 +1,7 @@
 namespace OrleansStore.Storage.Tests.Contract;
 
 /// <summary>The contract over files on a real disk.</summary>
+[Trait("Category", "Quick")]
 public sealed class FileContractTests : StorageContract, IDisposable
 {
     private readonly string _path = Directory.CreateTempSubdirectory("store-contract-").FullName;

@@ -3,6 +3,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Storage.Tests.Durability;
 
 /// <summary>Power failures at every boundary: what was acknowledged is there, what was never written is not.</summary>
+[Trait("Category", "Virtual")]
 public sealed class CrashTests
 {
     private const int Steps = 150;

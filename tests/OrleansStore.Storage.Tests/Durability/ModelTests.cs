@@ -3,6 +3,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Storage.Tests.Durability;
 
 /// <summary>Random lives of one folder through several processes, compared with a list in memory.</summary>
+[Trait("Category", "Virtual")]
 public sealed class ModelTests
 {
     [Fact, Trait("Category", "Durability")]

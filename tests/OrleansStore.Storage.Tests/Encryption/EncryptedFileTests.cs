@@ -4,7 +4,7 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Encryption;
 
-[Trait("Category", "Property")]
+[Trait("Category", "Property"), Trait("Category", "Quick")]
 public sealed class EncryptedFileTests
 {
     private const string Path = "data/file";

@@ -4,7 +4,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Storage.Tests.Log;
 
 /// <summary>What happens for every append costs its caller no allocation.</summary>
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Quick")]
 public sealed class AllocationTests
 {
     private const int Appends = 100;

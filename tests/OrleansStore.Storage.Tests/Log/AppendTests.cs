@@ -4,6 +4,7 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Log;
 
+[Trait("Category", "Quick")]
 public sealed class AppendTests
 {
     private static readonly BucketId Bucket = new(1);

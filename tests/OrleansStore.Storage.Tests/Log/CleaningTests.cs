@@ -6,6 +6,7 @@ using OrleansStore.Storage.Testing;
 namespace OrleansStore.Storage.Tests.Log;
 
 /// <summary>Invariant "snapshot before truncation": disk use is bounded by live data, and one idle bucket pins nothing.</summary>
+[Trait("Category", "Quick")]
 public sealed class CleaningTests
 {
     private static readonly GroupConfig Config = GroupConfig.Create([ReplicaId.Create(1, 1)]);

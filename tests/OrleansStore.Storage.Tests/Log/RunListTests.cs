@@ -3,6 +3,7 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Log;
 
+[Trait("Category", "Quick")]
 public sealed class RunListTests
 {
     // The dumb twin: for each index, which record holds its newest copy.

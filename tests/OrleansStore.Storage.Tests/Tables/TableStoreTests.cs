@@ -9,7 +9,7 @@ using static OrleansStore.Storage.Tests.Tables.ModelBucket;
 
 namespace OrleansStore.Storage.Tests.Tables;
 
-[Trait("Category", "Unit")]
+[Trait("Category", "Unit"), Trait("Category", "Quick")]
 public sealed class TableStoreTests
 {
     private static readonly StorageOptions FullBlocks = new() { ZeroAheadBytes = 0 };

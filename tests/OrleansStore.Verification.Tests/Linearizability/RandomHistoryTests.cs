@@ -6,6 +6,7 @@ using OrleansStore.Verification.Tests.Model;
 namespace OrleansStore.Verification.Tests.Linearizability;
 
 /// <summary>Random histories: small ones against brute force, large ones that are right by construction, and the same with one mistake.</summary>
+[Trait("Category", "Virtual")]
 public sealed class RandomHistoryTests
 {
     private static RandomHistory Small(ulong seed)

@@ -1,0 +1,2 @@
+[assembly: Trait("Category", "Quick")]
+[assembly: Trait("Category", "Virtual")]
