@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # Boots a throwaway copy of a Debian root with systemd-nspawn, and there installs, runs, upgrades, removes and purges the package.
 #
-#   infra/debian/check.sh RELEASE ROOT
+#   infra/release.sh artifacts/release
+#   debootstrap --variant=minbase --include=systemd,dbus,libssl3,libstdc++6,curl bookworm /var/tmp/bookworm
+#   infra/debian/check.sh artifacts/release /var/tmp/bookworm
 #
-# RELEASE is the output of infra/release.sh. For ROOT, see infra/docs/design/contributing.md. Run it as root. The container has no network but loopback.
+# It needs root, and Debian's debootstrap and systemd-container. The container has no network but loopback.
 set -euo pipefail
 
 boot() { # release, root
