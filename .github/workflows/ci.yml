@@ -42,6 +42,11 @@ jobs:
       - name: Trust the clone, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run --part ${{ matrix.part }}
+      # A release runs this job too. Only the tests of data from outside the repository may be skipped, and their reason names the variable.
+      - name: Require the tests of the data of earlier releases
+        run: |
+          awk '/Integration\.(StoredData|[A-Za-z]+Release)Tests\./ && !/ORLEANSSTORE_RELEASES/ { print; found = 1 } END { exit found }' \
+            artifacts/test-results/skipped.txt
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

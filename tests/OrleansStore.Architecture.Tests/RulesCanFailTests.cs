@@ -332,19 +332,19 @@ public sealed class RulesCanFailTests
     }
 
     [Theory]
-    [InlineData("""<Suite Include="A.Tests" Quick="all" />""")]
-    [InlineData("""<Suite Include="A.Tests" Quick="PutTests Keys" />""")]
-    [InlineData("""<Suite Include="A.Tests" Quick="Put" />""", "has no class or folder 'Put'")]
-    [InlineData("""<Suite Include="A.Tests" Quick="none" />""", "No suite of the quick tier uses OrleansStore.A")]
-    [InlineData("", "No suite of the quick tier uses OrleansStore.A", "OrleansStore.A.Tests is in no tier")]
-    public void TierRule_RefusesMissingSuites_UnknownNames_AndUnusedProjects(string suite, params string[] expected)
+    [InlineData("""<Suite Include="A.Tests" />""", true)]
+    [InlineData("""<Suite Include="A.Tests" />""", false, "OrleansStore.A.Tests has no quick test")]
+    [InlineData("""<Suite Include="A.Tests" HasQuickTests="false" />""", false, "No suite of the quick tier uses OrleansStore.A")]
+    [InlineData("""<Suite Include="A.Tests" HasQuickTests="false" />""", true, "No suite of the quick tier uses OrleansStore.A", "never run")]
+    [InlineData("", true, "No suite of the quick tier uses OrleansStore.A", "OrleansStore.A.Tests is in no tier")]
+    public void TierRule_RefusesMissingSuites_WrongTiers_AndUnusedProjects(string suite, bool hasTrait, params string[] expected)
     {
         var errors = TierRule.Check(
         [
             File(TierRule.ListPath, $"<Project>{suite}</Project>"),
             File("src/OrleansStore.A/OrleansStore.A.csproj", "<Project />"),
             File("tests/OrleansStore.A.Tests/OrleansStore.A.Tests.csproj", """<Project><ProjectReference Include="OrleansStore.A.csproj" /></Project>"""),
-            File("tests/OrleansStore.A.Tests/Keys/PutTests.cs", "public sealed class PutTests;"),
+            File("tests/OrleansStore.A.Tests/Keys/PutTests.cs", hasTrait ? $"[{TierRule.QuickTrait}] public sealed class PutTests;" : ""),
         ]);
 
         Assert.Equal(expected, errors, (part, error) => error.Contains(part, StringComparison.Ordinal));

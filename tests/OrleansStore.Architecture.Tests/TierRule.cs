@@ -3,27 +3,30 @@ using System.Xml.Linq;
 
 namespace OrleansStore.Architecture.Tests;
 
-/// <summary>The list of suites is complete, and its quick tier has existing tests and uses every project of the product.</summary>
+/// <summary>The list of suites is complete and knows which of them have quick tests, and these use every project of the product.</summary>
 internal static class TierRule
 {
     public const string ListPath = "Directory.Solution.targets";
+    public const string QuickTrait = "Trait(\"Category\", \"Quick\")";
 
     public static IEnumerable<string> Check(IReadOnlyList<RepositoryFile> files)
     {
-        var quickParts = XDocument.Parse(files.Single(file => file.Path == ListPath).Text).Descendants("Suite")
-            .ToDictionary(suite => $"OrleansStore.{suite.Attribute("Include")!.Value}", suite => suite.Attribute("Quick")?.Value ?? "");
+        var suites = XDocument.Parse(files.Single(file => file.Path == ListPath).Text).Descendants("Suite")
+            .ToDictionary(suite => $"OrleansStore.{suite.Attribute("Include")!.Value}", suite => suite.Attribute("HasQuickTests")?.Value != "false");
         var projects = ProjectNode.ParseAll(files).ToDictionary(project => project.Name);
-        var used = quickParts.Where(suite => suite.Value != "none" && projects.ContainsKey(suite.Key))
+        var used = suites.Where(suite => suite.Value && projects.ContainsKey(suite.Key))
             .SelectMany(suite => projects[suite.Key].Reachable(projects).Keys)
             .ToHashSet();
         foreach (var (name, project) in projects)
         {
             var sources = files.Where(file => file.IsIn($"tests/{name}")).ToList();
-            if (quickParts.TryGetValue(name, out var parts))
+            if (suites.TryGetValue(name, out var isQuick))
             {
-                foreach (var part in parts.Split(' ').Where(part => part is not ("all" or "none") && !sources.Exists(file => Declares(file, part))))
+                if (isQuick != sources.Exists(file => file.Text.Contains(QuickTrait, StringComparison.Ordinal)))
                 {
-                    yield return $"{ListPath}: {name} has no class or folder '{part}'";
+                    yield return isQuick
+                        ? $"{name} has no quick test: give it one, or set HasQuickTests to false in {ListPath}"
+                        : $"The quick tests of {name} never run: remove its HasQuickTests from {ListPath}";
                 }
             }
             else if (name.EndsWith(".Tests", StringComparison.Ordinal) || sources.Exists(file => file.Name.EndsWith("Tests.cs", StringComparison.Ordinal)))
@@ -36,7 +39,4 @@ internal static class TierRule
             }
         }
     }
-
-    private static bool Declares(RepositoryFile file, string name) =>
-        file.Folder.EndsWith($"/{name}", StringComparison.Ordinal) || Regex.IsMatch(file.Text, $@"\bclass {name}\b");
 }
