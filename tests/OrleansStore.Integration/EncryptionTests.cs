@@ -11,10 +11,10 @@ public sealed class EncryptionTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [LinuxFact]
-    public Task Keys_RotateUnderLoad_AndAKillLosesNothing() => RotateAndKillAsync(rounds: 1);
+    public Task Keys_RotateUnderLoad_AndAKillLosesNothing_OnOrleans() => RotateAndKillAsync(ServerEngine.Orleans, rounds: 1);
 
     [LinuxFact, Trait("Category", "Long")]
-    public Task Keys_RotateUnderLoad_AndManyKillsLoseNothing() => RotateAndKillAsync(rounds: 15);
+    public Task Keys_RotateUnderLoad_AndManyKillsLoseNothing_OnTheEmbeddedEngine() => RotateAndKillAsync(ServerEngine.Embedded, rounds: 15);
 
     [LinuxFact]
     public async Task MissingOrWrongKey_ExitsWithTwo_AndDoesNotLookLikeDamage()
@@ -44,13 +44,13 @@ public sealed class EncryptionTests : IDisposable
         }
     }
 
-    private async Task RotateAndKillAsync(int rounds)
+    private async Task RotateAndKillAsync(ServerEngine engine, int rounds)
     {
         // dc3 has no key, so its folder shows that the search finds plaintext.
         const int Encrypted = 2;
         Encryption.WriteKey(_folder.Child("dc1.key"));
         Encryption.WriteKey(_folder.Child("dc2.key"));
-        await using var cluster = await Cluster.StartAsync(
+        await using var cluster = await engine.StartAsync(
             name => name == "dc3" ? "--buckets 8" : $"--buckets 8 --encryption-key-file {_folder.Child($"{name}.key")}");
         for (var i = 0; i < 24; i++)
         {
@@ -84,7 +84,7 @@ public sealed class EncryptionTests : IDisposable
         await load.CaughtUpAsync(cluster.Clients[0]);
         await load.CaughtUpAsync(cluster.Clients[1]);
         await cluster.KillAllAsync();
-        var found = Enumerable.Range(0, Cluster.Size)
+        var found = Enumerable.Range(0, ProcessGroup.Size)
             .Select(i => Encryption.CountFound(cluster.FolderOf(i), "secret-key-"u8.ToArray(), "secret-value"u8.ToArray()));
         Assert.Equal([0, 0, 2], found);
 

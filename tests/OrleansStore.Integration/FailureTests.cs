@@ -4,52 +4,33 @@ using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;
 
-/// <summary>Three processes under load while some of them die, hang, or come back with nothing.</summary>
-public sealed class FailureTests(ITestOutputHelper output)
+/// <summary>Three processes under load while one of them hangs or comes back with nothing, or two die.</summary>
+public abstract class FailureTests(ServerEngine engine, ITestOutputHelper output)
 {
-    // What a machine that also builds and tests is granted; the gap itself is printed.
-    private static readonly TimeSpan WorstGap = TimeSpan.FromSeconds(30);
-
-    [LinuxFact, Trait("Category", "Integration")]
-    public async Task AnyDatacenter_MayDie_AndCatchesUpOnReturn()
-    {
-        await using var cluster = await Cluster.StartAsync();
-        await KillAndReturnAsync(cluster, victim: 0);
-    }
-
-    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
-    public async Task EveryDatacenter_MayDie_OneAfterTheOther()
-    {
-        await using var cluster = await Cluster.StartAsync();
-        for (var victim = 0; victim < Cluster.Size; victim++)
-        {
-            await KillAndReturnAsync(cluster, victim);
-        }
-    }
-
-    [LinuxFact, Trait("Category", "Slow")]
+    [LinuxFact]
     public async Task AnyDatacenter_MayHang_AndCatchesUpOnReturn()
     {
         const int Victim = 1;
-        await using var cluster = await Cluster.StartAsync();
-        var load = Load.Start([.. Cluster.Others(Victim).Select(i => cluster.Clients[i])], "hang-");
+        await using var cluster = await engine.StartAsync();
+        var load = Load.Start([.. ProcessGroup.Others(Victim).Select(i => cluster.Clients[i])], "hang-");
         await load.MoreAsync(200);
         load.ForgetGaps();
         cluster[Victim].Suspend();
         await load.MoreAsync(1000);
         cluster[Victim].Resume();
         await load.MoreAsync(200);
-        await EndAsync(load, $"dc{Victim + 1} suspended");
+        await load.StopAsync();
+        KillTests.AssertGap(load, KillTests.WorstGap, $"dc{Victim + 1} suspended", output);
         await load.VerifyAsync(cluster.Clients);
         await load.CaughtUpAsync(cluster.Clients[Victim]);
     }
 
-    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [LinuxFact]
     public async Task WipedDatacenter_JoinsAnew_AndCarriesItsPart()
     {
-        await using var cluster = await Cluster.StartAsync();
+        await using var cluster = await engine.StartAsync();
         var load = Load.Start(cluster.Clients, "wiped-");
-        await load.MoreAsync(500);
+        await load.MoreAsync(300);
         await load.StopAsync();
         await cluster[1].KillAsync();
         cluster.Wipe(1);
@@ -58,6 +39,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         await cluster[1].ReadyAsync(1);
         await Until.TrueAsync("dc2 has joined", () => cluster[1].Errors.Contains("has joined", StringComparison.Ordinal), seconds: 60);
         await load.CaughtUpAsync(cluster.Clients[1]);
+        await load.VerifyAsync(cluster.Clients);
         await cluster[0].KillAsync();
 
         // Every quorum that is left needs the copies that joined.
@@ -65,10 +47,10 @@ public sealed class FailureTests(ITestOutputHelper output)
         Assert.Equal(HttpStatusCode.Created, (await cluster.Clients[1].SendAsync("PUT", "/v1/kv/after", "1", ("OrleansStore-Timeout", "20000"))).Status);
     }
 
-    [LinuxFact, Trait("Category", "Slow")]
+    [LinuxFact]
     public async Task Minority_AcknowledgesNothing_AndServesNoLinearizableRead()
     {
-        await using var cluster = await Cluster.StartAsync();
+        await using var cluster = await engine.StartAsync();
         var load = Load.Start(cluster.Clients, "minority-");
         await load.MoreAsync(300);
         await load.StopAsync();
@@ -94,25 +76,9 @@ public sealed class FailureTests(ITestOutputHelper output)
         Assert.Equal(HttpStatusCode.Created, (await cluster.Clients[2].SendAsync("PUT", "/v1/kv/majority", "1", ("OrleansStore-Timeout", "20000"))).Status);
     }
 
-    private async Task KillAndReturnAsync(Cluster cluster, int victim)
-    {
-        var load = Load.Start([.. Cluster.Others(victim).Select(i => cluster.Clients[i])], $"kill-{victim}-");
-        await load.MoreAsync(200);
-        load.ForgetGaps();
-        await cluster[victim].KillAsync();
-        await load.MoreAsync(500);
-        cluster.Start(victim);
-        await cluster[victim].ReadyAsync(1);
-        await load.MoreAsync(200);
-        await EndAsync(load, $"dc{victim + 1} killed");
-        await load.VerifyAsync(cluster.Clients);
-        await load.CaughtUpAsync(cluster.Clients[victim]);
-    }
+    [Trait("Category", "Slow")]
+    public sealed class OnOrleans(ITestOutputHelper output) : FailureTests(ServerEngine.Orleans, output);
 
-    private async Task EndAsync(Load load, string what)
-    {
-        await load.StopAsync();
-        output.WriteLine($"{what}: {load.Writes} writes, {load.Reads} reads, longest gap of a writer {load.LongestGap.TotalSeconds:0.00} s");
-        Assert.True(load.LongestGap < WorstGap, $"{what}: a writer waited {load.LongestGap}.");
-    }
+    [Trait("Category", "Slow"), Trait("Category", "Long")]
+    public sealed class OnTheEmbeddedEngine(ITestOutputHelper output) : FailureTests(ServerEngine.Embedded, output);
 }

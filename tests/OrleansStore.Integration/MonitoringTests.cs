@@ -42,10 +42,15 @@ public sealed partial class MonitoringTests
     }
 
     [ProgramFact("prometheus", "prometheus-alertmanager"), Trait("Category", "Slow")]
-    public async Task Prometheus_AnswersEveryQuery_AndAlertsWhenADatacenterDies()
+    public Task Prometheus_AnswersEveryQuery_AndAlertsWhenADatacenterDies_OnOrleans() => QueryAndKillAsync(ServerEngine.Orleans);
+
+    [ProgramFact("prometheus", "prometheus-alertmanager"), Trait("Category", "Slow"), Trait("Category", "Long")]
+    public Task Prometheus_AnswersEveryQuery_AndAlertsWhenADatacenterDies_OnTheEmbeddedEngine() => QueryAndKillAsync(ServerEngine.Embedded);
+
+    private static async Task QueryAndKillAsync(ServerEngine engine)
     {
         using var folder = new TestFolder();
-        await using var cluster = await Cluster.StartAsync(_ => $"--buckets 4 --backup-target main=file:{folder.Child("backups")}");
+        await using var cluster = await engine.StartAsync(_ => $"--buckets 4 --backup-target main=file:{folder.Child("backups")}");
         var port = FreePorts.Take(2);
         var (prometheusAddress, alertmanagerAddress) = ($"127.0.0.1:{port}", $"127.0.0.1:{port + 1}");
         Configure(folder, cluster, alertmanagerAddress);
@@ -107,7 +112,7 @@ public sealed partial class MonitoringTests
     }
 
     /// <summary>Writes the shipped configuration with the addresses of the test, and with times of one second.</summary>
-    private static void Configure(TestFolder folder, Cluster cluster, string alertmanager)
+    private static void Configure(TestFolder folder, ProcessGroup cluster, string alertmanager)
     {
         var targets = string.Join(", ", cluster.Clients.Select(client => client.Address.Authority));
         File.WriteAllText(folder.Child("prometheus.yml"), File.ReadAllText(Path.Combine(Folder, "prometheus.yml"))

@@ -42,4 +42,22 @@ public sealed class PeerTlsTests : IDisposable
         Assert.Empty(b.Output);
         Assert.Equal(0, await a.TerminateAsync());
     }
+
+    [LinuxFact]
+    public async Task Datacenters_ServeTogether_AndRefuseAnotherAuthority_OnOrleans()
+    {
+        using var trusted = new Certificates(_folder.Path, "trusted");
+        using var other = new Certificates(_folder.Path, "other");
+        await using var cluster = await OrleansProcesses.StartAsync(name => trusted.FlagsFor(name));
+        Assert.Equal(HttpStatusCode.Created, (await cluster.Clients[0].SendAsync("PUT", "/v1/kv/a", "1", ("OrleansStore-Timeout", "20000"))).Status);
+
+        await cluster[2].KillAsync();
+        cluster.Start(2, other.FlagsFor("dc3"));
+        await Until.TrueAsync("dc3 has started", () => cluster[2].Errors.Length > 0, seconds: 60);
+
+        Assert.Equal(HttpStatusCode.OK, (await cluster.Clients[1].SendAsync("PUT", "/v1/kv/a", "2", ("OrleansStore-Timeout", "20000"))).Status);
+        Assert.False(
+            await cluster.Clients[2].TrySendAsync("GET", "/v1/kv/a", null, ("OrleansStore-Timeout", "2000")) is { Status: HttpStatusCode.OK },
+            "dc3 reads what it may not.");
+    }
 }

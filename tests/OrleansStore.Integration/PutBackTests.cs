@@ -3,13 +3,18 @@ using System.Net;
 namespace OrleansStore.Integration;
 
 /// <summary>The data folder of a datacenter is put back to an earlier time: the datacenter starts anew while the process and the others in it go on.</summary>
-[Trait("Category", "Slow")]
-public sealed class PutBackTests : IDisposable
+public abstract class PutBackTests(ServerEngine engine) : IDisposable
 {
     private readonly TestFolder _folder = new();
-    private readonly string _arguments = $"--http-port {FreePorts.Take(Cluster.Size)} --peer-port {FreePorts.Take(Cluster.Size)} --data data";
+    private readonly string _arguments = $"--http-port {FreePorts.Take(ProcessGroup.Size)} --data data " + (engine == ServerEngine.Orleans
+        ? $"--gateway-port {FreePorts.Take(ProcessGroup.Size)} --silo-port {FreePorts.Take(ProcessGroup.Size)}"
+        : $"--peer-port {FreePorts.Take(ProcessGroup.Size)}");
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [LinuxFact]
     public async Task Datacenter_JoinsAnewWithinItsProcess_WhenItsFolderIsOlder()
@@ -22,7 +27,7 @@ public sealed class PutBackTests : IDisposable
         Directory.Move(copy, folder);
 
         await using var run = new SiloRun(_folder.Path, _arguments);
-        using var client = new StoreClient((await run.ReadyAsync(Cluster.Size))[1]);
+        using var client = new StoreClient((await run.ReadyAsync(ProcessGroup.Size))[1]);
         Assert.Equal("new", (await client.SendAsync("GET", "/v1/kv/a")).Body);
 
         // What it had stays beside what it has now.
@@ -33,7 +38,7 @@ public sealed class PutBackTests : IDisposable
     private async Task WriteAsync(string value)
     {
         await using var run = new SiloRun(_folder.Path, _arguments);
-        using var client = new StoreClient((await run.ReadyAsync(Cluster.Size))[0]);
+        using var client = new StoreClient((await run.ReadyAsync(ProcessGroup.Size))[0]);
         Assert.True((await client.SendAsync("PUT", "/v1/kv/a", value)).Status is HttpStatusCode.Created or HttpStatusCode.OK);
         Assert.Equal(0, await run.TerminateAsync());
     }
@@ -51,4 +56,10 @@ public sealed class PutBackTests : IDisposable
             Copy(folder, Path.Combine(target, Path.GetFileName(folder)));
         }
     }
+
+    [Trait("Category", "Slow")]
+    public sealed class OnOrleans() : PutBackTests(ServerEngine.Orleans);
+
+    [Trait("Category", "Slow"), Trait("Category", "Long")]
+    public sealed class OnTheEmbeddedEngine() : PutBackTests(ServerEngine.Embedded);
 }

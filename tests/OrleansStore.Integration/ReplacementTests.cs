@@ -7,8 +7,7 @@ namespace OrleansStore.Integration;
 /// <summary>
 /// Three machines are replaced by empty ones under load. The only things that are waited for are the answers that operators are told to wait for.
 /// </summary>
-[Trait("Category", "Slow")]
-public sealed class ReplacementTests(ITestOutputHelper output)
+public abstract class ReplacementTests(ServerEngine engine, ITestOutputHelper output)
 {
     [LinuxFact]
     public Task AllDatacenters_AreReplaced_WhenEachMayStop() => ReplaceAllAsync("/health/ok-to-stop");
@@ -18,13 +17,13 @@ public sealed class ReplacementTests(ITestOutputHelper output)
 
     private async Task ReplaceAllAsync(string question)
     {
-        await using var cluster = await Cluster.StartAsync();
+        await using var cluster = await engine.StartAsync();
         var load = Load.Start(cluster.Clients, "replaced-");
         await load.MoreAsync(500);
-        for (var victim = 0; victim < Cluster.Size; victim++)
+        for (var victim = 0; victim < ProcessGroup.Size; victim++)
         {
             // Ready is asked of the one that was replaced last, the other question of the next one.
-            var asked = cluster.Clients[question == "/health/ready" ? (victim + 2) % Cluster.Size : victim];
+            var asked = cluster.Clients[question == "/health/ready" ? (victim + 2) % ProcessGroup.Size : victim];
             await Until.TrueAsync(
                 $"{asked.Address}{question} is 200", async () => await asked.TrySendAsync("GET", question) is { Status: HttpStatusCode.OK }, seconds: 120);
             var watch = Stopwatch.StartNew();
@@ -39,4 +38,10 @@ public sealed class ReplacementTests(ITestOutputHelper output)
         await load.StopAsync();
         await load.VerifyAsync(cluster.Clients);
     }
+
+    [Trait("Category", "Slow")]
+    public sealed class OnOrleans(ITestOutputHelper output) : ReplacementTests(ServerEngine.Orleans, output);
+
+    [Trait("Category", "Slow"), Trait("Category", "Long")]
+    public sealed class OnTheEmbeddedEngine(ITestOutputHelper output) : ReplacementTests(ServerEngine.Embedded, output);
 }
