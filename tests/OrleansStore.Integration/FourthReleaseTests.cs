@@ -56,7 +56,7 @@ public sealed class FourthReleaseTests : IDisposable
         }
     }
 
-    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python)]
     public Task PlainBackup_IsRestored_OnOrleans() => RestorePlainAsync(Orleans);
 
     [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
