@@ -1,1 +1,1 @@
-[assembly: Trait("Category", "Quick")]
+[assembly: AssemblyTrait("Category", "Quick")]

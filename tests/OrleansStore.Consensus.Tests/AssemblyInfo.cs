@@ -1,2 +1,2 @@
-[assembly: Trait("Category", "Quick")]
-[assembly: Trait("Category", "Virtual")]
+[assembly: AssemblyTrait("Category", "Quick")]
+[assembly: AssemblyTrait("Category", "Virtual")]

@@ -1,1 +1,1 @@
-[assembly: Trait("Category", "Virtual")]
+[assembly: AssemblyTrait("Category", "Virtual")]
