@@ -13,11 +13,31 @@ internal sealed record BackupsAnswer(IReadOnlyList<BackupTargetEntry> Targets, I
 /// <param name="NextDue">When the next scheduled backup is due.</param>
 /// <param name="LastError">The reason why backups currently fail in this datacenter.</param>
 /// <param name="Error">The reason why the target cannot be listed now.</param>
+/// <param name="Restorable">The newest backup of this store that is neither partial nor damaged.</param>
 internal sealed record BackupTargetEntry(
-    string Name, string Location, BackupScheduleBody? Schedule = null, WallTime? NextDue = null, string? LastError = null, string? Error = null);
+    string Name, string Location, BackupScheduleBody? Schedule = null, WallTime? NextDue = null, string? LastError = null, string? Error = null,
+    RestorableEntry? Restorable = null);
+
+/// <summary>The newest backup in a target that is neither partial nor damaged.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Time">The instant that it shows.</param>
+/// <param name="AgeSeconds">The time since then, by the clock of the server.</param>
+/// <param name="ShortHistory">The keyspaces whose buckets are repeatedly copied whole. Raise their <c>historyBytes</c>.</param>
+internal sealed record RestorableEntry(string Id, WallTime Time, long AgeSeconds, IReadOnlyList<string>? ShortHistory = null);
+
+/// <summary>How recent the backups of this store are.</summary>
+/// <param name="Targets">The targets of the process that answers, by name.</param>
+internal sealed record BackupStatusAnswer(IReadOnlyList<BackupStatusEntry> Targets);
+
+/// <summary>How recent the backups in a target are.</summary>
+/// <param name="Name">Its name in the settings.</param>
+/// <param name="Readable">False if it has failed, or has not answered within two seconds.</param>
+/// <param name="Every">The interval of its schedule.</param>
+/// <param name="Restorable">Its newest restorable backup.</param>
+internal sealed record BackupStatusEntry(string Name, bool Readable, TimeSpan? Every = null, RestorableEntry? Restorable = null);
 
 /// <summary>The schedule of a target.</summary>
-/// <param name="Every">The time between two backups, from 1m to 30d.</param>
+/// <param name="Every">The time between two backups, from 10s to 30d.</param>
 /// <param name="Keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
 /// <param name="Exclude">At most 50 keyspaces to leave out.</param>
 internal sealed record BackupScheduleBody(TimeSpan Every, string Keep, IReadOnlyList<string>? Exclude = null);
@@ -40,10 +60,19 @@ internal sealed record BackupScheduleBody(TimeSpan Every, string Keep, IReadOnly
 /// <param name="Damage">The error of its manifest or of its last verification.</param>
 /// <param name="Omissions">If it is partial, the number of files and keyspaces that could not be read. Its notes name them.</param>
 /// <param name="Excluded">The keyspaces that were left out on request.</param>
+/// <param name="Period">In a folded list, the period that ends with this backup. Its other backups are not listed.</param>
 internal sealed record BackupEntry(
     string Id, string Target, string Store, bool Own, WallTime Time, bool Consistent, bool Encrypted, IReadOnlyList<string> Keyspaces, long Records, long Bytes,
     long StoredBytes, long WrittenBytes, string? Key = null, WallTime? Verified = null, string? Damage = null, int? Omissions = null,
-    IReadOnlyList<string>? Excluded = null);
+    IReadOnlyList<string>? Excluded = null, BackupPeriodEntry? Period = null);
+
+/// <summary>An unbroken series of frequent, intact backups.</summary>
+/// <param name="First">The id of the oldest one.</param>
+/// <param name="From">The instant that the oldest one shows.</param>
+/// <param name="Count">The number of backups, including the newest one.</param>
+/// <param name="Every">The usual time between two of them.</param>
+/// <param name="WrittenBytes">The bytes that all of them added to the target.</param>
+internal sealed record BackupPeriodEntry(string First, WallTime From, int Count, TimeSpan Every, long WrittenBytes);
 
 /// <summary>A backup with its contents.</summary>
 /// <param name="Backup">The backup.</param>

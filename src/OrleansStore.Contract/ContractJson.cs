@@ -107,7 +107,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(SiloTopologyAnswer)), JsonSerializable(typeof(SiloStopAnswer)), JsonSerializable(typeof(SplitAnswer))]
 [JsonSerializable(typeof(DisksAnswer)), JsonSerializable(typeof(FileCheckAnswer))]
 [JsonSerializable(typeof(BackupsAnswer)), JsonSerializable(typeof(BackupAnswer)), JsonSerializable(typeof(BackupRecordsAnswer))]
-[JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody))]
+[JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody)), JsonSerializable(typeof(BackupStatusAnswer))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
 [JsonSerializable(typeof(FrontRecordsAnswer))]
 [JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]

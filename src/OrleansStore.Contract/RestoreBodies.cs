@@ -1,7 +1,7 @@
 namespace OrleansStore.Contract;
 
 /// <summary>The backup and the options of a restore.</summary>
-/// <param name="Backup">The id of the backup, which may be that of another store.</param>
+/// <param name="Backup">The id of the backup, which may be that of another store. Give either this or <c>at</c>.</param>
 /// <param name="Target">The name of its target. By default, all targets are searched.</param>
 /// <param name="Keyspace">The only keyspace to restore. By default, all keyspaces, users and roles are restored.</param>
 /// <param name="As">The name that this keyspace gets.</param>
@@ -10,6 +10,7 @@ namespace OrleansStore.Contract;
 /// <param name="DefaultPlacement">Whether the settings that depend on the datacenters of the original store are left out.</param>
 /// <param name="Prefix">With a keyspace, the prefix of the keys and paths to restore, as plain text.</param>
 /// <param name="SkipDamaged">Whether damaged records and files are left out and named.</param>
+/// <param name="At">The time whose backup is restored, as <c>GET /v1/backups/find</c> chooses it.</param>
 internal sealed record RestoreBody(
-    string Backup, string? Target = null, string? Keyspace = null, string? As = null, bool Replace = false, bool WithCredentials = false,
-    bool DefaultPlacement = false, string? Prefix = null, bool? SkipDamaged = null);
+    string? Backup = null, string? Target = null, string? Keyspace = null, string? As = null, bool Replace = false, bool WithCredentials = false,
+    bool DefaultPlacement = false, string? Prefix = null, bool? SkipDamaged = null, WallTime? At = null);

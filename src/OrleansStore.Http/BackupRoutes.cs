@@ -20,7 +20,14 @@ internal static class BackupRoutes
     {
         api.Get("/v1/backups", "listBackups", BackupHandler.ListAsync, "Lists the backup targets and the backups in them.")
             .With(AnyTarget, ApiParameter.Number("limit", $"The most backups of each target, up to {BackupHandler.MaxLimit}. Default: 100.", minimum: 1))
+            .With(ApiParameter.Flag("fold", "Lists only the newest backup of each period of frequent ones, with the member `period`."))
             .Returns<BackupsAnswer>();
+        api.Get("/v1/backups/status", "getBackupStatus", BackupHandler.GetStatusAsync, "Shows the age of the newest restorable backup of each target.")
+            .Returns<BackupStatusAnswer>();
+        api.Get("/v1/backups/find", "findBackup", BackupHandler.FindAsync, "Shows the backup that a restore to a time would use.")
+            .With(new("at", "The time, such as `2027-01-05T14:31:00Z`.") { IsRequired = true }, AnyTarget)
+            .With(new ApiParameter("keyspace", "The keyspace that the backup must have. By default, it must have the whole store."))
+            .Returns<BackupEntry>().Fails(PreconditionFailed, BackupDamaged);
         api.Post("/v1/backups", "createBackup", BackupHandler.CreateAsync, "Starts a backup of all keyspaces.")
             .With(Target, new("exclude", "At most 50 keyspaces to leave out, separated by commas."), AllowPlaintext)
             .With(NewTarget)

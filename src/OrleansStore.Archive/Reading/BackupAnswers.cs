@@ -10,10 +10,14 @@ internal static class BackupAnswers
     {
         var summary = backup.Summary;
         return new BackupEntry(
-            backup.Id.ToString(), target, backup.Store.ToString(), isOwn, new WallTime((summary?.Time ?? backup.Id.Time).ToUnixTimeMilliseconds()),
+            backup.Id.ToString(), target, backup.Store.ToString(), isOwn, TimeOf(backup.Time),
             !backup.Id.IsRescue, summary?.KeyId is not null, summary?.Keyspaces ?? [], summary?.Records ?? 0, summary?.Bytes ?? 0, summary?.StoredBytes ?? 0,
-            summary?.WrittenBytes ?? 0, summary?.KeyId, backup.Verified, backup.Damage, summary?.Omissions, summary?.Excluded);
+            summary?.WrittenBytes ?? 0, summary?.KeyId, backup.Verified, backup.Damage, summary?.Omissions, summary?.Excluded,
+            backup.Period is { } period ? new(period.First.ToString(), TimeOf(period.From), period.Count, period.Every, period.WrittenBytes) : null);
     }
+
+    public static RestorableEntry? EntryOf(BackupSummary? restorable, DateTimeOffset now) => restorable is null ? null : new(
+        restorable.Id.ToString(), TimeOf(restorable.Time), Math.Max(0, (long)(now - restorable.Time).TotalSeconds), restorable.ShortHistory);
 
     public static BackupAnswer AnswerOf(BackupEntry entry, BackupManifest manifest)
     {
@@ -23,6 +27,8 @@ internal static class BackupAnswers
     }
 
     public static BackupRecordsAnswer AnswerOf(RecordPage page) => new([.. page.Records.Select(EntryOf)], page.Next);
+
+    private static WallTime TimeOf(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
 
     private static BackupRecordEntry EntryOf(StoreRecord record) => new(
         record.Key, record.ModifyRevision, record.ContentType, record.Value.ToArray(), record.Flags,

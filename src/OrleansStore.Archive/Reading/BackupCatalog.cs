@@ -9,26 +9,39 @@ internal static class BackupCatalog
 {
     private const int ConcurrentReads = 16;
 
+    // More than a week of backups that are 30 s apart.
+    private const int MaxFolded = 25_000;
+
     /// <summary>Lists the newest backups of all stores, newest first. It needs no key.</summary>
     /// <returns>At most <paramref name="limit"/> backups, and whether there are more.</returns>
     public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListAsync(IBackupTarget target, int limit, CancellationToken cancellationToken)
     {
-        List<(StoreFolder Folder, BackupId Id, bool HasMarker)> all = [];
-        foreach (var folder in await StoreFolder.ListAllAsync(target, keys: null, cancellationToken))
-        {
-            HashSet<BackupId> marked =
-                [.. await folder.ListIdsAsync(Area.Verified, cancellationToken), .. await folder.ListIdsAsync(Area.Damaged, cancellationToken)];
-            all.AddRange((await folder.ListIdsAsync(Area.Manifests, cancellationToken)).Select(id => (folder, id, marked.Contains(id))));
-        }
-
+        var all = await ListIdsAsync(target, cancellationToken);
         List<ListedBackup> backups = [];
-        foreach (var batch in all.OrderByDescending(each => (each.Id.UnixSeconds, each.Id.Sequence)).Take(limit).Chunk(ConcurrentReads))
+        await DescribeAsync(all.Take(limit), backups, cancellationToken);
+        return (backups, all.Count > limit);
+    }
+
+    /// <summary>As <see cref="ListAsync"/>, but a period of frequent backups counts as one. If it is cancelled, it returns those that it has read.</summary>
+    public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListPeriodsAsync(IBackupTarget target, int limit, CancellationToken cancellationToken)
+    {
+        // Each long distance begins a row, so the ids tell which backups are certainly beyond the limit.
+        var (all, rows) = (await ListIdsAsync(target, cancellationToken), 1);
+        var wanted = all.TakeWhile((each, i) => i == 0 || all[i - 1].Id.Time - each.Id.Time <= BackupPeriods.MaxInterval || ++rows <= limit)
+            .Take(MaxFolded).ToList();
+        var hasMore = wanted.Count < all.Count;
+        List<ListedBackup> backups = [];
+        try
         {
-            var described = await Task.WhenAll(batch.Select(each => DescribeAsync(each.Folder, each.Id, each.HasMarker, cancellationToken)));
-            backups.AddRange(described.OfType<ListedBackup>());
+            await DescribeAsync(wanted, backups, cancellationToken);
+        }
+        catch (OperationCanceledException) when (backups.Count > 0)
+        {
+            hasMore = true;
         }
 
-        return (backups, all.Count > limit);
+        var folded = BackupPeriods.Fold(backups);
+        return ([.. folded.Take(limit)], hasMore || folded.Count > limit);
     }
 
     /// <summary>Describes a backup that is open.</summary>
@@ -90,7 +103,8 @@ internal static class BackupCatalog
         }
     }
 
-    private static async Task<ListedBackup?> DescribeAsync(StoreFolder folder, BackupId id, bool hasMarker, CancellationToken cancellationToken)
+    /// <summary>Describes a backup, and reads its verification if it may have a marker. Returns null if it has been pruned.</summary>
+    public static async Task<ListedBackup?> DescribeAsync(StoreFolder folder, BackupId id, bool hasMarker, CancellationToken cancellationToken)
     {
         try
         {
@@ -101,6 +115,29 @@ internal static class BackupCatalog
         {
             // A backup that is not found was pruned after it was listed.
             return failure.Code == ErrorCode.NotFound ? null : new ListedBackup(id, folder.Store, Summary: null, Verified: null, failure.Message);
+        }
+    }
+
+    private static async Task<List<(StoreFolder Folder, BackupId Id, bool HasMarker)>> ListIdsAsync(IBackupTarget target, CancellationToken cancellationToken)
+    {
+        List<(StoreFolder Folder, BackupId Id, bool HasMarker)> all = [];
+        foreach (var folder in await StoreFolder.ListAllAsync(target, keys: null, cancellationToken))
+        {
+            HashSet<BackupId> marked =
+                [.. await folder.ListIdsAsync(Area.Verified, cancellationToken), .. await folder.ListIdsAsync(Area.Damaged, cancellationToken)];
+            all.AddRange((await folder.ListIdsAsync(Area.Manifests, cancellationToken)).Select(id => (folder, id, marked.Contains(id))));
+        }
+
+        return [.. all.OrderByDescending(each => (each.Id.UnixSeconds, each.Id.Sequence))];
+    }
+
+    private static async Task DescribeAsync(
+        IEnumerable<(StoreFolder Folder, BackupId Id, bool HasMarker)> ids, List<ListedBackup> backups, CancellationToken cancellationToken)
+    {
+        foreach (var batch in ids.Chunk(ConcurrentReads))
+        {
+            var described = await Task.WhenAll(batch.Select(each => DescribeAsync(each.Folder, each.Id, each.HasMarker, cancellationToken)));
+            backups.AddRange(described.OfType<ListedBackup>());
         }
     }
 

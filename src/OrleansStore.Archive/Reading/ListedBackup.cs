@@ -8,4 +8,14 @@ namespace OrleansStore.Archive.Reading;
 /// <param name="Summary">Its summary; null if the manifest cannot be read.</param>
 /// <param name="Verified">The time of its last successful verification, if there was one.</param>
 /// <param name="Damage">The error of its manifest or of its last verification, if there is one.</param>
-internal sealed record ListedBackup(BackupId Id, StoreId Store, BackupSummary? Summary, WallTime? Verified, string? Damage);
+internal sealed record ListedBackup(BackupId Id, StoreId Store, BackupSummary? Summary, WallTime? Verified, string? Damage)
+{
+    /// <summary>In a folded list, the period that ends with this backup.</summary>
+    public BackupPeriod? Period { get; init; }
+
+    /// <summary>The time of its cut, or of the start of its run if the manifest cannot be read.</summary>
+    public DateTimeOffset Time => Summary?.Time ?? Id.Time;
+
+    /// <summary>Whether it shows one instant, is not partial, and has no known damage.</summary>
+    public bool IsIntact => Summary is { HasCut: true, IsPartial: false } && Damage is null;
+}

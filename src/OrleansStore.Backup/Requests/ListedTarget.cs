@@ -1,4 +1,6 @@
+using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
 
 namespace OrleansStore.Backup.Requests;
@@ -18,9 +20,47 @@ internal sealed record ListedTarget(string Name, string Location, StoreId Store)
 
     public DateTimeOffset? NextDue { get; init; }
 
+    /// <summary>The newest backup of this store that is neither partial nor damaged.</summary>
+    public BackupSummary? Restorable { get; init; }
+
+    /// <summary>The time at which <see cref="Restorable"/> was found.</summary>
+    public DateTimeOffset ReadAt { get; init; }
+
     /// <summary>The reason why scheduled backups currently fail in this datacenter.</summary>
     public string? LastError { get; init; }
 
     /// <summary>The reason why the target could not be listed completely.</summary>
     public string? Error { get; init; }
+
+    /// <summary>Reads the schedule and the newest restorable backup of a target. A failure becomes its <see cref="Error"/>.</summary>
+    public static Task<ListedTarget> ReadAsync(BackupService service, string name, CancellationToken timeout)
+    {
+        var folder = service.Folder(name);
+        var listed = new ListedTarget(name, folder.Location, folder.Store);
+        return listed.TryAsync(
+            async () =>
+            {
+                var contents = await TargetContents.ReadAsync(folder, timeout).WaitAsync(timeout);
+                var now = service.Time.GetUtcNow();
+                return listed with { Schedule = contents.Schedule, NextDue = contents.NextDue(now), Restorable = contents.Restorable, ReadAt = now };
+            },
+            timeout);
+    }
+
+    /// <summary>Returns the result of a read, or this target with the error of the read, so that the other targets are still listed.</summary>
+    public async Task<ListedTarget> TryAsync(Func<Task<ListedTarget>> read, CancellationToken timeout)
+    {
+        try
+        {
+            return await read();
+        }
+        catch (StoreException failure)
+        {
+            return this with { Error = failure.Message };
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            return this with { Error = $"The backup target {Location} did not answer within the timeout of the request." };
+        }
+    }
 }

@@ -12,6 +12,9 @@ namespace OrleansStore.Backup.Restores;
 /// <summary>Starts or resumes a restore. The refusals that need only the manifest are thrown at once; all others fail the operation.</summary>
 internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<OperationStatus>
 {
+    /// <summary>The time for which the backup was chosen, if the caller named no id.</summary>
+    public WallTime? At { get; init; }
+
     public override string OperationName => "restore";
 
     public override string ChangeDescription =>
@@ -49,6 +52,11 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
         await run.PlanAsync(cancellationToken);
         return service.Operations.Start("restore", target, spec.Backup, (operation, stopping) =>
         {
+            if (At is { } time)
+            {
+                operation.AddNote($"The backup for {time} is {spec.Backup}, taken at {new WallTime(reader.Manifest.Summary.Time.ToUnixTimeMilliseconds())}.");
+            }
+
             if (!reader.Manifest.Summary.HasCut)
             {
                 operation.AddNote($"This backup is a rescue, so it may not show one instant. 'ostore backup show {spec.Backup}' says what it may lack.");

@@ -22,14 +22,37 @@ internal static class BackupHandler
 
     public static async Task ListAsync(Exchange exchange)
     {
-        var query = exchange.ReadQuery("target", "limit");
-        var targets = await exchange.AdministerAsync(new ListBackupsRequest(query.NonEmpty(0), Number(query, 1, "limit", 1, MaxLimit) ?? DefaultLimit));
+        var query = exchange.ReadQuery("target", "limit", "fold");
+        var targets = await exchange.AdministerAsync(
+            new ListBackupsRequest(query.NonEmpty(0), Number(query, 1, "limit", 1, MaxLimit) ?? DefaultLimit, isFolded: query.Flag(2, "fold") == true));
         var entries = targets.Select(static target => new BackupTargetEntry(
             target.Name, target.Location, BodyOf(target.Schedule), target.NextDue is { } due ? OperationAnswers.TimeOf(due) : null, target.LastError,
-            target.Error));
+            target.Error, BackupAnswers.EntryOf(target.Restorable, target.ReadAt)));
         var backups = targets.SelectMany(static target => target.Backups.Select(each => BackupAnswers.EntryOf(each, target.Name, each.Store == target.Store)));
         await Reply.LongJsonAsync(
             exchange, new BackupsAnswer([.. entries], [.. backups.OrderByDescending(static each => each.Time)], targets.Any(static target => target.HasMore)));
+    }
+
+    public static async Task GetStatusAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+
+        // The errors name locations, which only administrators may see.
+        var targets = (await exchange.AdministerAsync(new GetBackupStatusRequest())).Select(static target =>
+            new BackupStatusEntry(target.Name, target.Error is null, target.Schedule?.Every, BackupAnswers.EntryOf(target.Restorable, target.ReadAt)));
+        await Reply.JsonAsync(exchange, new BackupStatusAnswer([.. targets]));
+    }
+
+    public static async Task FindAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery("at", "target", "keyspace");
+        if (!WallTime.TryParse(Uri.UnescapeDataString(query[0] ?? string.Empty), out var time))
+        {
+            throw ProblemException.BadRequest("The parameter at must be a time after 1970, such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00.");
+        }
+
+        var (target, isOwn, backup) = await exchange.AdministerAsync(new FindBackupRequest(time, query.NonEmpty(1), query.NonEmpty(2)));
+        await Reply.JsonAsync(exchange, BackupAnswers.EntryOf(backup, target, isOwn));
     }
 
     public static async Task GetAsync(Exchange exchange)

@@ -1,8 +1,10 @@
 using System.Text;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Rescues;
 using OrleansStore.Backup.Restores;
 using OrleansStore.Contract;
+using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Backups;
 
@@ -15,9 +17,15 @@ internal static class RestoreHandler
     {
         exchange.ReadQuery();
         var body = StrictBody.Read<RestoreBody>(await exchange.ReadBodyAsync(MaxBodyBytes));
-        var spec = new RestoreSpec(BackupId.Parse(body.Backup))
+        var (id, target) = body switch
         {
-            Target = body.Target,
+            { Backup: { } given, At: null } => (BackupId.Parse(given), body.Target),
+            { Backup: null, At: { } time } => await FindAsync(exchange, time, body),
+            _ => throw ProblemException.BadRequest("Give either the id of a backup in 'backup', or a time in 'at'."),
+        };
+        var spec = new RestoreSpec(id)
+        {
+            Target = target,
             Keyspace = body.Keyspace,
             As = body.As,
             Replaces = body.Replace,
@@ -26,7 +34,7 @@ internal static class RestoreHandler
             Prefix = Encoding.UTF8.GetBytes(body.Prefix ?? string.Empty),
             SkipsDamaged = body.SkipDamaged == true,
         };
-        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new RestoreRequest(spec)));
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new RestoreRequest(spec) { At = body.At }));
     }
 
     public static async Task AbortAsync(Exchange exchange)
@@ -45,5 +53,12 @@ internal static class RestoreHandler
             IsNewTarget = query.Flag(4, "new-target") == true,
         };
         await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(request));
+    }
+
+    // The choice is a request of its own, so that the audit log has the id of the backup that is restored.
+    private static async Task<(BackupId Id, string? Target)> FindAsync(Exchange exchange, WallTime time, RestoreBody body)
+    {
+        var (target, _, backup) = await exchange.AdministerAsync(new FindBackupRequest(time, body.Target, body.Keyspace));
+        return (backup.Id, target);
     }
 }

@@ -96,6 +96,8 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
         ["scrubDisk"] = new(Who.Admin, "/v1/disks/0000000000000001/scrub"),
         ["checkFiles"] = new(Who.Admin),
         ["listBackups"] = new(Who.Admin),
+        ["getBackupStatus"] = new(Monitors),
+        ["findBackup"] = new(Who.Admin, "/v1/backups/find?at=2026-12-27T05:46:00Z") { IsBadRequest = true },
         ["createBackup"] = new(Who.Admin) { IsBadRequest = true },
         ["pruneBackups"] = new(Who.Admin) { IsBadRequest = true },
         ["getBackup"] = new(Who.Admin, "/v1/backups/20261227T054600Z-3f9a1c2e-17") { IsBadRequest = true },
