@@ -47,4 +47,7 @@ public sealed class BackupInfo
 
     /// <summary>The error of its manifest or of its last verification; null if no damage is known.</summary>
     public string? Damage => _entry.Damage;
+
+    /// <summary>In the result of <see cref="StoreBackups.ListPeriodsAsync"/>, the period that ends with this backup; null if it stands alone.</summary>
+    public BackupPeriodInfo? Period => _entry.Period is { } period ? new BackupPeriodInfo(period) : null;
 }

@@ -21,6 +21,12 @@ public sealed class BackupTargetInfo
     /// <summary>The retention of the schedule, such as <c>24h,14d,8w</c>; null without a schedule.</summary>
     public string? Keep => _entry.Schedule?.Keep;
 
+    /// <summary>The age of this store's newest backup that is neither partial nor damaged, when the list was made; null if there is none.</summary>
+    public TimeSpan? RestorableAge => _entry.Restorable is { } backup ? TimeSpan.FromSeconds(backup.AgeSeconds) : null;
+
+    /// <summary>The keyspaces whose buckets are repeatedly copied whole, because their history is too short for the schedule.</summary>
+    public IReadOnlyList<string> ShortHistory => _entry.Restorable?.ShortHistory ?? [];
+
     /// <summary>The reason why the target cannot be listed, or why its scheduled backups fail; null if all is well.</summary>
     public string? Error => _entry.Error ?? _entry.LastError;
 }

@@ -20,6 +20,25 @@ public sealed class StoreBackups
     public async ValueTask<BackupList> ListAsync(string? target = null, int limit = 100, CancellationToken cancellationToken = default) =>
         new(await RunAsync(BackupCalls.List(target, limit), cancellationToken).ConfigureAwait(false));
 
+    /// <summary>As <see cref="ListAsync"/>, but lists only the newest backup of each <see cref="BackupInfo.Period"/> of frequent ones.</summary>
+    /// <remarks>The store reads each backup's summary. If the timeout is too short for all, the list has the newest ones, and says that it has more.</remarks>
+    public async ValueTask<BackupList> ListPeriodsAsync(string? target = null, int limit = 100, CancellationToken cancellationToken = default) =>
+        new(await RunAsync(BackupCalls.List(target, limit, isFolded: true), cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Returns the newest backup that does not show an instant after a time. Rescues are ignored.</summary>
+    /// <param name="time">The time, after 1970. The backup may precede it by the interval of its schedule plus two minutes.</param>
+    /// <param name="target">The target.</param>
+    /// <param name="keyspace">The keyspace that the backup must have; null for the whole store.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.NotFound"/>: no backup covers the time, or it lacks the keyspace. <see cref="ErrorCode.BackupDamaged"/>: it is partial or
+    /// damaged. Both messages name the nearest intact backups. <see cref="ErrorCode.PreconditionFailed"/>: this store has no backups and several others
+    /// have some, or one of several targets cannot be read.
+    /// </exception>
+    public async ValueTask<BackupInfo> FindAsync(
+        DateTimeOffset time, string? target = null, string? keyspace = null, CancellationToken cancellationToken = default) =>
+        new(await RunAsync(BackupCalls.Find(time, target, keyspace), cancellationToken).ConfigureAwait(false));
+
     /// <summary>Returns a backup. Fails with <see cref="ErrorCode.NotFound"/> if there is none.</summary>
     public async ValueTask<BackupInfo> GetAsync(string id, string? target = null, CancellationToken cancellationToken = default) =>
         new((await RunAsync(BackupCalls.Show(id, target), cancellationToken).ConfigureAwait(false)).Backup);
@@ -64,6 +83,14 @@ public sealed class StoreBackups
     public ValueTask<StoreOperation> RestoreAsync(string id, RestoreOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(BackupCalls.Restore(id, options ?? new RestoreOptions()), cancellationToken);
 
+    /// <summary>Starts a restore of the backup that <see cref="FindAsync"/> returns. <see cref="StoreOperation.Backup"/> is its id.</summary>
+    /// <param name="time">The time, after 1970.</param>
+    /// <param name="options">The options; null restores all keyspaces, users and roles.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the operation.</param>
+    /// <exception cref="StoreException">As for <see cref="FindAsync"/> and <see cref="RestoreAsync"/>.</exception>
+    public ValueTask<StoreOperation> RestoreAtAsync(DateTimeOffset time, RestoreOptions? options = null, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Restore(time, options ?? new RestoreOptions()), cancellationToken);
+
     /// <summary>Starts to give up all unfinished restores. Their keyspaces are deleted, and the default one is emptied and opened.</summary>
     public ValueTask<StoreOperation> AbortRestoresAsync(CancellationToken cancellationToken = default) =>
         RunAsync(BackupCalls.AbortRestores(), cancellationToken);
@@ -79,7 +106,7 @@ public sealed class StoreBackups
 
     /// <summary>Sets the schedule of a target.</summary>
     /// <param name="target">The target.</param>
-    /// <param name="every">The time between two backups, from a minute to 30 days.</param>
+    /// <param name="every">The time between two backups, from 10 seconds to 30 days. Less than a minute needs feature level 7.</param>
     /// <param name="keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
     /// <param name="cancellationToken">Cancels the call. The schedule may still be set.</param>
     public async ValueTask SetScheduleAsync(string target, TimeSpan every, string keep, CancellationToken cancellationToken = default) =>
@@ -109,5 +136,8 @@ public sealed class StoreBackups
         return operation.Error is { } error ? throw error : operation;
     }
 
-    internal ValueTask<T> RunAsync<T>(StoreCall<T> call, CancellationToken cancellationToken) => _environment.RunAsync(call, timeout: null, cancellationToken);
+    internal ValueTask<T> RunAsync<T>(StoreCall<T> call, CancellationToken cancellationToken) => RunAsync(call, timeout: null, cancellationToken);
+
+    internal ValueTask<T> RunAsync<T>(StoreCall<T> call, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _environment.RunAsync(call, timeout, cancellationToken);
 }

@@ -1,7 +1,9 @@
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
+using OrleansStore.Cli.Backups;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
+using OrleansStore.Contract;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 
@@ -84,16 +86,58 @@ public sealed class BackupTests : IDisposable
         using var other = Connect(west.Address);
         Assert.Equal(ErrorCode.Unsafe, (await Assert.ThrowsAsync<StoreException>(async () => await other.Backups.DeleteAsync(done.Backup!))).Code);
         Assert.Contains("no schedule", (await new Ostore(east.Address).RunAsync("backup", "schedule", "main", "--off")).Output, StringComparison.Ordinal);
+    }
 
-        static HttpStore Connect(params Uri[] endpoints) =>
-            new(new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = TimeSpan.FromMinutes(1) });
+    [Fact]
+    public async Task Time_SelectsABackup_ForRestoreAndExport_AndTheStatusShowsItsAge()
+    {
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        using var store = Connect(datacenter.Address);
+        Assert.Matches(@"(?m)^main +- +- +none", (await ostore.RunAsync("status")).Output);
+        await ostore.RunAsync("put", "a", "right");
+        var good = await store.Backups.GetAsync((await ostore.RunAsync("backup", "create")).Lines[0]);
+        await ostore.RunAsync("put", "a", "wrong");
+        var bad = await store.Backups.GetAsync((await ostore.RunAsync("backup", "create")).Lines[0]);
+        var (time, at) = (bad.Time.AddMilliseconds(-1), $"{bad.Time.AddMilliseconds(-1).ToOffset(TimeSpan.FromHours(2)):O}");
+
+        var restored = (await ostore.RunAsync("restore", "--at", at, "--keyspace", "default", "--as", "before")).Ends(ExitCode.Ok);
+        var started = await store.Backups.RestoreAtAsync(time, new RestoreOptions { Keyspace = "default", NewName = "again" });
+
+        Assert.Contains($"Using the backup {good.Id} in main, taken at ", restored.Errors, StringComparison.Ordinal);
+        Assert.Equal("right", (await ostore.RunAsync("get", "a", "--keyspace", "before")).Output.Trim());
+        Assert.Contains($"is {good.Id}, taken at", (await store.Backups.WaitAsync(started)).Notes[0], StringComparison.Ordinal);
+        Assert.Equal(
+            (await ostore.RunAsync("backup", "export", good.Id)).Output,
+            (await ostore.RunAsync("backup", "export", "--at", at)).Ends(ExitCode.Ok).Output);
+        Assert.Equal(bad.Id, (await store.Backups.FindAsync(bad.Time)).Id);
+        Assert.Contains(good.Id, (await ostore.RunAsync("restore", "--at", "2020-01-01T00:00:00Z")).Ends(ExitCode.NotFound).Errors, StringComparison.Ordinal);
+        (await ostore.RunAsync("restore", good.Id, "--at", at)).Ends(ExitCode.Usage);
+        (await ostore.RunAsync("restore", "--abort", "--at", at)).Ends(ExitCode.Usage);
+        Assert.Matches($@"(?m)^main +- +\d+[sm] +{bad.Id}", (await ostore.RunAsync("status")).Output);
+        Assert.NotNull((await store.Backups.ListPeriodsAsync()).Targets[0].RestorableAge);
+    }
+
+    [Fact]
+    public void List_ShowsAPeriodInOneRow()
+    {
+        var period = new BackupPeriodEntry("first", new WallTime(0), 2880, TimeSpan.FromSeconds(30), 3_000_000);
+        var newest = new BackupEntry("last", "main", "s", true, new WallTime(86_370_000), true, false, [], 7, 1, 1, 1, Period: period);
+
+        Assert.Matches(
+            @"(?m)^last +main +7 .* 3 MB +complete +2880 backups, every 30s, from 1970-01-01T00:00:00.000Z to 1970-01-01T23:59:30.000Z$",
+            string.Join('\n', BackupText.List(new BackupsAnswer([new("main", "file:x")], [newest]))));
     }
 
     [Theory]
+    [InlineData("schedule main --every 9s --keep 1d"), InlineData("export"), InlineData("export --at 2027-01-05T14:31:00Z --from .")]
     [InlineData("schedule main --every 1h"), InlineData("schedule main --off --keep 1d"), InlineData("prune --keep 30"), InlineData("create --keyspace a")]
     [InlineData("verify x --from ."), InlineData("verify x --backup-key-file k"), InlineData("list --from missing"), InlineData("list --from . --target a")]
     public async Task Mistake_IsRefused_BeforeAnythingIsSent(string arguments) =>
         (await new Ostore(new Uri($"http://127.0.0.1:{FreePorts.Take()}")).RunAsync(["backup", .. arguments.Split(' ')])).Ends(ExitCode.Usage);
+
+    private static HttpStore Connect(params Uri[] endpoints) =>
+        new(new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = TimeSpan.FromMinutes(1) });
 
     private async Task<HostedDatacenter> StartAsync(string name)
     {

@@ -35,6 +35,18 @@ public sealed class StatusReportTests
     }
 
     [Fact]
+    public void Text_ShowsTheBestReportOfABackupTarget_AndItsWarnings()
+    {
+        var stale = new BackupStatusEntry("main", true, TimeSpan.FromSeconds(30), new RestorableEntry("id", default, 151, ["orders"]));
+        EndpointStatus endpoint = new(new("http://a"), null, null);
+
+        var text = string.Join('\n', BackupStatusText.Lines(
+            [endpoint with { Backups = [new("main", false), new("nfs", false)] }, endpoint with { Backups = [stale] }]));
+
+        Assert.Matches(@"main +30s +2m +id\nnfs +- +- +unknown.*\n.* is 2m old.*\n.*keyspace set orders --history-bytes", text);
+    }
+
+    [Fact]
     public void Report_HasTheReleasedFormat()
     {
         var status = new StatusAnswer(

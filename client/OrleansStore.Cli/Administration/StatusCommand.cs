@@ -30,6 +30,7 @@ internal sealed class StatusCommand : CliCommand
             "status",
             "Shows the links, buckets and leaders as each datacenter sees them.\n"
                 + "One endpoint is enough to see the warnings, encryption, access mode, certificate expiry, release and memory of all datacenters.\n"
+                + "It also shows the age of the newest restorable backup in each target.\n"
                 + "It does not wake idle buckets. Exits with 6 if no datacenter responds, or if the storage of most datacenters does not.\n"
                 + "With --count, only the last refresh decides that.",
             "ostore status",

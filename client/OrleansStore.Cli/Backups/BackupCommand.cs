@@ -14,8 +14,11 @@ namespace OrleansStore.Cli.Backups;
 internal sealed class BackupCommand : CommandGroup
 {
     private const string ExampleId = "20261227T054600Z-3f9a1c2e-17";
+    private const int MaxLimit = 10_000;
 
     private readonly Argument<string> _id = new("id") { Description = "The id of the backup, from `ostore backup list`." };
+    private readonly Argument<string?> _exported = new("id") { Description = "The id of the backup, unless --at is given.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "Instead of an id, use the last backup at or before this time.");
     private readonly Argument<string?> _target = new("target")
     {
         Description = "The name of a target in the server's --backup-target. It can be left out if there is only one.",
@@ -26,7 +29,8 @@ internal sealed class BackupCommand : CommandGroup
     private readonly Option<string?> _in = NewOption.Text("--target", "NAME", "Look only in this target of the server.");
     private readonly Option<string?> _from = NewOption.Text("--from", "DIR", "Read the folder of a target on this machine, without a store.");
     private readonly Option<string?> _keyFile = NewOption.Text("--backup-key-file", "FILE", "With --from, the keys of encrypted backups.");
-    private readonly DefaultedOption<int> _limit = CountOption.Create("--limit", "The most backups to list of each target.", 100, 1, 10_000);
+    private readonly DefaultedOption<int> _limit = CountOption.Create("--limit", "The most rows to list of each target.", 100, 1, MaxLimit);
+    private readonly Option<bool> _listsAll = NewOption.Flag("--all", "List each backup instead of periods, and by default up to 10,000.");
     private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "Export only the keys that start with this.");
     private readonly Option<bool> _isDryRun = NewOption.Flag("--dry-run", "Only report, and change nothing.");
     private readonly Option<string?> _fillFrom = NewOption.Text("--fill-from", "ID", "Take the buckets that have no survivor from this backup.");
@@ -36,7 +40,7 @@ internal sealed class BackupCommand : CommandGroup
     private readonly Option<bool> _newTarget = NewOption.Flag("--new-target", "Accept that the earlier backups have vanished from the target.");
     private readonly Option<bool> _isOff = NewOption.Flag("--off", "Turn the schedule off. The backups stay.");
     private readonly Option<TimeSpan?> _every = DurationOption.CreateOptional(
-        "--every", "The time between two backups.", TimeSpan.FromMinutes(1), TimeSpan.FromDays(30));
+        "--every", "The time between two backups, from 10s to 30d.", TimeSpan.FromSeconds(10), TimeSpan.FromDays(30));
 
     private readonly Option<string?> _keep = NewOption.Parsed<string>(
         "--keep",
@@ -60,8 +64,9 @@ internal sealed class BackupCommand : CommandGroup
         Add("cancel", "Cancels a backup or another operation.", [_operation], CancelAsync, "ostore backup cancel 9c1f0e7a55d2b3c4");
         Add(
             "list",
-            "Lists the targets and their backups, newest first.\nExits with 6 if a target cannot be read.",
-            [_in, _from, _limit],
+            "Lists the targets and their backups, newest first.\nExcept in JSON, frequent backups are folded into periods. "
+                + "Exits with 6 if a target cannot be read.",
+            [_in, _from, _limit, _listsAll],
             ListAsync,
             "ostore backup list",
             "ostore backup list --from /var/backups/ostore");
@@ -76,15 +81,17 @@ internal sealed class BackupCommand : CommandGroup
         Add(
             "export",
             "Writes the records of one keyspace in a backup to standard output, for `ostore import`.\nFiles, users and roles are not exported.",
-            [_id, _prefix, .. sources],
+            [_exported, _at, _prefix, .. sources],
             ExportAsync,
-            $"ostore backup export {ExampleId} --prefix orders/ | ostore import - --if-absent");
+            $"ostore backup export {ExampleId} --prefix orders/ | ostore import - --if-absent",
+            "ostore backup export --at 2027-01-05T14:31:00Z --keyspace orders");
         Add(
             "schedule",
             "Sets how often a target gets a backup, and which backups it keeps.",
             [_scheduled, _every, _keep, _exclude, _isOff],
             ScheduleAsync,
             "ostore backup schedule main --every 1h --keep 24h,14d,8w",
+            "ostore backup schedule main --every 30s --keep 24h,14d,8w",
             "ostore backup schedule main --off");
         Add(
             "prune",
@@ -147,7 +154,9 @@ internal sealed class BackupCommand : CommandGroup
 
     private async Task<ExitCode> ListAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var answer = await SourceOf(session, arguments, keyFile: null).ListAsync(_limit.Read(arguments), cancellationToken);
+        var listsAll = arguments.GetValue(_listsAll);
+        var limit = listsAll ? arguments.GetValue(_limit) ?? MaxLimit : _limit.Read(arguments);
+        var answer = await SourceOf(session, arguments, keyFile: null).ListAsync(limit, isFolded: !listsAll && !session.IsJson, cancellationToken);
         session.WriteResult(answer, ContractJson.TypeOf<BackupsAnswer>(), BackupText.List(answer));
         return answer.Targets.Any(static target => target.Error is not null) ? ExitCode.Unavailable : ExitCode.Ok;
     }
@@ -178,12 +187,21 @@ internal sealed class BackupCommand : CommandGroup
         return ExitCode.Ok;
     }
 
-    private Task<ExitCode> ExportAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken) => BackupExport.RunAsync(
-        session,
-        SourceOf(session, arguments, arguments.GetValue(_keyFile)),
-        arguments.GetRequiredValue(_id),
-        RangeOptions.Bound(arguments.GetValue(_prefix), "--prefix", StoreLimits.MaxKeyBytes, isBase64: false),
-        cancellationToken);
+    private async Task<ExitCode> ExportAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var source = SourceOf(session, arguments, arguments.GetValue(_keyFile));
+        var prefix = RangeOptions.Bound(arguments.GetValue(_prefix), "--prefix", StoreLimits.MaxKeyBytes, isBase64: false);
+        switch (arguments.GetValue(_exported), arguments.GetValue(_at))
+        {
+            case ({ Length: > 0 } id, null):
+                return await BackupExport.RunAsync(session, source, id, prefix, cancellationToken);
+            case (null, { } time) when source is StoreSource store:
+                var backup = await store.FindAsync(time, session.Keyspace ?? StoreKeyspace.DefaultName, cancellationToken);
+                return await BackupExport.RunAsync(session, new StoreSource(session, backup.Target), backup.Id, prefix, cancellationToken);
+            default:
+                throw new UsageException("Give either the id of a backup, from `ostore backup list`, or a time with --at. --from needs an id.");
+        }
+    }
 
     private async Task<ExitCode> ScheduleAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -195,7 +213,7 @@ internal sealed class BackupCommand : CommandGroup
             _ => throw new UsageException("Give both --every and --keep, or only --off. `ostore backup list` shows the schedules."),
         };
         await backups.RunAsync(BackupCalls.Schedule(target, schedule), cancellationToken);
-        var entry = (await new StoreSource(session, target).ListAsync(limit: 1, cancellationToken)).Targets[0];
+        var entry = (await new StoreSource(session, target).ListAsync(limit: 1, isFolded: false, cancellationToken)).Targets[0];
         return session.WriteResult(entry, ContractJson.TypeOf<BackupTargetEntry>(), BackupText.Describe(entry).Select(Rendering.TerminalText.Plain));
     }
 

@@ -14,11 +14,12 @@ internal static class BackupText
             return ["This datacenter has no backup target. Start it with --backup-target NAME=file:DIR."];
         }
 
-        var table = new TextTable("ID", "TARGET", "#RECORDS", "#SIZE", "#ADDED", "STATE");
+        var hasPeriods = answer.Backups.Any(static backup => backup.Period is not null);
+        var table = new TextTable("ID", "TARGET", "#RECORDS", "#SIZE", "#ADDED", "STATE", hasPeriods ? "PERIOD" : "");
         foreach (var backup in answer.Backups)
         {
-            var state = StateOf(backup);
-            table.Add(backup.Id, backup.Target, $"{backup.Records}", ByteText.Of(backup.StoredBytes), ByteText.Of(backup.WrittenBytes), state);
+            var added = ByteText.Of(backup.Period?.WrittenBytes ?? backup.WrittenBytes);
+            table.Add(backup.Id, backup.Target, $"{backup.Records}", ByteText.Of(backup.StoredBytes), added, StateOf(backup), PeriodOf(backup));
         }
 
         return
@@ -26,7 +27,8 @@ internal static class BackupText
             .. answer.Targets.SelectMany(Describe).Select(TerminalText.Plain),
             "",
             .. answer.Backups.Count == 0 ? ["There are no backups."] : table.Lines(),
-            .. answer.More ? ["There are older backups. Raise --limit to see them."] : Array.Empty<string>(),
+            .. hasPeriods ? ["The row of a period shows its newest backup, and what all of them added. --all lists each one."] : Array.Empty<string>(),
+            .. answer.More ? [$"There are older backups. Raise --limit{(hasPeriods ? " or --timeout" : "")} to see them."] : Array.Empty<string>(),
         ];
     }
 
@@ -79,6 +81,9 @@ internal static class BackupText
             yield return $"  error: {error}";
         }
     }
+
+    private static string PeriodOf(BackupEntry backup) =>
+        backup.Period is { } period ? $"{period.Count} backups, every {Durations.Format(period.Every)}, from {period.From} to {backup.Time}" : "";
 
     private static string StateOf(BackupEntry backup)
     {

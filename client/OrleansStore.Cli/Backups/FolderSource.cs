@@ -35,9 +35,12 @@ internal sealed class FolderSource(CliSession session, FolderBackupTarget target
         }
     }
 
-    public Task<BackupsAnswer> ListAsync(int limit, CancellationToken cancellationToken) => ExplainAsync(async () =>
+    public Task<BackupsAnswer> ListAsync(int limit, bool isFolded, CancellationToken cancellationToken) => ExplainAsync(async () =>
     {
-        var (backups, hasMore) = await BackupCatalog.ListAsync(target, limit, cancellationToken);
+        var (backups, hasMore) = await (isFolded
+            ? BackupCatalog.ListPeriodsAsync(target, limit, cancellationToken)
+            : BackupCatalog.ListAsync(target, limit, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
         return new BackupsAnswer([new(TargetName, target.Location)], [.. backups.Select(EntryOf)], hasMore);
     });
 

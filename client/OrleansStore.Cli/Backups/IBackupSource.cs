@@ -5,7 +5,7 @@ namespace OrleansStore.Cli.Backups;
 /// <summary>Reads backups, either through a store or straight from a folder.</summary>
 internal interface IBackupSource
 {
-    Task<BackupsAnswer> ListAsync(int limit, CancellationToken cancellationToken);
+    Task<BackupsAnswer> ListAsync(int limit, bool isFolded, CancellationToken cancellationToken);
 
     Task<BackupAnswer> ShowAsync(string id, CancellationToken cancellationToken);
 

@@ -12,6 +12,7 @@ internal sealed class RestoreCommand : CliCommand
     private const string ExampleId = "20261227T054600Z-3f9a1c2e-17";
 
     private readonly Argument<string?> _id = new("id") { Description = "The id of the backup, from `ostore backup list`.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "Instead of an id, use the last backup at or before this time.");
     private readonly Option<string?> _target = NewOption.Text("--target", "NAME", "Look only in this target of the server.");
     private readonly Option<string?> _as = NewOption.Text("--as", "NAME", "With --keyspace, restore the keyspace under this name, beside the original.");
     private readonly Option<bool> _replace = NewOption.Flag("--replace", "Delete existing keyspaces with the same names. The keyspace default must be empty.");
@@ -30,12 +31,14 @@ internal sealed class RestoreCommand : CliCommand
             runner,
             "restore",
             "Restores a backup: all keyspaces, users and roles, or the keyspace that --keyspace names.\n"
-                + "The backup is verified before anything changes. If a restore was interrupted, repeat the command to continue it.",
+                + "The backup is verified before anything changes. If a restore was interrupted, repeat the command to continue it.\n"
+                + "--at refuses a backup that is partial or damaged, or that precedes the time by more than the schedule's interval plus two minutes.",
             $"ostore restore {ExampleId}",
             $"ostore restore {ExampleId} --keyspace orders --as earlier",
             $"ostore restore {ExampleId} --keyspace orders --replace",
+            "ostore restore --at 2027-01-05T14:31:00Z --keyspace orders --as before",
             "ostore restore --abort") =>
-        this.AddAll(_id, _target, _as, _prefix, _skipDamaged, _replace, _withCredentials, _defaultPlacement, _abort);
+        this.AddAll(_id, _at, _target, _as, _prefix, _skipDamaged, _replace, _withCredentials, _defaultPlacement, _abort);
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
 
@@ -52,22 +55,34 @@ internal sealed class RestoreCommand : CliCommand
             Prefix = arguments.GetValue(_prefix),
             SkipDamaged = arguments.GetValue(_skipDamaged),
         };
+        var (id, time) = (arguments.GetValue(_id), arguments.GetValue(_at));
         if (arguments.GetValue(_abort))
         {
-            var aborting = arguments.GetValue(_id) is null && options == new RestoreOptions()
+            var aborting = id is null && time is null && options == new RestoreOptions()
                 ? await session.Connection.Backups.AbortRestoresAsync(cancellationToken)
                 : throw new UsageException("--abort gives up all unfinished restores, so it takes no id and no other option.");
             return OperationProgress.Write(session, await OperationProgress.FollowAsync(session, aborting, cancellationToken));
         }
 
-        var id = arguments.GetValue(_id) is { Length: > 0 } given ? given : throw new UsageException("Give the id of a backup, from `ostore backup list`.");
+        if ((id, time) is not (({ Length: > 0 }, null) or (null, not null)))
+        {
+            throw new UsageException("Give the id of a backup, from `ostore backup list`, or a time with --at, but not both.");
+        }
+
         if (session.Keyspace != options.Keyspace)
         {
             // With --replace, a wrong guess in either direction would delete data.
             throw new UsageException("OSTORE_KEYSPACE is set. Unset it to restore the whole store, or name the keyspace with --keyspace.");
         }
 
-        var done = await RestoreAsync(session, id, options, cancellationToken);
+        if (time is { } at)
+        {
+            // The user learns the id before anything changes, and can continue an interrupted restore with it.
+            var backup = await new StoreSource(session, options.Target).FindAsync(at, options.Keyspace, cancellationToken);
+            (id, options) = (backup.Id, options with { Target = backup.Target });
+        }
+
+        var done = await RestoreAsync(session, id!, options, cancellationToken);
         return OperationProgress.Write(session, done, $"Restored the backup {id} in {(done.Ended!.Value - done.Started).TotalSeconds:0.0} s.");
     }
 

@@ -1,3 +1,4 @@
+using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Contract;
@@ -7,8 +8,29 @@ namespace OrleansStore.Cli.Backups;
 /// <summary>Reads backups through a store, from one of its targets or from all.</summary>
 internal sealed class StoreSource(CliSession session, string? target) : IBackupSource
 {
-    public async Task<BackupsAnswer> ListAsync(int limit, CancellationToken cancellationToken) =>
-        await session.Connection.Backups.RunAsync(BackupCalls.List(target, limit), cancellationToken);
+    public async Task<BackupsAnswer> ListAsync(int limit, bool isFolded, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await session.Connection.Backups.RunAsync(BackupCalls.List(target, limit, isFolded), session.BulkTimeout, cancellationToken);
+        }
+        catch (StoreException refusal) when (isFolded && refusal.Code == ErrorCode.BadRequest)
+        {
+            // An older release does not know the parameter.
+            return await ListAsync(limit, isFolded: false, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the backup for a time, and tells the user which one it is.</summary>
+    public async Task<BackupEntry> FindAsync(DateTimeOffset time, string? keyspace, CancellationToken cancellationToken)
+    {
+        var backup = await session.Connection.Backups.RunAsync(BackupCalls.Find(time, target, keyspace), session.PageTimeout, cancellationToken);
+        var earlier = (time.ToUnixTimeMilliseconds() - backup.Time.UnixMilliseconds) / 1000;
+        session.Notify($"Using the backup {backup.Id} in {backup.Target}, taken at {backup.Time}"
+            + (earlier > 0 ? $", {AgeText.Of(earlier)} before that time." : ".")
+            + (backup.Own ? "" : $" It belongs to another store, {backup.Store}."));
+        return backup;
+    }
 
     public async Task<BackupAnswer> ShowAsync(string id, CancellationToken cancellationToken) =>
         await session.Connection.Backups.RunAsync(BackupCalls.Show(id, target), cancellationToken);

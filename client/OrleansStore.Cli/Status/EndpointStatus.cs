@@ -11,6 +11,9 @@ internal sealed record EndpointStatus(Uri Address, StatusAnswer? Status, string?
     /// <summary>The reports that the endpoint has collected from the processes of the store; empty if it has supplied none.</summary>
     public IReadOnlyList<SiloEntry> Silos { get; init; } = [];
 
+    /// <summary>The backup targets of the endpoint; empty if it has reported none.</summary>
+    public IReadOnlyList<BackupStatusEntry> Backups { get; init; } = [];
+
     /// <summary>The scheme and authority, which name the endpoint in messages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 }

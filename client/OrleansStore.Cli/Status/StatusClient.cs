@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using OrleansStore.Cli.Endpoints;
@@ -11,6 +12,10 @@ namespace OrleansStore.Cli.Status;
 internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ConnectionSecurity security, string? keyspace = null)
     : IDisposable
 {
+    // The answer costs the server several requests to each target, so --watch does not repeat it with every refresh.
+    private static readonly TimeSpan BackupsLifetime = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<Uri, (long Timestamp, IReadOnlyList<BackupStatusEntry> Targets)> _backups = new();
     private readonly HttpClient _client = new(security.CreateHandler(time)) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
 
     /// <summary>The reason of an endpoint that refused access in the last round of requests, or null if none did.</summary>
@@ -26,17 +31,22 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
         return [.. replies.Select(static reply => new EndpointStatus(reply.Endpoint, reply.Answer, reply.Problem))];
     }
 
-    /// <summary>As <see cref="AskAllAsync"/>, and adds the reports of all processes from each endpoint that has answered.</summary>
+    /// <summary>As <see cref="AskAllAsync"/>, and adds the reports of all processes and the backup targets from each endpoint that has answered.</summary>
     public async Task<IReadOnlyList<EndpointStatus>> AskWithSilosAsync(CancellationToken cancellationToken)
     {
         var found = await AskAllAsync(cancellationToken);
         using var deadline = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        var completed = await Task.WhenAll(found.Select(async each => each.Status is null
-            ? each
-            : each with { Silos = (await GetAsync<SilosAnswer>(each.Address, "/v1/silos", isProbe: false, either.Token)).Answer?.Silos ?? [] }));
+        var completed = await Task.WhenAll(found.Select(async each => each.Status is null ? each : await CompleteAsync(each)));
         cancellationToken.ThrowIfCancellationRequested();
         return completed;
+
+        async Task<EndpointStatus> CompleteAsync(EndpointStatus endpoint)
+        {
+            var backups = GetBackupsAsync(endpoint.Address, either.Token);
+            var silos = await GetAsync<SilosAnswer>(endpoint.Address, "/v1/silos", isProbe: false, either.Token);
+            return endpoint with { Silos = silos.Answer?.Silos ?? [], Backups = await backups };
+        }
     }
 
     /// <summary>Gets a resource from all endpoints concurrently.</summary>
@@ -56,6 +66,17 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
     }
 
     public void Dispose() => _client.Dispose();
+
+    private async Task<IReadOnlyList<BackupStatusEntry>> GetBackupsAsync(Uri endpoint, CancellationToken cancellationToken)
+    {
+        if (!_backups.TryGetValue(endpoint, out var known) || time.GetElapsedTime(known.Timestamp) >= BackupsLifetime)
+        {
+            var reply = await GetAsync<BackupStatusAnswer>(endpoint, "/v1/backups/status", isProbe: false, cancellationToken);
+            _backups[endpoint] = known = (time.GetTimestamp(), reply.Answer?.Targets ?? []);
+        }
+
+        return known.Targets;
+    }
 
     private async Task<(Uri Endpoint, T? Answer, string? Problem)> GetAsync<T>(Uri endpoint, string path, bool isProbe, CancellationToken cancellationToken)
         where T : class

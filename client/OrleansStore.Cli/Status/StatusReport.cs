@@ -7,7 +7,7 @@ namespace OrleansStore.Cli.Status;
 /// <summary>Writes the status of a store as JSON.</summary>
 internal static class StatusReport
 {
-    /// <summary>Writes the members <c>datacenters</c> and <c>silos</c> into an open object.</summary>
+    /// <summary>Writes the members <c>datacenters</c> and <c>silos</c> into an open object, and <c>backups</c> if there are targets.</summary>
     public static void Write(Utf8JsonWriter json, IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)
     {
         json.WritePropertyName("datacenters"u8);
@@ -17,6 +17,11 @@ internal static class StatusReport
         json.WriteStartArray("silos"u8);
         SiloView.Collect(endpoints).ForEach(silo => WriteSilo(json, silo));
         json.WriteEndArray();
+        if (BackupStatusText.Collect(endpoints) is [_, ..] targets)
+        {
+            json.WritePropertyName("backups"u8);
+            ContractJson.Write<IReadOnlyList<BackupStatusEntry>>(json, targets);
+        }
     }
 
     private static void WriteSilo(Utf8JsonWriter json, SiloView silo)

@@ -41,7 +41,7 @@ internal static class StatusText
             yield return line;
         }
 
-        foreach (var line in TablesText.Lines(silos).Concat(WorkerText.Lines(silos, withWorkers)))
+        foreach (var line in BackupStatusText.Lines(endpoints).Concat(TablesText.Lines(silos)).Concat(WorkerText.Lines(silos, withWorkers)))
         {
             yield return line;
         }

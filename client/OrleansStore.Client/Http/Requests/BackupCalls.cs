@@ -10,8 +10,11 @@ internal static class BackupCalls
 {
     private const string Operations = "/v1/backup-operations";
 
-    public static JsonCall<BackupsAnswer> List(string? target, int? limit) =>
-        Get<BackupsAnswer>("list-backups", Address("/v1/backups", ("target", target), ("limit", $"{limit}")));
+    public static JsonCall<BackupsAnswer> List(string? target, int? limit, bool isFolded = false) =>
+        new CatalogCall<BackupsAnswer>("list-backups", Address("/v1/backups", ("target", target), ("limit", $"{limit}"), ("fold", isFolded ? "true" : null)));
+
+    public static JsonCall<BackupEntry> Find(DateTimeOffset time, string? target, string? keyspace) =>
+        new CatalogCall<BackupEntry>("find-backup", Address("/v1/backups/find", ("at", $"{TimeOf(time)}"), ("target", target), ("keyspace", keyspace)));
 
     public static JsonCall<BackupAnswer> Show(string id, string? target) => Get<BackupAnswer>("get-backup", Address(PathOf(id), ("target", target)));
 
@@ -39,11 +42,10 @@ internal static class BackupCalls
     public static JsonCall<StoreOperation> Restore(string id, RestoreOptions options)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
-        var body = new RestoreBody(
-            id, options.Target, options.Keyspace, options.NewName, options.Replace, options.WithCredentials, options.DefaultPlacement, options.Prefix,
-            options.SkipDamaged ? true : null);
-        return Start("restore", HttpMethod.Post, "/v1/restores", ContractJson.Write(body));
+        return Restore(id, time: null, options);
     }
+
+    public static JsonCall<StoreOperation> Restore(DateTimeOffset time, RestoreOptions options) => Restore(id: null, TimeOf(time), options);
 
     public static JsonCall<StoreOperation> AbortRestores() => Start("abort-restores", HttpMethod.Delete, "/v1/restores");
 
@@ -82,6 +84,20 @@ internal static class BackupCalls
 
     public static JsonCall<OperationsAnswer> ListOperations() => Get<OperationsAnswer>("list-operations", Operations);
 
+    private static AdministrativeCall<StoreOperation> Restore(string? id, WallTime? time, RestoreOptions options)
+    {
+        var body = new RestoreBody(
+            id, options.Target, options.Keyspace, options.NewName, options.Replace, options.WithCredentials, options.DefaultPlacement, options.Prefix,
+            options.SkipDamaged ? true : null, time);
+        return Start("restore", HttpMethod.Post, "/v1/restores", ContractJson.Write(body));
+    }
+
+    private static WallTime TimeOf(DateTimeOffset time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, DateTimeOffset.UnixEpoch);
+        return new WallTime(time.ToUnixTimeMilliseconds());
+    }
+
     private static JsonCall<T> Get<T>(string name, string target) => new(new(name, HttpMethod.Get, target), static (_, body) => ContractJson.Read<T>(body));
 
     private static StoreOperation ReadOperation(HttpStatusCode status, ReadOnlySpan<byte> body) => new(ContractJson.Read<OperationAnswer>(body));
@@ -95,6 +111,13 @@ internal static class BackupCalls
     private static string Address(string path, params (string Name, string? Value)[] query) =>
         $"{path}?{string.Join('&', query.Where(each => each.Value is not null).Select(each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"))}"
             .TrimEnd('?');
+
+    /// <summary>The store may have to read thousands of objects in its targets, and each attempt would begin anew.</summary>
+    private sealed class CatalogCall<T>(string name, string target)
+        : JsonCall<T>(new(name, HttpMethod.Get, target), static (_, body) => ContractJson.Read<T>(body))
+    {
+        public override bool PrefersLongAttempts => true;
+    }
 
     /// <summary>Only one process knows an operation, so the call goes on to other endpoints, or through a load balancer again, until it finds it.</summary>
     private sealed class OperationCall(string id, JsonRequest request) : JsonCall<StoreOperation>(request, ReadOperation)
