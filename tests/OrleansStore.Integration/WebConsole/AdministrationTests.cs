@@ -144,12 +144,26 @@ public sealed class AdministrationTests(ConsoleFixture console)
     }
 
     [BrowserFact]
-    public async Task Backup_IsTakenAndVerified_AndItsDamageReachesTheOverview()
+    public async Task Backup_IsTakenRestoredAndVerified_AndItsDamageReachesTheOverview()
     {
         await console.ChangeAsync("PUT", "/v1/kv/saved", "1");
         await using var tab = await console.OpenAsync("backups");
         await tab.ClickAsync("Back up now");
         await Expect(tab.Field("Operations")).ToContainTextAsync("succeeded");
+        await tab.ClickAsync("Restore to a time…");
+        await tab.Field("Time").FillAsync("2020-01-01T00:00");
+        await tab.Field("Keyspace").FillAsync("default");
+        await tab.Field("New name").FillAsync("before");
+        await tab.AnswerAsync("Continue");
+        await tab.SeeAsync("The nearest intact backup is");
+
+        // The next whole second is after the backup, and the store tolerates a time that is so little ahead.
+        await tab.Field("Time").EvaluateAsync("at => { at.valueAsNumber = Math.ceil(Date.now() / 1000) * 1000 - new Date().getTimezoneOffset() * 60000; }");
+        await tab.AnswerAsync("Continue");
+        await tab.SeeAsync("The keyspace before gets the state of");
+        await tab.AnswerAsync("Restore");
+        await Expect(tab.Field("Operations")).ToContainTextAsync("Keyspace before: restored");
+        await console.ChangeAsync("DELETE", "/v1/keyspaces/before?force=true");
         await tab.GoAsync("overview");
         await Expect(tab.Field("Backups")).ToContainTextAsync("Last one");
 

@@ -5,31 +5,58 @@ import { bytes, count, duration, number, time } from '../ui/format.js';
 import { field, input } from '../ui/forms.js';
 import { notice, toast } from '../ui/notices.js';
 import { badge, button, card, code, empty, facts, heading, meter, muted, region, rowButton, table } from '../ui/widgets.js';
+import { restore } from './restores.js';
 
 const POLL_MS = 2000;
 const MAX_OPERATIONS = 8;
+const MAX_BACKUPS = 10_000;
+
+// The alert OrleansStoreBackupStale has the same threshold.
+const STALE_INTERVALS = 5;
+const UNIT_SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 };
+
+// After a listing, the page waits this many times its duration before it lists by itself again.
+const REST_FACTOR = 20;
 
 const noTarget = () => ['No target is set up. Start the servers with ', h('code', {}, '--backup-target NAME=file:DIR'), '.'];
-const ageOf = backup => `${duration(Math.max(0, Date.now() - Date.parse(backup.time)) / 1000)} ago`;
+const ageOf = ({ ageSeconds }) => `${duration(ageSeconds)} ago`;
+const secondsOf = every => parseInt(every, 10) * UNIT_SECONDS[every.at(-1)];
+const isStale = ({ schedule, restorable }) => Boolean(schedule && restorable) && restorable.ageSeconds > STALE_INTERVALS * secondsOf(schedule.every);
 const describeSchedule = ({ schedule }) => (schedule ? `every ${schedule.every}, keeps ${schedule.keep}` : 'no schedule');
 
 const ownOf = (target, backups) => backups.filter(backup => backup.target === target.name && backup.own);
 const failureOf = (target, backups) => target.error ?? target.lastError ?? ownOf(target, backups)[0]?.damage;
 
-/** Returns the findings for the overview. The silos do not report them, because they would have to read the targets. */
-export const findBackupProblems = ({ targets, backups }) => targets.filter(target => failureOf(target, backups)).map(target => ({
-  level: 'warning',
-  title: `Backups to ${target.name} are failing`,
-  detail: failureOf(target, backups),
-  advice: 'Check the target, and take a new backup under Backups.',
-}));
+const findWarnings = target => [
+  isStale(target) && {
+    title: `The newest restorable backup in ${target.name} is ${duration(target.restorable.ageSeconds)} old`,
+    detail: `One is due every ${target.schedule.every}.`,
+    advice: 'Look for failed or slow operations under Backups.',
+  },
+  ...(target.restorable?.shortHistory ?? []).map(keyspace => ({
+    title: `Backups to ${target.name} copy whole buckets of the keyspace ${keyspace}`,
+    detail: 'Its history is too short for the changes between two backups.',
+    advice: `Raise its historyBytes: ostore keyspace set ${keyspace} --history-bytes SIZE`,
+  })),
+].filter(Boolean);
 
-/** Shows the newest usable backup of each target, for the overview. */
+/** Returns the findings for the overview. The silos do not report them, because they would have to read the targets. */
+export const findBackupProblems = ({ targets, backups }) => targets.flatMap(target => [
+  failureOf(target, backups) && {
+    title: `Backups to ${target.name} are failing`,
+    detail: failureOf(target, backups),
+    advice: 'Check the target, and take a new backup under Backups.',
+  },
+  ...findWarnings(target),
+]).filter(Boolean).map(finding => ({ level: 'warning', ...finding }));
+
+/** Shows the newest restorable backup of each target, for the overview. */
 export function drawBackupSummary({ targets, backups }) {
   const drawTarget = target => {
-    const newest = ownOf(target, backups).find(backup => !backup.damage);
+    const newest = ownOf(target, backups).find(backup => backup.id === target.restorable?.id);
     return h('div', {},
-      h('p.lead', {}, newest ? `Last one ${ageOf(newest)} ` : 'No backup ', failureOf(target, backups) && badge('critical', 'failing')),
+      h('p.lead', {}, target.restorable ? `Last one ${ageOf(target.restorable)} ` : 'No backup ',
+        failureOf(target, backups) && badge('critical', 'failing'), isStale(target) && badge('warning', 'stale')),
       h('p.muted', {}, `${target.name}: ${describeSchedule(target)}`),
       newest && h('p.muted', {}, `${count(newest.records, 'record')}, ${bytes(newest.storedBytes)}`));
   };
@@ -40,7 +67,7 @@ function editSchedule({ name, schedule }) {
   const [every, keep] = [schedule?.every ?? '1h', schedule?.keep ?? '24h,14d,8w'].map(value => input({ value, required: true }));
   return ask({
     title: `Schedule for ${name}`,
-    content: [field('Every', every, 'Such as 1h or 1d.'), field('Keep', keep, 'Such as 24h,14d,8w. Each run deletes the backups that this does not keep.')],
+    content: [field('Every', every, 'From 10s to 30d, such as 30s or 1h.'), field('Keep', keep, 'Such as 24h,14d,8w. The schedule deletes the other backups.')],
     action: 'Save',
     submit: () => call('PUT', `v1/backup-schedules/${segment(name)}`, { json: { ...schedule, every: every.value.trim(), keep: keep.value.trim() } }),
   });
@@ -68,28 +95,39 @@ function stateOf(backup) {
   ];
 }
 
+const timeOf = ({ time: end, period }) => (period
+  ? [h('p', {}, `${time(period.from)} to`), time(end), h('p.muted', {}, `${count(period.count, 'backup')}, every ${period.every}`)]
+  : time(end));
+
 function targetCard(target, backups, changing) {
   const query = { target: encodeURIComponent(target.name) };
   const verify = backup => call('POST', `v1/backups/${segment(backup.id)}/verify`, { query });
   const buttonsOf = backup => [
     rowButton('Verify', backup.id, changing(() => verify(backup), 'The check has begun.')),
-    backup.own && rowButton('Delete', backup.id, changing(() => remove(backup), 'The deletion has begun.'), 'danger'),
+    rowButton('Restore', backup.id, changing(() => restore(target, backup), 'The restore has begun.')),
+    backup.own && !backup.period && rowButton('Delete', backup.id, changing(() => remove(backup), 'The deletion has begun.'), 'danger'),
   ];
   const actions = [
     target.schedule && button('Stop the schedule…', changing(() => removeSchedule(target), 'Stopped the schedule.'), { kind: 'small.danger' }),
     button('Schedule…', changing(() => editSchedule(target), 'Saved the schedule.'), { kind: 'small' }),
+    button('Restore to a time…', changing(() => restore(target), 'The restore has begun.'), { kind: 'small' }),
     button('Back up now', changing(() => call('POST', 'v1/backups', { query }), 'The backup has begun.'), { kind: 'small.primary' }),
   ];
   return card(target.name, actions,
     h('div.stack', {},
-      facts([['Location', code(target.location)], ['Schedule', describeSchedule(target)], ['Next', target.nextDue && time(target.nextDue)]]),
+      facts([
+        ['Location', code(target.location)], ['Schedule', describeSchedule(target)], ['Next', target.nextDue && time(target.nextDue)],
+        ['Newest restorable', target.restorable && ageOf(target.restorable)],
+      ]),
+      findWarnings(target).map(({ title, detail, advice }) => notice('warning', `${title}. ${detail} ${advice}`)),
       [target.error, target.lastError].filter(Boolean).map(failure => notice('critical', failure))),
     table([
-      ['Time', backup => time(backup.time)],
+      ['Time', timeOf],
       ['Id', backup => code(backup.id), 'wide'],
       ['State', backup => [stateOf(backup), backup.damage && h('p.muted', {}, backup.damage)], 'main'],
       ['Records', backup => number(backup.records), 'wide.number'],
       ['Stored', backup => bytes(backup.storedBytes), 'wide.number'],
+      ['Added', backup => bytes((backup.period ?? backup).writtenBytes), 'wide.number'],
       ['', buttonsOf, 'buttons'],
     ], backups.filter(backup => backup.target === target.name), 'This target has no backup.'));
 }
@@ -114,11 +152,22 @@ export function backupsPage({ signal }) {
       await Promise.all([operations.refresh(), targets.refresh()]);
     }
   };
+  let [isFolded, restsUntil] = [true, 0];
+  const setFolded = value => {
+    isFolded = value;
+    return targets.refresh();
+  };
   const targets = region(async () => {
-    const answer = await get('v1/backups', {}, signal);
+    const began = Date.now();
+    restsUntil = Infinity;
+    const answer = await get('v1/backups', isFolded ? { fold: true } : { limit: MAX_BACKUPS }, signal).finally(() => {
+      restsUntil = Date.now() + REST_FACTOR * (Date.now() - began);
+    });
     return answer.targets.length === 0 ? h('section.card', {}, empty(noTarget())) : [
       answer.targets.map(each => targetCard(each, answer.backups, changing)),
       answer.more && muted('Only the newest backups of each target are shown.'),
+      (!isFolded || answer.backups.some(backup => backup.period))
+        && h('div', {}, button(isFolded ? 'Show every backup' : 'Show periods', () => setFolded(!isFolded))),
     ];
   }, signal);
 
@@ -127,11 +176,12 @@ export function backupsPage({ signal }) {
   const operations = region(async () => {
     const all = (await get('v1/backup-operations', {}, signal)).operations;
     const now = all.filter(each => each.state !== 'running').map(each => each.id).join();
-    if (ended !== null && ended !== now) {
+    ended ??= now;
+    if (ended !== now && Date.now() >= restsUntil) {
+      ended = now;
       targets.refresh();
     }
 
-    ended = now;
     const cancel = ({ id, state }) => state === 'running'
       && rowButton('Cancel', id, changing(() => call('DELETE', `v1/backup-operations/${segment(id)}`), 'Cancelled the operation.'), 'danger');
     return table([...OPERATIONS, ['', cancel, 'buttons']], all.slice(0, MAX_OPERATIONS), 'This process has run no operation.');
