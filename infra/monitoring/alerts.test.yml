@@ -404,6 +404,35 @@ tests:
               summary: "The backup target main has missed two scheduled backups."
               runbook: infra/docs/operate/runbook.md#orleansstorebackupoverdue
 
+  # Runs are slow, each scrape meets the highest age, and another datacenter takes over once. dc2 has not read the target for a while.
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_age_seconds{datacenter="dc1",target="main"}', values: 85x9 130 85x20}
+      - {series: 'orleansstore_backup_restorable_age_seconds{datacenter="dc1",target="main"}', values: 85x9 130 85x20}
+      - {series: 'orleansstore_backup_restorable_age_seconds{datacenter="dc2",target="main"}', values: 0+60x30}
+      - {series: 'orleansstore_backup_interval_seconds{datacenter="dc1",target="main"}', values: 30x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupOverdue, eval_time: 11m}
+      - {alertname: OrleansStoreBackupOverdue, eval_time: 30m}
+      - {alertname: OrleansStoreBackupStale, eval_time: 11m}
+      - {alertname: OrleansStoreBackupStale, eval_time: 30m}
+
+  # Backups go on, but they are partial.
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_age_seconds{datacenter="dc1",target="main"}', values: 20x40}
+      - {series: 'orleansstore_backup_restorable_age_seconds{datacenter="dc1",target="main"}', values: 20x9 80+60x30}
+      - {series: 'orleansstore_backup_interval_seconds{datacenter="dc1",target="main"}', values: 30x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupStale, eval_time: 11m}
+      - alertname: OrleansStoreBackupStale
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {target: main, severity: warning}
+            exp_annotations:
+              summary: "The newest restorable backup in main is more than five intervals old."
+              runbook: infra/docs/operate/runbook.md#orleansstorebackupstale
+
   - interval: 1m
     input_series:
       - {series: 'orleansstore_backup_age_seconds{datacenter="dc1",target="main"}', values: 172000+60x60}

@@ -264,13 +264,22 @@ groups:
           summary: "{{ $labels.datacenter }} cannot write its audit log."
           runbook: infra/docs/operate/runbook.md#orleansstoreauditlogfailing
 
+      # With a short interval, a slow run or a change of the runner takes more than two intervals. The lower bound keeps those from counting.
       - alert: OrleansStoreBackupOverdue
-        expr: min by (target) (orleansstore_backup_age_seconds) > 2 * max by (target) (orleansstore_backup_interval_seconds)
+        expr: min by (target) (orleansstore_backup_age_seconds) > clamp_min(2 * max by (target) (orleansstore_backup_interval_seconds), 300)
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The backup target {{ $labels.target }} has missed two scheduled backups."
           runbook: infra/docs/operate/runbook.md#orleansstorebackupoverdue
+
+      - alert: OrleansStoreBackupStale
+        expr: min by (target) (orleansstore_backup_restorable_age_seconds) > 5 * max by (target) (orleansstore_backup_interval_seconds)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest restorable backup in {{ $labels.target }} is more than five intervals old."
+          runbook: infra/docs/operate/runbook.md#orleansstorebackupstale
 
       - alert: OrleansStoreBackupMissing
         expr: min(orleansstore_backup_age_seconds) > 2 * 86400 unless max(orleansstore_backup_interval_seconds)
