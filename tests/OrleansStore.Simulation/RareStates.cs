@@ -38,7 +38,7 @@ internal static class RareStates
         "voters exchanged within a datacenter",
         "table read", "table read failed", "tables in a joining datacenter",
         "files read back", "copy of a block damaged",
-        "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored",
+        "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored", "backup with layers equals a full one",
         "encrypted disk searched", "data key rotated", "plaintext in unencrypted records", "plaintext in an unencrypted block",
         "caller allowed", "caller Forbidden", "caller Unauthenticated", "revocation obeyed",
         "HTTP answer lost", "HTTP request late", "HTTP clients cut off", "HTTP write repeated", "HTTP request Unknown", "HTTP request Failed", "watch resumed",

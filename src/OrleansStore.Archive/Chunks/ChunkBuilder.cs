@@ -9,7 +9,7 @@ namespace OrleansStore.Archive.Chunks;
 /// A chunk is a sequence of records. Each number is an unsigned LEB128, and each string of bytes follows its length:
 /// <code>
 /// namespace, key, content type, create revision, modify revision, version, expiry in Unix milliseconds + 1 (0 for none), flags, value
-/// options: bit 0 a blob follows, bit 1 an extension follows
+/// options: bit 0 a blob follows, bit 1 an extension follows, bit 2 it is a tombstone
 /// extension: upper flags, lock index
 /// blob: the run's seconds, store prefix and sequence, then number, hash, plain length, stored length, checksum
 /// </code>
@@ -25,6 +25,7 @@ internal sealed class ChunkBuilder(ulong boundarySeed) : IDisposable
 
     public const ulong WithBlob = 1;
     public const ulong WithExtension = 2;
+    public const ulong Tombstone = 4;
 
     // Covers all numbers, the content type and a blob reference.
     private const int MaxOverheadBytes = 1024;
@@ -42,7 +43,7 @@ internal sealed class ChunkBuilder(ulong boundarySeed) : IDisposable
 
     /// <summary>Appends a record.</summary>
     /// <returns>Whether the chunk ends here.</returns>
-    public bool Add(StoreRecord record, BlobReference? blob)
+    public bool Add(StoreRecord record, BlobReference? blob, bool isTombstone = false)
     {
         var start = _length;
         Reserve(record.Key.Bytes.Length + record.Value.Length + MaxOverheadBytes);
@@ -62,7 +63,7 @@ internal sealed class ChunkBuilder(ulong boundarySeed) : IDisposable
         Write(record.Flags);
         Write(record.Value.Span);
         var isExtended = record.UpperFlags != 0 || record.LockIndex != 0;
-        Write((blob is null ? 0 : WithBlob) | (isExtended ? WithExtension : 0));
+        Write((blob is null ? 0 : WithBlob) | (isExtended ? WithExtension : 0) | (isTombstone ? Tombstone : 0));
         if (isExtended)
         {
             Write(record.UpperFlags);

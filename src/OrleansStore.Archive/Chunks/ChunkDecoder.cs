@@ -50,7 +50,7 @@ internal sealed class ChunkDecoder
         var expiry = (long)ReadNumber(WallTime.MaxUnixMilliseconds + 1);
         var flags = (uint)ReadNumber(uint.MaxValue);
         var value = ReadBytes(ObjectReference.MaxBytes);
-        var options = ReadNumber(ChunkBuilder.WithBlob | ChunkBuilder.WithExtension);
+        var options = ReadNumber(ChunkBuilder.Tombstone);
         var isExtended = (options & ChunkBuilder.WithExtension) != 0;
         var record = new StoreRecord
         {
@@ -66,7 +66,7 @@ internal sealed class ChunkDecoder
             UpperFlags = isExtended ? (uint)ReadNumber(uint.MaxValue) : 0,
             LockIndex = isExtended ? ReadNumber() : 0,
         };
-        return new BackupRecord(record, (options & ChunkBuilder.WithBlob) == 0 ? null : ReadBlob());
+        return new BackupRecord(record, (options & ChunkBuilder.WithBlob) == 0 ? null : ReadBlob()) { IsTombstone = options == ChunkBuilder.Tombstone };
     }
 
     private BlobReference ReadBlob()

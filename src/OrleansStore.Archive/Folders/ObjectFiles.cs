@@ -55,4 +55,14 @@ internal sealed class ObjectFiles(StoreFolder folder, ObjectCodec codec)
             throw folder.Damage(NameOf(Area.Chunks, chunk.Object), damage.Message, damage);
         }
     }
+
+    /// <summary>Reads one of several consecutive chunks, and checks that it ends before the next.</summary>
+    public async Task<List<BackupRecord>> ReadChunkAsync(
+        IReadOnlyList<ChunkReference> chunks, int index, Memory<byte> plain, CancellationToken cancellationToken)
+    {
+        var records = await ReadChunkAsync(chunks[index], plain, cancellationToken);
+        return index + 1 == chunks.Count || records[^1].Record.Key < chunks[index + 1].GetFirstKey()
+            ? records
+            : throw folder.Damage(NameOf(Area.Chunks, chunks[index].Object), "its keys overlap those of the next chunk");
+    }
 }

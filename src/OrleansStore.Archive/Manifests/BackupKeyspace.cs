@@ -17,5 +17,7 @@ internal sealed record BackupKeyspace(uint Id, string Name, int BucketCount)
     /// <summary>All its buckets, by number.</summary>
     public IReadOnlyList<BackupBucket> Buckets { get; init; } = [];
 
+    public BucketId IdOf(uint number) => new(number) { Keyspace = new KeyspaceId(Id) };
+
     public VersionRules GetVersions() => VersionRules.Decode(Versioning)!.Value;
 }

@@ -37,6 +37,18 @@ internal sealed record BackupSummary
     /// <summary>The keyspaces that were left out on request; null for none.</summary>
     public IReadOnlyList<string>? Excluded { get; init; }
 
+    /// <summary>Under a frequent schedule, the backup that this one builds on. All its other objects belong to later runs.</summary>
+    public BackupId? Parent { get; init; }
+
+    /// <summary>Under a frequent schedule, the datacenter that runs it.</summary>
+    public string? Runner { get; init; }
+
+    /// <summary>Under a frequent schedule, the time at which the run had copied everything.</summary>
+    public DateTimeOffset? Ended { get; init; }
+
+    /// <summary>The keyspaces with a bucket that this run and the previous one copied whole because its history was too short; null for none.</summary>
+    public IReadOnlyList<string>? ShortHistory { get; init; }
+
     [JsonIgnore]
     public bool IsPartial => Omissions > 0;
 

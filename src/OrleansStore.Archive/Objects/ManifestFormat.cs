@@ -9,7 +9,7 @@ namespace OrleansStore.Archive.Objects;
 /// <remarks>
 /// <code>
 /// offset  0   4 bytes  "OSBM"
-///         4   4        version of the format: 2 if a keyspace has versioned directories, and otherwise 1
+///         4   4        version of the format: 3 if a bucket has layers, else 2 if a keyspace has versioned directories, and otherwise 1
 ///         8   4        s: length of the summary
 ///        12   4        length of the manifest's JSON
 ///        16   4        CRC-32C of the 16 bytes before
@@ -28,6 +28,7 @@ internal static class ManifestFormat
 
     private const int Version = 1;
     private const int VersioningVersion = 2;
+    private const int LayersVersion = 3;
     private const int PrefixBytes = 20;
     private const int HeadBytes = 24;
     private const int MaxSummaryBytes = 4 * 1024 * 1024;
@@ -45,8 +46,7 @@ internal static class ManifestFormat
 
         Span<byte> prefix = stackalloc byte[PrefixBytes];
         Magic.CopyTo(prefix);
-        BinaryPrimitives.WriteInt32LittleEndian(
-            prefix[4..], manifest.Keyspaces.Any(static each => each?.Versioning is not null) ? VersioningVersion : Version);
+        BinaryPrimitives.WriteInt32LittleEndian(prefix[4..], VersionOf(manifest));
         BinaryPrimitives.WriteInt32LittleEndian(prefix[8..], summary.Length);
         BinaryPrimitives.WriteInt32LittleEndian(prefix[12..], json.Length);
         Seal(prefix);
@@ -68,9 +68,9 @@ internal static class ManifestFormat
     public static int SummaryEnd(ReadOnlySpan<byte> start)
     {
         Require(start.Length >= HeadBytes && start.StartsWith(Magic) && IsSealed(start[..PrefixBytes]), "its header is not valid");
-        if (NumberAt(start, 4) is var version and not (Version or VersioningVersion))
+        if (NumberAt(start, 4) is var version and not (>= Version and <= LayersVersion))
         {
-            throw new NotSupportedException($"it has format version {version}, and this release reads up to version {VersioningVersion}");
+            throw new NotSupportedException($"it has format version {version}, and this release reads up to version {LayersVersion}");
         }
 
         Require(NumberAt(start, 8) is > 0 and <= MaxSummaryBytes && NumberAt(start, 12) is > 0 and <= MaxBytes, "its header has an invalid length");
@@ -84,7 +84,7 @@ internal static class ManifestFormat
         Require(start.Length >= end && IsSealed(start[..end]), "its summary is truncated or altered");
         Require(NumberAt(start, PrefixBytes) is > 0 and <= MaxBytes, "its header has an invalid length");
         var summary = Parse(start[HeadBytes..(end - sizeof(uint))], ManifestJson.Default.BackupSummary);
-        Require(HasNoNull(summary.Keyspaces), "its summary lists a keyspace without a name");
+        Require(HasNoNull(summary.Keyspaces) && HasNoNull(summary.ShortHistory), "its summary lists a keyspace without a name");
         return (summary, end + NumberAt(start, PrefixBytes) + sizeof(uint), NumberAt(start, 12));
     }
 
@@ -106,11 +106,15 @@ internal static class ManifestFormat
         return manifest;
     }
 
+    private static int VersionOf(BackupManifest manifest) =>
+        manifest.Keyspaces.SelectMany(static each => each.Buckets).Any(static each => each.Layers is not null) ? LayersVersion
+        : manifest.Keyspaces.Any(static each => each.Versioning is not null) ? VersioningVersion
+        : Version;
+
     // The serializer's own buffers would take up to four times the size of the result, and stay in the pool.
     private static ReadOnlySpan<byte> Serialize(BackupManifest manifest)
     {
-        var estimate = manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets)
-            .Sum(bucket => ManifestLimit.BucketBytes + bucket.Chunks.Sum(ManifestLimit.SizeOf));
+        var estimate = manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets).Sum(ManifestLimit.SizeOf);
         using var json = new MemoryStream((int)Math.Min(estimate, MaxBytes));
         JsonSerializer.Serialize(json, manifest, ManifestJson.Default.BackupManifest);
         return json.GetBuffer().AsSpan(0, (int)json.Length);
@@ -120,7 +124,14 @@ internal static class ManifestFormat
         keyspace is { Policy: not null, Buckets: { } buckets } && buckets.Count == keyspace.BucketCount
         && HasNoNull(keyspace.Policy.Synchronous) && HasNoNull(keyspace.Policy.Asynchronous)
         && VersionRules.Decode(keyspace.Versioning) is not null
-        && buckets.Index().All(each => each.Item is { Chunks: { } chunks } && each.Item.Number == each.Index && chunks.All(IsValid));
+        && buckets.Index().All(each => each.Item?.Number == each.Index && IsValid(each.Item));
+
+    private static bool IsValid(BackupBucket bucket) =>
+        bucket.Layers is null or { Count: > 0 and <= BackupBucket.MaxLayers } && bucket.Levels.All(static chunks => chunks?.All(IsValid) == true)
+        && (bucket.Layers is null
+            ? bucket.VisibleRecords is null
+            : bucket.VisibleRecords >= 0 && bucket.VisibleRecords <= bucket.AllChunks.Sum(static chunk => (long)chunk.Records))
+        && bucket.Basis?.PreparedKeys?.All(static key => key?.IsValid() == true) != false;
 
     private static bool IsValid(ChunkReference? chunk) =>
         chunk is { Records: > 0, FirstKey.Length: > 0 } && chunk.FirstKey.Length <= new NamespaceId(chunk.FirstNamespace).MaxKeyBytes

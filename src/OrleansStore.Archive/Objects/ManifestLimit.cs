@@ -7,10 +7,11 @@ namespace OrleansStore.Archive.Objects;
 /// <param name="memoryBytes">The memory of the process.</param>
 internal readonly struct ManifestLimit(long memoryBytes)
 {
-    /// <summary>The usual size of a bucket without its chunks.</summary>
-    public const int BucketBytes = 100;
-
+    // The usual sizes in JSON, without the bytes of keys.
+    private const int BucketBytes = 100;
     private const int ChunkBytes = 350;
+    private const int BasisBytes = 150;
+    private const int KeyBytes = 30;
 
     // A run holds the objects of two manifests, and then the JSON, its compressed form and the copy that it reads back.
     private long MaxWrittenBytes => Math.Min(memoryBytes / 10, ManifestFormat.MaxBytes);
@@ -20,6 +21,10 @@ internal readonly struct ManifestLimit(long memoryBytes)
 
     /// <summary>Estimates the JSON of a chunk.</summary>
     public static long SizeOf(ChunkReference chunk) => ChunkBytes + (chunk.FirstKey.Length * 4L / 3);
+
+    /// <summary>Estimates the JSON of a bucket.</summary>
+    public static long SizeOf(BackupBucket bucket) => BucketBytes + bucket.AllChunks.Sum(SizeOf)
+        + (bucket.Basis is { } basis ? BasisBytes + (basis.PreparedKeys?.Sum(static key => KeyBytes + (key.Bytes.Length * 4L / 3)) ?? 0) : 0);
 
     /// <exception cref="StoreException"><see cref="ErrorCode.ValueTooLarge"/>.</exception>
     public void RequireWritable(long bytes)

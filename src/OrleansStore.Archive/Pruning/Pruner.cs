@@ -9,6 +9,8 @@ namespace OrleansStore.Archive.Pruning;
 /// <param name="confirmLock">Throws unless the caller has held the one-runner lock since before the call of this class.</param>
 internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> confirmLock)
 {
+    private const int ConcurrentCalls = 16;
+
     /// <summary>Applies a retention. It always keeps rescues, and the newest, newest complete and newest verified backup.</summary>
     public async Task<PruneResult> PruneAsync(Retention retention, DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
     {
@@ -22,7 +24,7 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         List<BackupId> flawed = [.. damaged], selective = [];
         foreach (var id in intact)
         {
-            if (await folder.TryReadSummaryAsync(id, cancellationToken) is not { IsPartial: false } summary)
+            if (listing.Summaries.GetValueOrDefault(id) is not { IsPartial: false } summary)
             {
                 flawed.Add(id);
             }
@@ -65,24 +67,29 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         var backups = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
         var newest = backups.LastOrDefault().Sequence;
         var reused = parents.Where(run => run.Key.Sequence > newest).Select(run => run.Value).ToHashSet(StringComparer.Ordinal);
-        return new Listing(backups, newest, backups.FindAll(id => !id.IsRescue && (id.Sequence == newest || reused.Contains(id.ToString()))));
+        var listing = new Listing(backups, newest, backups.FindAll(id => !id.IsRescue && (id.Sequence == newest || reused.Contains(id.ToString()))));
+        foreach (var batch in backups.Where(static id => !id.IsRescue).Chunk(ConcurrentCalls))
+        {
+            foreach (var summary in (await Task.WhenAll(batch.Select(id => folder.TryReadSummaryAsync(id, cancellationToken)))).OfType<BackupSummary>())
+            {
+                listing.Summaries.Add(summary.Id, summary);
+            }
+        }
+
+        return listing;
     }
 
     private async Task<PruneResult> DeleteAsync(Listing listing, List<BackupId> doomed, CancellationToken cancellationToken)
     {
         var kept = listing.Backups.Except(doomed).ToList();
-        var live = new LiveObjects(folder);
+        var live = new LiveObjects(folder, listing.Summaries);
         foreach (var id in kept)
         {
             await live.AddAsync(id, cancellationToken);
         }
 
         await confirmLock(cancellationToken);
-        foreach (var id in doomed)
-        {
-            await folder.DeleteAsync($"{Area.Manifests}/{id}", cancellationToken);
-        }
-
+        await DeleteAllAsync(doomed.Select(static id => $"{Area.Manifests}/{id}").ToAsyncEnumerable(), cancellationToken);
         var objects = await SweepAsync(Area.Chunks, (run, number) => !live.Contains(run, number))
             + await SweepAsync(Area.Blobs, (run, number) => !live.Contains(run, number));
         await SweepAsync(Area.Runs, (_, _) => true);
@@ -94,26 +101,31 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         return new PruneResult(doomed, objects, live.Notes);
 
         // Names are "area/run", "area/run/number", or one of them with the suffix of a partial file. Later runs and rescues may still be writing.
-        async Task<long> SweepAsync(string area, Func<BackupId, string, bool> isGarbage)
-        {
-            var count = 0L;
-            await foreach (var name in folder.ListAsync(area, cancellationToken))
-            {
-                var parts = name[(area.Length + 1)..].Split(['/', '.'], 2);
-                if (BackupId.TryParse(parts[0], out var run) && (run.IsRescue ? doomed.Contains(run) : run.Sequence <= listing.Newest)
-                    && isGarbage(run, parts.ElementAtOrDefault(1) ?? string.Empty))
-                {
-                    await folder.DeleteAsync(name, cancellationToken);
-                    count++;
-                }
-            }
+        Task<long> SweepAsync(string area, Func<BackupId, string, bool> isGarbage) => DeleteAllAsync(
+            folder.ListAsync(area, cancellationToken).Where(name => name[(area.Length + 1)..].Split(['/', '.'], 2) is var parts
+                && BackupId.TryParse(parts[0], out var run) && (run.IsRescue ? doomed.Contains(run) : run.Sequence <= listing.Newest)
+                && isGarbage(run, parts.ElementAtOrDefault(1) ?? string.Empty)),
+            cancellationToken);
+    }
 
-            return count;
+    private async Task<long> DeleteAllAsync(IAsyncEnumerable<string> names, CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        await foreach (var batch in names.Chunk(ConcurrentCalls))
+        {
+            await Task.WhenAll(batch.Select(name => folder.DeleteAsync(name, cancellationToken)));
+            count += batch.Length;
         }
+
+        return count;
     }
 
     /// <param name="Backups">All backups, oldest first.</param>
     /// <param name="Newest">The sequence of the newest one, or 0.</param>
     /// <param name="Needed">The backups whose objects a run may be reusing.</param>
-    private sealed record Listing(List<BackupId> Backups, ulong Newest, List<BackupId> Needed);
+    private sealed record Listing(List<BackupId> Backups, ulong Newest, List<BackupId> Needed)
+    {
+        /// <summary>The summaries that can be read, without those of rescues.</summary>
+        public Dictionary<BackupId, BackupSummary> Summaries { get; } = [];
+    }
 }

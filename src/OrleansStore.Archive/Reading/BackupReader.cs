@@ -13,11 +13,13 @@ namespace OrleansStore.Archive.Reading;
 internal sealed class BackupReader
 {
     private readonly ObjectFiles _objects;
+    private readonly ChunkCache _cache;
 
     private BackupReader(StoreFolder folder, BackupManifest manifest)
     {
         (Folder, Manifest) = (folder, manifest);
         _objects = new ObjectFiles(folder, ObjectCodec.ForReading(manifest.Summary, folder.Keys));
+        _cache = new ChunkCache(_objects, folder.MemoryBytes);
     }
 
     public StoreFolder Folder { get; }
@@ -32,29 +34,29 @@ internal sealed class BackupReader
     public static async Task<BackupReader> OpenAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
         new(folder, await folder.ReadManifestAsync(id, cancellationToken));
 
-    /// <summary>Whether a chunk of a bucket can have keys with a prefix.</summary>
-    public static bool MayHave(BackupBucket bucket, int index, NamespaceId namespaceId, ReadOnlySpan<byte> prefix) =>
-        Compare(bucket.Chunks[index].GetFirstKey(), namespaceId, prefix) <= 0
-        && (index + 1 == bucket.Chunks.Count || Compare(bucket.Chunks[index + 1].GetFirstKey(), namespaceId, prefix) >= 0);
+    /// <summary>Whether a slice of a bucket can have keys with a prefix.</summary>
+    public static bool MayHave(BackupBucket bucket, int slice, NamespaceId namespaceId, ReadOnlySpan<byte> prefix) =>
+        BucketSlices.Of(bucket).Starts is var starts && Compare(starts[slice], namespaceId, prefix) <= 0
+        && (slice + 1 == starts.Count || Compare(starts[slice + 1], namespaceId, prefix) >= 0);
 
-    /// <summary>Returns the records of a bucket in ascending order, one chunk at a time. The caller owns their memory.</summary>
+    /// <summary>Returns the records of a bucket in ascending order, one slice at a time. Their memory stays valid.</summary>
     public async IAsyncEnumerable<IReadOnlyList<BackupRecord>> ReadAsync(BackupBucket bucket, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        for (var i = 0; i < bucket.Chunks.Count; i++)
+        for (var i = 0; i < BucketSlices.Of(bucket).Count; i++)
         {
-            yield return await ReadChunkAsync(bucket, i, cancellationToken);
+            yield return await ReadSliceAsync(bucket, i, cancellationToken);
         }
     }
 
-    /// <summary>Returns the records of a bucket that have a prefix, which may be empty. It reads only the chunks that can have some.</summary>
+    /// <summary>Returns the records of a bucket that have a prefix, which may be empty. It reads only the slices that can have some.</summary>
     public async IAsyncEnumerable<BackupRecord> ReadPrefixAsync(
         BackupBucket bucket, NamespaceId namespaceId, ReadOnlyMemory<byte> prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        for (var i = 0; i < bucket.Chunks.Count; i++)
+        for (var i = 0; i < BucketSlices.Of(bucket).Count; i++)
         {
             if (MayHave(bucket, i, namespaceId, prefix.Span))
             {
-                var records = await ReadChunkAsync(bucket, i, cancellationToken);
+                var records = await ReadSliceAsync(bucket, i, cancellationToken);
                 foreach (var record in records.Where(each => Compare(each.Record.Key, namespaceId, prefix.Span) == 0))
                 {
                     yield return record;
@@ -63,9 +65,15 @@ internal sealed class BackupReader
         }
     }
 
-    /// <summary>Returns the records of one chunk of a bucket. The caller owns their memory.</summary>
-    public Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, CancellationToken cancellationToken) =>
-        ReadChunkAsync(bucket, index, new byte[bucket.Chunks[index].Object.Bytes], cancellationToken);
+    /// <summary>Returns the records of one slice of a bucket, which may be none. Their memory stays valid.</summary>
+    public async Task<List<BackupRecord>> ReadSliceAsync(BackupBucket bucket, int slice, CancellationToken cancellationToken)
+    {
+        var records = bucket.Layers is null
+            ? await _objects.ReadChunkAsync(bucket.Chunks, slice, new byte[bucket.Chunks[slice].Object.Bytes], cancellationToken)
+            : await BucketSlices.Of(bucket).ReadAsync(slice, _cache.ReadAsync, cancellationToken);
+        records.RemoveAll(static record => record.IsTombstone);
+        return records;
+    }
 
     public async Task<ReadOnlyMemory<byte>> ReadBlobAsync(BlobReference blob, CancellationToken cancellationToken)
     {
@@ -82,16 +90,18 @@ internal sealed class BackupReader
         var done = 0L;
         foreach (var bucket in Manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets))
         {
-            for (var i = 0; i < bucket.Chunks.Count; i++)
+            // Hidden records and tombstones are checked, but do not count.
+            var end = done + bucket.Records;
+            foreach (var (chunks, i) in bucket.Levels.SelectMany(static chunks => Enumerable.Range(0, chunks.Count), static (chunks, i) => (chunks, i)))
             {
-                using var plain = new PooledBytes(bucket.Chunks[i].Object.Bytes);
-                var records = await ReadChunkAsync(bucket, i, plain.Memory, cancellationToken);
+                using var plain = new PooledBytes(chunks[i].Object.Bytes);
+                var records = await _objects.ReadChunkAsync(chunks, i, plain.Memory, cancellationToken);
                 foreach (var blob in records.Select(record => record.Blob).OfType<BlobReference>())
                 {
                     await _objects.CheckAsync(Area.Blobs, blob.Object, cancellationToken);
                 }
 
-                done += records.Count;
+                done = Math.Min(done + records.Count, end);
                 recordsDone?.Invoke(done);
             }
         }
@@ -102,12 +112,4 @@ internal sealed class BackupReader
         key.Namespace != namespaceId ? key.Namespace.Value.CompareTo(namespaceId.Value)
         : key.Bytes.Span.StartsWith(prefix) ? 0
         : key.Bytes.Span.SequenceCompareTo(prefix);
-
-    private async Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, Memory<byte> plain, CancellationToken cancellationToken)
-    {
-        var records = await _objects.ReadChunkAsync(bucket.Chunks[index], plain, cancellationToken);
-        return index + 1 == bucket.Chunks.Count || records[^1].Record.Key < bucket.Chunks[index + 1].GetFirstKey()
-            ? records
-            : throw Folder.Damage(ObjectFiles.NameOf(Area.Chunks, bucket.Chunks[index].Object), "its keys overlap those of the next chunk");
-    }
 }

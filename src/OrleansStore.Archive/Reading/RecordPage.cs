@@ -1,4 +1,4 @@
-using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Chunks;
 
 namespace OrleansStore.Archive.Reading;
 
@@ -15,7 +15,7 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
     /// <param name="reader">The backup.</param>
     /// <param name="keyspace">The name of the keyspace.</param>
     /// <param name="prefix">The prefix, which may be empty.</param>
-    /// <param name="cursor">The number of chunks of the keyspace that earlier pages covered.</param>
+    /// <param name="cursor">The number of slices of the keyspace that earlier pages covered.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     public static async Task<RecordPage> ReadAsync(
         BackupReader reader, string keyspace, ReadOnlyMemory<byte> prefix, int cursor, CancellationToken cancellationToken)
@@ -25,7 +25,8 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
             ErrorCode.NotFound, $"Backup {summary.Id} has no such keyspace. It has: {string.Join(", ", summary.Keyspaces)}.");
         List<StoreRecord> records = [];
         var (position, chunks, bytes) = (0, 0, 0L);
-        foreach (var (bucket, index) in buckets.SelectMany(IEnumerable<(BackupBucket, int)> (bucket) => bucket.Chunks.Select((_, i) => (bucket, i))))
+        var slices = buckets.SelectMany(static bucket => Enumerable.Range(0, BucketSlices.Of(bucket).Count), static (bucket, i) => (bucket, i));
+        foreach (var (bucket, index) in slices)
         {
             if (position++ < cursor || !BackupReader.MayHave(bucket, index, NamespaceId.Default, prefix.Span))
             {
@@ -37,7 +38,7 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
                 return new RecordPage(records, position - 1);
             }
 
-            foreach (var (record, _) in await reader.ReadChunkAsync(bucket, index, cancellationToken))
+            foreach (var (record, _) in await reader.ReadSliceAsync(bucket, index, cancellationToken))
             {
                 if (record.Key.Namespace == NamespaceId.Default && record.Key.Bytes.Span.StartsWith(prefix.Span))
                 {

@@ -25,6 +25,7 @@ public sealed class FolderBackupTarget : IBackupTarget
     private readonly FolderThreads _reads;
     private readonly FolderThreads _changes;
     private readonly string _root;
+    private readonly Lock _folderRemoval = new();
     private Func<long, long>? _reserveOf;
     private long _writingBytes;
 
@@ -222,10 +223,16 @@ public sealed class FolderBackupTarget : IBackupTarget
         {
             // A manifest must not return after a crash, when its chunks are gone.
             SyncFolder(folder);
+            return true;
         }
-        else if (!Directory.EnumerateFileSystemEntries(folder).Any())
+
+        // Several threads may delete the last files of a folder.
+        lock (_folderRemoval)
         {
-            Directory.Delete(folder);
+            if (Directory.Exists(folder) && !Directory.EnumerateFileSystemEntries(folder).Any())
+            {
+                Directory.Delete(folder);
+            }
         }
 
         return true;

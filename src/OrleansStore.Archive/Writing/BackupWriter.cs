@@ -1,6 +1,8 @@
+using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
+using OrleansStore.Archive.Reading;
 
 namespace OrleansStore.Archive.Writing;
 
@@ -14,32 +16,30 @@ internal sealed class BackupWriter
 
     private readonly StoreFolder _folder;
     private readonly ObjectUploader _uploader;
-    private readonly BackupId _base;
-    private readonly ParentCheck? _check;
+    private readonly BackupSummary? _parent;
+    private readonly NumberSet<BackupId> _lost;
     private readonly UnfinishedRuns _unfinished;
+    private readonly ChunkCache _previousChunks;
     private readonly Lock _gate = new();
-    private readonly Dictionary<BucketId, BackupBucket> _previous = [];
-    private readonly Dictionary<uint, int> _previousCounts = [];
+    private readonly PreviousBuckets _previous;
     private readonly List<string> _notes = [];
     private Attempt? _attempt;
     private bool _mayBePublished;
 
-    private BackupWriter(StoreFolder folder, BackupId id, ObjectCodec codec, ParentBackup? parent, UnfinishedRuns unfinished)
+    private BackupWriter(StoreFolder folder, BackupId id, RunOptions options, ObjectCodec codec, ParentBackup? parent, UnfinishedRuns unfinished)
     {
-        (_folder, Id, _check, _unfinished) = (folder, id, parent?.Check, unfinished);
-        _base = parent?.Manifest.Summary.Base ?? unfinished.Runs.FirstOrDefault(id);
+        (_folder, Id, Options, _unfinished) = (folder, id, options, unfinished);
+        (_parent, _lost, _previous) = (parent?.Manifest.Summary, parent?.Check?.Lost ?? new(), new PreviousBuckets(parent));
         _uploader = new ObjectUploader(folder, id, codec, unfinished);
-        foreach (var keyspace in parent?.Manifest.Keyspaces ?? [])
-        {
-            _previousCounts[keyspace.Id] = keyspace.BucketCount;
-            foreach (var bucket in keyspace.Buckets)
-            {
-                _previous[IdOf(keyspace, bucket.Number)] = bucket;
-            }
-        }
+        _previousChunks = new ChunkCache(_uploader.Files, folder.MemoryBytes);
     }
 
     public BackupId Id { get; }
+
+    public RunOptions Options { get; }
+
+    /// <inheritdoc cref="StoreFolder.MemoryBytes"/>
+    public long MemoryBytes => _folder.MemoryBytes;
 
     public bool IsEncrypted => _uploader.Codec.KeyId is not null;
 
@@ -54,16 +54,19 @@ internal sealed class BackupWriter
     /// <summary>The names of the keyspaces that the run is to leave out.</summary>
     public IReadOnlyList<string> Excluded { get; set; } = [];
 
+    /// <summary>The time at which all buckets were done. A frequent schedule rests after a long run.</summary>
+    public DateTimeOffset? Ended { get; set; }
+
     private Attempt Current => _attempt ?? throw new InvalidOperationException("The backup has not begun.");
 
     /// <summary>Chooses the backup whose objects the run reuses, and announces the run to later pruners.</summary>
     /// <remarks>The caller must confirm its lock after this call, so that every later holder of the lock sees the announcement.</remarks>
     /// <exception cref="StoreException">The target fails, or has a backup that is not older than <paramref name="id"/>.</exception>
     public static Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
-        StartAsync(folder, id, int.MaxValue, cancellationToken);
+        StartAsync(folder, id, new RunOptions(), cancellationToken);
 
-    /// <summary>Starts a run that remembers a limited number of the objects of unfinished runs.</summary>
-    public static async Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, int maxResumedObjects, CancellationToken cancellationToken)
+    /// <inheritdoc cref="StartAsync(StoreFolder, BackupId, CancellationToken)"/>
+    public static async Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, RunOptions options, CancellationToken cancellationToken)
     {
         var codec = ObjectCodec.ForWriting(folder.Keys);
         var existing = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
@@ -75,12 +78,12 @@ internal sealed class BackupWriter
 
         var (parent, obstacle) = id.IsRescue || existing is [] or [.., { IsRescue: true }]
             ? default
-            : await ParentBackup.ChooseAsync(folder, existing[^1], codec, cancellationToken);
+            : await ParentBackup.ChooseAsync(folder, existing[^1], codec, options.CheckedBytes, cancellationToken);
         await folder.WriteTextAsync($"{Area.Runs}/{id}", parent?.Manifest.Summary.Id.ToString() ?? "full", cancellationToken);
-        var unfinished = new UnfinishedRuns(folder, codec, maxResumedObjects);
+        var unfinished = new UnfinishedRuns(folder, codec, options.MaxResumedObjects);
         await unfinished.ReadAsync(existing.LastOrDefault().Sequence, id.Sequence, cancellationToken);
-        var writer = new BackupWriter(folder, id, codec, parent, unfinished);
-        if (parent?.Check.Lost.Count is > 0 and var lost)
+        var writer = new BackupWriter(folder, id, options, codec, parent, unfinished);
+        if (writer._lost.Count is > 0 and var lost)
         {
             writer.AddNote($"Backup {existing[^1]} is damaged: {lost} of its objects are missing or altered. This backup does not depend on them.");
         }
@@ -100,21 +103,11 @@ internal sealed class BackupWriter
         {
             foreach (var (id, bucket) in _attempt?.Buckets ?? [])
             {
-                _previous[id] = bucket;
+                _previous.Replace(id, bucket);
             }
 
             _attempt = new Attempt(time, epoch, [.. keyspaces], new ManifestLimit(_folder.MemoryBytes));
-            Array.ForEach(_attempt.Keyspaces, FollowSplits);
-        }
-    }
-
-    /// <summary>Returns the position at which a bucket can be reused, or null if it must be read.</summary>
-    public BucketPosition? PreviousPosition(BucketId bucket)
-    {
-        lock (_gate)
-        {
-            return _previous.GetValueOrDefault(bucket) is { Position.HadPrepared: false } previous
-                && _check?.AffectedChunks.Overlaps(previous.Chunks.Select(chunk => chunk.Object)) != true ? previous.Position : null;
+            Array.ForEach(_attempt.Keyspaces, _previous.FollowSplits);
         }
     }
 
@@ -123,44 +116,35 @@ internal sealed class BackupWriter
     {
         lock (_gate)
         {
-            if (PreviousPosition(bucket) is not { } position || position.Origin != origin || position.Index != index)
+            if (_previous.FindIntact(bucket, origin) is not { Position.HadPrepared: false } previous || previous.Position.Index != index
+                || (previous.Layers is not null && LayerRules.IsTooOld(previous, Current.Time)))
             {
                 return false;
             }
 
-            Current.Reset(bucket);
-            Current.Grow(bucket, _previous[bucket].Chunks.Sum(ManifestLimit.SizeOf));
-            Current.Add(bucket, _previous[bucket]);
+            Current.Add(bucket, previous);
             return true;
         }
     }
 
-    /// <summary>Starts to write a bucket. If the result is disposed before it is complete, the bucket can be opened again.</summary>
-    public BucketWriter OpenBucket(BucketId bucket, BucketPosition position)
+    /// <summary>Returns a bucket of the previous backup if it may get a layer, and otherwise null.</summary>
+    public BackupBucket? FindBase(BucketId bucket, ulong origin)
     {
         lock (_gate)
         {
-            // A bucket that completes after the next Begin is added to the attempt that was given up.
-            var attempt = Current;
-            attempt.Reset(bucket);
-            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], _check?.Lost ?? new(), Count, Complete);
-
-            void Count(ChunkReference chunk)
-            {
-                lock (_gate)
-                {
-                    attempt.Grow(bucket, ManifestLimit.SizeOf(chunk));
-                }
-            }
-
-            void Complete(IReadOnlyList<ChunkReference> chunks)
-            {
-                lock (_gate)
-                {
-                    attempt.Add(bucket, new BackupBucket(bucket.Number, position) { Chunks = chunks });
-                }
-            }
+            return _previous.FindIntact(bucket, origin) is { } previous && !LayerRules.IsTooOld(previous, Current.Time) ? previous : null;
         }
+    }
+
+    /// <summary>Starts to write a whole bucket. If the result is disposed before it is complete, the bucket can be opened again.</summary>
+    public BucketWriter OpenBucket(BucketId bucket, BucketPosition position) => Open(bucket, new BackupBucket(bucket.Number, position));
+
+    /// <summary>Starts to add a layer to a bucket that <see cref="FindBase"/> has returned. It can be given up like a whole one.</summary>
+    public LayerWriter OpenLayer(BucketId bucket, BucketPosition position, BackupBucket previous, int changedKeys)
+    {
+        var kept = LayerRules.CountKeptLayers(previous, changedKeys);
+        var start = new BackupBucket(bucket.Number, position) { Chunks = previous.Chunks, Layers = kept > 0 ? [.. previous.Layers!.Take(kept)] : null };
+        return new LayerWriter(Open(bucket, start), previous, ReadPreviousAsync);
     }
 
     /// <summary>Adds a remark for the operator to the manifest. Remarks after the first thousand are dropped.</summary>
@@ -183,6 +167,19 @@ internal sealed class BackupWriter
             if (++Current.OmissionCount <= MaxNotes)
             {
                 Current.Omissions.Add(description);
+            }
+        }
+    }
+
+    /// <summary>Reports that a bucket keeps being copied whole, because its history does not reach back to the previous backup.</summary>
+    public void ReportShortHistory(string keyspace, uint bucket)
+    {
+        lock (_gate)
+        {
+            if (Current.ShortHistory.Add(keyspace))
+            {
+                AddNote($"Bucket {bucket} and maybe others of the keyspace {keyspace} keep being copied whole, because their history does not reach back to " +
+                    "the previous backup. Raise its historyBytes.");
             }
         }
     }
@@ -257,8 +254,6 @@ internal sealed class BackupWriter
         }
     }
 
-    private static BucketId IdOf(BackupKeyspace keyspace, uint number) => new(number) { Keyspace = new KeyspaceId(keyspace.Id) };
-
     private static void RequireNewest(StoreFolder folder, BackupId id, List<BackupId> existing)
     {
         if (!id.IsRescue && existing.FindLast(other => other != id && other.Sequence >= id.Sequence) is { IsRescue: false } later)
@@ -289,19 +284,48 @@ internal sealed class BackupWriter
         }
     }
 
-    /// <summary>After a split, each bucket must be read again, but it finds its blobs in the previous bucket that had its hashes.</summary>
-    private void FollowSplits(BackupKeyspace keyspace)
+    private BucketWriter Open(BucketId id, BackupBucket start)
     {
-        var before = _previousCounts.GetValueOrDefault(keyspace.Id, keyspace.BucketCount);
-        _previousCounts[keyspace.Id] = keyspace.BucketCount;
-        if (before != keyspace.BucketCount)
+        lock (_gate)
         {
-            var sources = Enumerable.Range(0, before).Select(number => _previous.GetValueOrDefault(IdOf(keyspace, (uint)number))).ToList();
-            for (uint number = 0; number < keyspace.BucketCount; number++)
+            // A bucket that completes after the next Begin is added to the attempt that was given up.
+            var attempt = Current;
+            attempt.Reset(id, start);
+            return new BucketWriter(_uploader, start, _previous.LevelsOf(id), _lost, Count, Complete);
+
+            void Count(ChunkReference chunk)
             {
-                var chunks = sources[(int)(number * before / keyspace.BucketCount)]?.Chunks ?? [];
-                _previous[IdOf(keyspace, number)] = new BackupBucket(number, Position: default) { Chunks = chunks };
+                lock (_gate)
+                {
+                    attempt.Grow(id, ManifestLimit.SizeOf(chunk));
+                }
             }
+
+            void Complete(BackupBucket bucket)
+            {
+                lock (_gate)
+                {
+                    attempt.Add(id, bucket);
+                }
+            }
+        }
+    }
+
+    // Damage fails this run. The marker makes the next one a full backup.
+    private async Task<List<BackupRecord>> ReadPreviousAsync(IReadOnlyList<ChunkReference> chunks, int index, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _previousChunks.ReadAsync(chunks, index, cancellationToken);
+        }
+        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged && _parent is not null)
+        {
+            if (await _folder.ExistsAsync($"{Area.Manifests}/{_parent.Id}", cancellationToken))
+            {
+                await BackupCatalog.RecordDamageAsync(_folder, _parent.Id, damage, cancellationToken);
+            }
+
+            throw;
         }
     }
 
@@ -314,7 +338,7 @@ internal sealed class BackupWriter
             [
                 .. attempt.Keyspaces.Select(keyspace => keyspace with
                 {
-                    Buckets = [.. Enumerable.Range(0, keyspace.BucketCount).Select(number => attempt.Get(IdOf(keyspace, (uint)number)))],
+                    Buckets = [.. Enumerable.Range(0, keyspace.BucketCount).Select(number => attempt.Get(keyspace.IdOf((uint)number)))],
                 }),
             ];
             var buckets = keyspaces.SelectMany(keyspace => keyspace.Buckets).ToList();
@@ -322,7 +346,7 @@ internal sealed class BackupWriter
             {
                 Id = Id,
                 Store = _folder.Store,
-                Base = _base,
+                Base = _parent?.Base ?? _unfinished.Runs.FirstOrDefault(Id),
                 Time = attempt.Time,
                 KeyId = _uploader.Codec.KeyId,
                 Keyspaces = [.. keyspaces.Select(keyspace => keyspace.Name)],
@@ -332,40 +356,10 @@ internal sealed class BackupWriter
                 WrittenBytes = WrittenBytes,
                 Omissions = attempt.OmissionCount > 0 ? attempt.OmissionCount : null,
                 Excluded = Excluded.Count > 0 ? Excluded : null,
+                ShortHistory = attempt.ShortHistory.Count > 0 ? [.. attempt.ShortHistory] : null,
             };
+            summary = Options.IsFrequent ? summary with { Parent = _parent?.Id, Runner = Options.Runner ?? _parent?.Runner, Ended = Ended } : summary;
             return new BackupManifest(summary, attempt.Epoch, keyspaces, [.. _notes, .. attempt.Omissions]);
         }
-    }
-
-    private sealed record Attempt(DateTimeOffset Time, ulong Epoch, BackupKeyspace[] Keyspaces, ManifestLimit Limit)
-    {
-        // The estimated share of each bucket in the manifest, and their sum.
-        private readonly Dictionary<BucketId, long> _shares = [];
-        private long _manifestBytes;
-
-        public Dictionary<BucketId, BackupBucket> Buckets { get; } = [];
-
-        public long Records { get; private set; }
-
-        public List<string> Omissions { get; } = [];
-
-        public int OmissionCount { get; set; }
-
-        public void Add(BucketId id, BackupBucket bucket)
-        {
-            Records += bucket.Records - (Buckets.GetValueOrDefault(id)?.Records ?? 0);
-            Buckets[id] = bucket;
-        }
-
-        /// <summary>Counts a bucket as empty, because it is written from its start.</summary>
-        public void Reset(BucketId id) => Grow(id, ManifestLimit.BucketBytes - _shares.GetValueOrDefault(id));
-
-        public void Grow(BucketId id, long bytes)
-        {
-            _shares[id] = _shares.GetValueOrDefault(id) + bytes;
-            Limit.RequireWritable(_manifestBytes += bytes);
-        }
-
-        public BackupBucket Get(BucketId id) => Buckets.GetValueOrDefault(id) ?? throw new InvalidOperationException($"Bucket {id} is not in the backup.");
     }
 }

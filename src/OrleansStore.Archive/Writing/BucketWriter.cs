@@ -14,8 +14,8 @@ internal sealed class BucketWriter : IDisposable
 
     private readonly ObjectUploader _uploader;
     private readonly Dictionary<string, ChunkReference> _previousChunks;
-    private readonly PreviousBlobs _previousBlobs;
-    private readonly Action<IReadOnlyList<ChunkReference>> _complete;
+    private readonly PreviousBlobs[] _previousBlobs;
+    private readonly Action<BackupBucket> _complete;
     private readonly Action<ChunkReference> _count;
     private readonly ChunkBuilder _builder;
     private readonly List<ChunkReference> _chunks = [];
@@ -23,24 +23,38 @@ internal sealed class BucketWriter : IDisposable
     private readonly byte[] _lastKeyBytes = new byte[VersionKeys.MaxBytes];
     private StoreKey _lastKey;
 
+    /// <param name="uploader">Stores the objects.</param>
+    /// <param name="empty">The bucket without its chunks.</param>
+    /// <param name="previous">The levels of the bucket in the previous backup.</param>
+    /// <param name="lost">The objects of that backup that must not be reused.</param>
+    /// <param name="count">Receives each chunk at once.</param>
+    /// <param name="complete">Receives the bucket when it is stored.</param>
     public BucketWriter(
-        ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, NumberSet<BackupId> lost, Action<ChunkReference> count,
-        Action<IReadOnlyList<ChunkReference>> complete)
+        ObjectUploader uploader, BackupBucket empty, IReadOnlyList<IReadOnlyList<ChunkReference>> previous, NumberSet<BackupId> lost,
+        Action<ChunkReference> count, Action<BackupBucket> complete)
     {
-        (_uploader, _count, _complete) = (uploader, count, complete);
-        previous = [.. previous.Where(chunk => !lost.Contains(chunk.Object.Run, chunk.Object.Number))];
-        _previousChunks = previous.DistinctBy(chunk => chunk.Object.Hash).ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
-        _previousBlobs = new PreviousBlobs(uploader.Files, previous, lost);
+        (_uploader, Bucket, _count, _complete) = (uploader, empty, count, complete);
+        var intact = previous.Select(chunks => chunks.Where(chunk => !lost.Contains(chunk.Object.Run, chunk.Object.Number)).ToList()).ToList();
+        _previousChunks = intact.Take(1).SelectMany(chunks => chunks).DistinctBy(chunk => chunk.Object.Hash)
+            .ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
+        _previousBlobs = [.. intact.Select(chunks => new PreviousBlobs(uploader.Files, chunks, lost))];
         _builder = new ChunkBuilder(uploader.Codec.BoundarySeed);
+    }
+
+    /// <summary>The description of the bucket. The caller may change it until the bucket is complete.</summary>
+    /// <remarks>The new chunks are a layer if it has <see cref="BackupBucket.VisibleRecords"/>, and otherwise its whole copy.</remarks>
+    public BackupBucket Bucket { get; set; }
+
+    /// <summary>Adds the next record or tombstone. Its blob, if it has one, must be one of the previous backup.</summary>
+    public ValueTask AddAsync(BackupRecord record, CancellationToken cancellationToken)
+    {
+        Accept(record.Record);
+        return _builder.Add(record.Record, record.Blob, record.IsTombstone) ? FlushAsync(cancellationToken) : default;
     }
 
     /// <summary>Adds the next record, and copies its bytes.</summary>
     /// <exception cref="ArgumentException">The key is not above the last one, or the record has an owner or lacks its value.</exception>
-    public ValueTask AddAsync(StoreRecord record, CancellationToken cancellationToken)
-    {
-        Accept(record);
-        return _builder.Add(record, blob: null) ? FlushAsync(cancellationToken) : default;
-    }
+    public ValueTask AddAsync(StoreRecord record, CancellationToken cancellationToken) => AddAsync(new BackupRecord(record, Blob: null), cancellationToken);
 
     /// <summary>Adds the next record with a blob. The key and the value of the record must determine the bytes of the blob.</summary>
     /// <param name="record">The record.</param>
@@ -49,7 +63,13 @@ internal sealed class BucketWriter : IDisposable
     public async ValueTask AddAsync(StoreRecord record, Func<CancellationToken, ValueTask<ReadOnlyMemory<byte>>> read, CancellationToken cancellationToken)
     {
         Accept(record);
-        if (await _previousBlobs.FindAsync(record, cancellationToken) is not { } blob)
+        BlobReference? blob = null;
+        for (var level = _previousBlobs.Length - 1; level >= 0 && blob is null; level--)
+        {
+            blob = await _previousBlobs[level].FindAsync(record, cancellationToken);
+        }
+
+        if (blob is null)
         {
             var bytes = await read(cancellationToken);
             blob = new BlobReference(Upload(Area.Blobs, bytes.Span, _uploader.Codec.Hash(bytes.Span), cancellationToken));
@@ -71,7 +91,12 @@ internal sealed class BucketWriter : IDisposable
         }
 
         await WaitForUploadsAsync(0);
-        _complete(_chunks);
+        _complete(Bucket switch
+        {
+            { VisibleRecords: null } => Bucket with { Chunks = _chunks },
+            _ when _chunks.Count > 0 => Bucket with { Layers = [.. Bucket.Layers ?? [], _chunks] },
+            _ => Bucket with { VisibleRecords = Bucket.Layers is null ? null : Bucket.VisibleRecords },
+        });
     }
 
     public void Dispose() => _builder.Dispose();

@@ -7,15 +7,15 @@ namespace OrleansStore.Archive.Writing;
 
 /// <summary>Decides whether a run may reuse the objects of the newest backup. It never reuses those of an older one, which pruning may delete.</summary>
 /// <param name="Manifest">The newest backup.</param>
-/// <param name="Check">Its objects that cannot be reused.</param>
-internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck Check)
+/// <param name="Check">Its objects that cannot be reused; null if it was not checked.</param>
+internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
 {
     // Ends the marker of a backup whose lost objects are all known. Such damage needs no full backup.
     private const string KnownDamage = "The next backup writes them again.";
 
     /// <summary>Returns the backup to reuse, or else the reason for a full backup.</summary>
     public static async Task<(ParentBackup? Parent, string? Obstacle)> ChooseAsync(
-        StoreFolder folder, BackupId newest, ObjectCodec codec, CancellationToken cancellationToken)
+        StoreFolder folder, BackupId newest, ObjectCodec codec, long? checkedBytes, CancellationToken cancellationToken)
     {
         BackupManifest parent;
         try
@@ -33,7 +33,8 @@ internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck Check)
         }
 
         // Verification stops at the first damage, so any object since the last full backup may be affected.
-        foreach (var damaged in (await folder.ListIdsAsync(Area.Damaged, cancellationToken)).Where(id => id.Sequence >= parent.Summary.Base.Sequence))
+        var marked = (await folder.ListIdsAsync(Area.Damaged, cancellationToken)).FindAll(id => id.Sequence >= parent.Summary.Base.Sequence);
+        foreach (var damaged in marked)
         {
             if ((await folder.ReadTextAsync($"{Area.Damaged}/{damaged}", cancellationToken))?.EndsWith(KnownDamage, StringComparison.Ordinal) == false)
             {
@@ -41,7 +42,12 @@ internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck Check)
             }
         }
 
-        var check = await ParentCheck.RunAsync(folder, parent, codec, cancellationToken);
+        if (checkedBytes is null && !marked.Contains(newest))
+        {
+            return (new ParentBackup(parent, Check: null), null);
+        }
+
+        var check = await ParentCheck.RunAsync(folder, parent, codec, checkedBytes ?? RunOptions.MaxCheckedBytes, cancellationToken);
         var finding = $"{check.Lost.Count} objects of backup {newest} are missing or altered.";
 
         // A runner that has lost its lock may find that the backup was pruned meanwhile.

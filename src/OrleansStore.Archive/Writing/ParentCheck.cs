@@ -7,7 +7,6 @@ namespace OrleansStore.Archive.Writing;
 /// <summary>Finds the objects of a backup that the next run must write again. It looks for all of them in a list, and reads a bounded share.</summary>
 internal sealed class ParentCheck
 {
-    private const long MaxReadBytes = 256 * 1024 * 1024;
     private const int MaxReads = 1000;
     private const int ConcurrentReads = 4;
 
@@ -29,10 +28,11 @@ internal sealed class ParentCheck
     /// <summary>Whether an object is altered and others were not read, so that none can be trusted.</summary>
     public bool MayHaveMissedDamage { get; private set; }
 
-    public static async Task<ParentCheck> RunAsync(StoreFolder folder, BackupManifest parent, ObjectCodec codec, CancellationToken cancellationToken)
+    public static async Task<ParentCheck> RunAsync(
+        StoreFolder folder, BackupManifest parent, ObjectCodec codec, long maxReadBytes, CancellationToken cancellationToken)
     {
-        var chunks = parent.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.Chunks).ToList();
-        var stride = 1 + Math.Max(parent.Summary.StoredBytes / MaxReadBytes, chunks.Sum(chunk => 1L + chunk.Blobs.Count) / MaxReads);
+        var chunks = parent.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.AllChunks).ToList();
+        var stride = 1 + Math.Max(parent.Summary.StoredBytes / maxReadBytes, chunks.Sum(chunk => 1L + chunk.Blobs.Count) / MaxReads);
         var check = new ParentCheck(new ObjectFiles(folder, codec), (ulong)stride, new SplitMix64(parent.Summary.Id.Sequence).NextUInt64());
         foreach (var area in (string[])[Area.Chunks, Area.Blobs])
         {

@@ -8,23 +8,21 @@ internal static class BackupContents
 {
     /// <param name="record">A record of any namespace.</param>
     /// <param name="withCredentials">Whether the backup is encrypted, and may therefore hold token hashes and S3 secrets.</param>
-    public static bool Includes(StoreRecord record, bool withCredentials)
-    {
-        if (record.Owner is not null)
-        {
-            // A restore acts as if every lease had expired.
-            return false;
-        }
+    /// <remarks>It holds no record with an owner, because a restore acts as if every lease had expired.</remarks>
+    public static bool Includes(StoreRecord record, bool withCredentials) => record.Owner is null && Includes(record.Key, withCredentials);
 
-        var key = record.Key.Bytes.Span;
-        if (record.Key.Namespace == NamespaceId.System)
+    /// <summary>Whether a backup holds the record of a key, if that has no owner.</summary>
+    public static bool Includes(StoreKey stored, bool withCredentials)
+    {
+        var key = stored.Bytes.Span;
+        if (stored.Namespace == NamespaceId.System)
         {
             // Locks, leases, outbox messages and statistics mean something only in the store that made them.
             var rest = key.StartsWith(AccessRecords.Prefix.Span) ? key[AccessRecords.Prefix.Length..] : [];
             return rest.StartsWith("u/"u8) || rest.StartsWith("r/"u8) || (withCredentials && rest.StartsWith("c/"u8));
         }
 
-        return record.Key.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout;
+        return stored.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout;
     }
 
     /// <summary>Gives a versioned file an expiry in place of its lease, so that a restore keeps it as an old version.</summary>

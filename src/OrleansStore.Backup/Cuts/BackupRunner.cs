@@ -1,5 +1,6 @@
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Writing;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
@@ -26,7 +27,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     private const int ConcurrentBuckets = 4;
 
     // A log index identifies a state only within one history. If all data folders are restored from older copies, the store uses the same indexes again,
-    // but with other processes. So a bucket counts as unchanged only if this process copied it. Zero until the first backup.
+    // but with other processes. So a run builds only on the buckets that this process copied. Zero until the first backup.
     private ulong _origin;
 
     /// <summary>Fills a backup. The caller commits or abandons it.</summary>
@@ -34,7 +35,6 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     public async Task RunAsync(BackupWriter writer, CancellationToken cancellationToken)
     {
         await LevelGate.RequireAsync(router.Status, router.Time, "A backup", cancellationToken);
-        Interlocked.CompareExchange(ref _origin, random.NextUInt64(), 0);
         for (var cuts = 1; ; cuts++)
         {
             await using var cut = await new CutFinder(router, silo, random, hold).FindAsync(cancellationToken);
@@ -65,8 +65,11 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                 : keyspace.Policy,
         };
 
-    private async Task CopyAsync(Cut cut, BackupWriter writer, CancellationToken cancellationToken)
+    /// <summary>Copies all keyspaces as of a cut.</summary>
+    /// <exception cref="CutLostException">The cut can no longer be read.</exception>
+    public async Task CopyAsync(Cut cut, BackupWriter writer, CancellationToken cancellationToken)
     {
+        Interlocked.CompareExchange(ref _origin, random.NextUInt64() | 1, 0);
         var topology = cut.Placement.Topology;
         List<KeyspaceStatus> keyspaces =
         [
@@ -106,43 +109,13 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         var reader = new CutReader(cut, router, silo);
         var buckets = cut.Placement.In(keyspace.Id)!.Buckets.ToList();
         var blocks = new BlockReader(await router.Directory.OpenAsync(keyspace.Name, cancellationToken));
-        var (copier, origin) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), Interlocked.Read(ref _origin));
-        try
-        {
-            await Workers.ForEachAsync(buckets, ConcurrentBuckets, CopyBucketAsync, cancellationToken);
-        }
-        finally
-        {
-            // A bucket that was copied without a damaged block must not be reused. At a later cut, a file may need the block.
-            if (blocks.Unreadable.Any(static content => content.Value == ErrorCode.FileDamaged))
-            {
-                Interlocked.Exchange(ref _origin, random.NextUInt64());
-            }
-        }
-
+        var usesLayers = router.Environment.Client.FeatureFloor >= FeatureLevels.Contention;
+        var copier = new BucketCopier(blocks, withCredentials: writer.IsEncrypted) { KeepsUnusedBlocks = usesLayers && writer.Options.IsFrequent };
+        var saver = new BucketSaver(cut, reader, keyspace, copier, writer) { Origin = Interlocked.Read(ref _origin), UsesLayers = usesLayers };
+        await Workers.ForEachAsync(buckets, ConcurrentBuckets, saver.SaveAsync, cancellationToken);
         if (!blocks.Unreadable.IsEmpty)
         {
             await Workers.ForEachAsync([.. buckets.SelectMany(cut.HalvesOf)], ConcurrentBuckets, CheckNamesAsync, cancellationToken);
-        }
-
-        async Task CopyBucketAsync(BucketId id, CancellationToken stop)
-        {
-            // The halves of an open doubling are saved as one bucket. Indexes only grow, so their sum stays the same only if both do.
-            var (halves, saved) = (cut.HalvesOf(id), id with { Number = cut.Placement.RangeOf(id).Position });
-            var index = halves.Aggregate(0UL, (sum, half) => sum + cut.IndexOf(half).Value);
-            if (!writer.TryReuse(saved, origin, index))
-            {
-                var decided = await Task.WhenAll(halves.Select(half => reader.DecideAsync(half, stop)));
-                if (decided.Any(static half => half.HasUndecided))
-                {
-                    writer.AddOmission($"Bucket {id.Number} of the keyspace {keyspace.Name} may lack a transaction with a keyspace that has no majority.");
-                }
-
-                var position = new BucketPosition(origin, index, decided.Max(static half => half.Revision.Value), decided.Any(static half => half.HadPrepared));
-                using var target = writer.OpenBucket(saved, position);
-                await copier.CopyAsync(after => decided.Select(half => reader.ListAsync(half, after, stop)).Aggregate(RecordLists.MergeAsync), target, stop);
-                await target.CompleteAsync(stop);
-            }
         }
 
         async Task CheckNamesAsync(BucketId id, CancellationToken stop)

@@ -1,5 +1,7 @@
 using System.Buffers;
+using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Writing;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Files.Copies;
 
 namespace OrleansStore.Backup.Cuts;
@@ -12,45 +14,78 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
     // About 3 MB for each bucket that is being copied.
     private const int MaxUnusedEntries = 65_536;
 
+    /// <summary>Whether the blocks of deleted files and of unfinished uploads are copied too.</summary>
+    public bool KeepsUnusedBlocks { get; init; }
+
     /// <summary>Copies a bucket. A block that is gone or damaged is left out, and is listed in <see cref="BlockReader.Unreadable"/>.</summary>
     /// <param name="records">Lists the records of all namespaces in ascending order, after a key or from the start. It always gives the same records.</param>
     /// <param name="writer">Receives the records. The caller completes it.</param>
     /// <param name="cancellationToken">Ends the copy.</param>
-    public async Task CopyAsync(Func<StoreKey?, IAsyncEnumerable<StoreRecord>> records, BucketWriter writer, CancellationToken cancellationToken)
+    public async Task<CopyTraits> CopyAsync(Func<StoreKey?, IAsyncEnumerable<StoreRecord>> records, BucketWriter writer, CancellationToken cancellationToken)
     {
-        var (unused, hasReadAhead) = (new UnusedBlocks(MaxUnusedEntries), false);
+        var (unused, hasReadAhead, traits) = (new UnusedBlocks(MaxUnusedEntries), false, CopyTraits.None);
         var released = new ReleasedRecords(records);
         await foreach (var listed in records(null))
         {
-            var record = await released.AfterExpiryAsync(BackupContents.KeepVersion(listed));
-            if (record.Key.Namespace == NamespaceId.Files)
+            if (listed.Key.Namespace == NamespaceId.Files)
             {
-                unused.Observe(record);
+                unused.Observe(BackupContents.KeepVersion(listed));
             }
 
-            if (!BackupContents.Includes(record, withCredentials))
+            if (await SelectAsync(listed, released) is not { } record)
             {
                 continue;
             }
 
-            if (record.Key.Namespace != NamespaceId.Contents)
+            if (record.Key.Namespace == NamespaceId.Contents && !KeepsUnusedBlocks)
             {
-                await writer.AddAsync(record, cancellationToken);
-                continue;
-            }
-
-            if (!hasReadAhead)
-            {
-                await ReadAheadAsync(records(UnusedBlocks.Start), unused);
+                await (hasReadAhead ? Task.CompletedTask : ReadAheadAsync(records(UnusedBlocks.Start), unused));
                 hasReadAhead = true;
+                if (unused.Contains(record.Key.Bytes.Span))
+                {
+                    traits |= CopyTraits.LacksBlocks;
+                    continue;
+                }
             }
 
-            if (!unused.Contains(record.Key.Bytes.Span))
+            traits |= await AddAsync(record, writer, cancellationToken) | (listed.Owner is null ? CopyTraits.None : CopyTraits.HasLeasedRecords);
+        }
+
+        return traits;
+    }
+
+    /// <summary>Copies the records of changed keys into a layer. The caller must give up the layer if it lacks blocks.</summary>
+    /// <param name="reader">Reads the cut.</param>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="keys">Its changed keys.</param>
+    /// <param name="basis">Describes the bucket in the previous backup.</param>
+    /// <param name="layer">Receives the records. The caller completes it.</param>
+    /// <param name="cancellationToken">Ends the copy.</param>
+    public async Task<CopyTraits> CopyChangesAsync(
+        CutReader reader, DecidedBucket bucket, ChangedKeys keys, LayerBasis basis, LayerWriter layer, CancellationToken cancellationToken)
+    {
+        var (released, traits) = (new ReleasedRecords(after => reader.ListAsync(bucket, after, cancellationToken)), CopyTraits.None);
+        await foreach (var (key, found) in reader.LookUpAsync(bucket, keys.ToSortedList(), cancellationToken))
+        {
+            var wasSaved = keys[key] switch
             {
-                var isBlock = ContentKeys.KindOf(record.Key.Bytes.Span) == ContentKind.Block;
-                await (isBlock ? AddBlockAsync(record, writer, cancellationToken) : writer.AddAsync(record, cancellationToken));
+                PreviousKind.Missing => false,
+                PreviousKind.Unowned => true,
+                PreviousKind.Owned when !basis.HasLeasedRecords => false,
+                _ => await layer.HadAsync(key, cancellationToken),
+            };
+            if (found is not null && await SelectAsync(found, released) is { } record)
+            {
+                var writer = await layer.BeginPutAsync(key, isNew: !wasSaved, cancellationToken);
+                traits |= await AddAsync(record, writer, cancellationToken) | (found.Owner is null ? CopyTraits.None : CopyTraits.HasLeasedRecords);
+            }
+            else if (wasSaved)
+            {
+                await layer.RemoveAsync(key, cancellationToken);
             }
         }
+
+        return traits;
     }
 
     // Layouts, trash entries and uploads sort after the blocks that they describe.
@@ -67,7 +102,22 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
         }
     }
 
-    private async ValueTask AddBlockAsync(StoreRecord record, BucketWriter writer, CancellationToken cancellationToken)
+    /// <summary>Returns a record as a backup holds it, or null if it is left out.</summary>
+    private async ValueTask<StoreRecord?> SelectAsync(StoreRecord stored, ReleasedRecords released) =>
+        await released.AfterExpiryAsync(BackupContents.KeepVersion(stored)) is var record && BackupContents.Includes(record, withCredentials) ? record : null;
+
+    private async ValueTask<CopyTraits> AddAsync(StoreRecord record, BucketWriter writer, CancellationToken cancellationToken)
+    {
+        if (record.Key.Namespace == NamespaceId.Contents && ContentKeys.KindOf(record.Key.Bytes.Span) == ContentKind.Block)
+        {
+            return await AddBlockAsync(record, writer, cancellationToken);
+        }
+
+        await writer.AddAsync(record, cancellationToken);
+        return CopyTraits.None;
+    }
+
+    private async ValueTask<CopyTraits> AddBlockAsync(StoreRecord record, BucketWriter writer, CancellationToken cancellationToken)
     {
         // Without its copies, the record stays the same when they move, so the next backup reuses the bytes. The key must not leave the store.
         var block = BlockRecord.Decode(record.Value);
@@ -76,10 +126,12 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
         try
         {
             await writer.AddAsync(record with { Value = value, ValueBytes = value.Length }, ReadAsync, cancellationToken);
+            return CopyTraits.None;
         }
         catch (StoreException failure) when (BlockReader.IsPermanent(failure))
         {
             // The reader has listed the content, and the caller finds out whether a file needs it.
+            return CopyTraits.LacksBlocks | (failure.Code == ErrorCode.FileDamaged ? CopyTraits.LacksDamagedBlocks : CopyTraits.None);
         }
         finally
         {

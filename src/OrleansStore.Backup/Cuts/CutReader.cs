@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Diagnostics;
 using OrleansStore.Service;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Access;
@@ -32,6 +33,7 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
         }
         while (answer.HasMore);
 
+        var cutRevision = answer.Revision;
         HashSet<PartId> dropped = [];
         var participants = prepared.SelectMany(static part => part.Others, static (part, other) => (part.Id, Other: other));
         foreach (var asked in participants.GroupBy(static each => each.Other.Bucket))
@@ -50,6 +52,7 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
 
         return new DecidedBucket(bucket, answer.Revision, HadPrepared: prepared.Count > 0, committed)
         {
+            CutRevision = cutRevision,
             HasUndecided = participants.Any(each => cut.Unavailable.Contains(each.Other.Bucket.Keyspace)),
         };
     }
@@ -76,11 +79,60 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
         }
     }
 
+    /// <summary>Adds the changes of a bucket after a revision and up to the cut, without those of its prepared transactions.</summary>
+    /// <returns>False if the history lacks some. It also stops early if the set is full.</returns>
+    public Task<bool> TryAddChangesAsync(DecidedBucket bucket, Revision after, ChangedKeys keys, CancellationToken cancellationToken) =>
+        TryAddAsync(bucket, RequestOf(bucket.Id, CutQuery.Changes) with { From = after.Next }, bucket.CutRevision, keys, cancellationToken);
+
+    /// <summary>As <see cref="TryAddChangesAsync"/>, for the changes of the prepared transactions that the backup commits.</summary>
+    public Task<bool> TryAddPreparedChangesAsync(DecidedBucket bucket, ChangedKeys keys, CancellationToken cancellationToken) => TryAddAsync(
+        bucket, RequestOf(bucket.Id, CutQuery.Changes) with { From = bucket.CutRevision.Next, Parts = bucket.Committed }, bucket.Revision, keys,
+        cancellationToken);
+
+    /// <summary>Returns the record of each key in turn, or null if it has none.</summary>
+    public async IAsyncEnumerable<(StoreKey Key, StoreRecord? Record)> LookUpAsync(
+        DecidedBucket bucket, List<StoreKey> keys, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var request = RequestOf(bucket.Id, CutQuery.Lookup) with { Parts = bucket.Committed };
+        for (var done = 0; done < keys.Count;)
+        {
+            var page = await AskAsync(bucket.Id, request with { Keys = [.. keys.Skip(done).Take(CutRequest.MaxKeys)] }, cancellationToken);
+            Invariant.Check(!page.Records.IsEmpty, "a bucket with changes answers for at least one key");
+            await router.Environment.Admission.YieldAsync(page.Records.Sum(static each => each.Bytes.Length), cancellationToken);
+            foreach (var packed in page.Records)
+            {
+                yield return (keys[done++], packed.IsTombstone ? null : packed.ToRecord());
+            }
+        }
+    }
+
     /// <summary>Returns the number of splits that a bucket had passed.</summary>
     public async Task<byte> CountSplitsAsync(BucketId bucket, CancellationToken cancellationToken) =>
         (await AskAsync(bucket, RequestOf(bucket, CutQuery.Records).AtSplitRecord(), cancellationToken)).CountSplits();
 
     private CutRequest RequestOf(BucketId bucket, CutQuery query) => new(cut.Id, cut.IndexOf(bucket), query, MonotonicTime.Never);
+
+    private async Task<bool> TryAddAsync(DecidedBucket bucket, CutRequest request, Revision last, ChangedKeys keys, CancellationToken cancellationToken)
+    {
+        for (var hasMore = request.From <= last; hasMore && !keys.IsFull;)
+        {
+            var page = await AskAsync(bucket.Id, request, cancellationToken);
+            if (page.Status == CutStatus.Compacted)
+            {
+                return false;
+            }
+
+            foreach (var change in page.Changes)
+            {
+                keys.Add(change.Key, change.Previous);
+                request = request with { From = change.Revision, Skip = change.Revision == request.From ? request.Skip + 1 : 1 };
+            }
+
+            hasMore = page.HasMore;
+        }
+
+        return true;
+    }
 
     private async Task<CutAnswer> AskAsync(BucketId bucket, CutRequest request, CancellationToken cancellationToken)
     {
@@ -96,7 +148,7 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
             foreach (var source in sources.ToArray())
             {
                 var call = await silo.CallAsync(source, bucket, request with { Deadline = router.Now + CallTimeout }, context, cancellationToken);
-                if (call.Reply.Cut is { Status: CutStatus.Read } answer)
+                if (call.Reply.Cut is { Status: CutStatus.Read or CutStatus.Compacted } answer)
                 {
                     return answer;
                 }

@@ -10,6 +10,9 @@ namespace OrleansStore.Backup.Cuts;
 /// <param name="Committed">The prepared parts whose changes are in the backup.</param>
 internal sealed record DecidedBucket(BucketId Id, Revision Revision, bool HadPrepared, ImmutableArray<PartId> Committed)
 {
+    /// <summary>Its revision before the commits.</summary>
+    public Revision CutRevision { get; init; }
+
     /// <summary>Whether a transaction was left out because one of its participants is unavailable.</summary>
     public bool HasUndecided { get; init; }
 }

@@ -25,7 +25,14 @@ internal sealed class BackupJobs(BackupService service, StoreFolder folder, Runn
         await (spec.AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(folder, cancellationToken));
         var now = service.Time.GetUtcNow();
         var id = held.IsHeld ? BackupId.Create(folder.Store, now, held.FencingToken) : BackupId.ForRescue(folder.Store, now);
-        var writer = await BackupWriter.StartAsync(folder, id, service.Environment.MaxResumedObjects, cancellationToken);
+        var options = new RunOptions
+        {
+            MaxResumedObjects = service.Environment.MaxResumedObjects,
+            CheckedBytes = service.Upkeep.ChooseCheckedBytes(folder, spec.IsFrequent),
+            IsFrequent = spec.IsFrequent && held.IsHeld,
+            Runner = spec.Runner,
+        };
+        var writer = await BackupWriter.StartAsync(folder, id, options, cancellationToken);
         (operation.Backup, operation.Step, writer.Excluded) = (id, "copying", spec.Excluded);
         if (!held.IsHeld)
         {
@@ -37,7 +44,13 @@ internal sealed class BackupJobs(BackupService service, StoreFolder folder, Runn
             await (held.IsHeld ? held.ConfirmAsync(cancellationToken) : Task.CompletedTask);
             operation.FollowRecords(() => writer.Records);
             await service.Environment.CopyAsync(writer, cancellationToken);
+            writer.Ended = service.Time.GetUtcNow();
             var manifest = await writer.CommitAsync(cancellationToken);
+            if (options.CheckedBytes is not null)
+            {
+                service.Upkeep.NoteChecked(folder);
+            }
+
             var summary = manifest.Summary;
             operation.AddNote($"The backup takes {ByteText.Of(summary.StoredBytes)}, of which this run wrote {ByteText.Of(summary.WrittenBytes)}.");
             AddNotes(writer.ResumedBytes > 0 ? [$"It uses {ByteText.Of(writer.ResumedBytes)} that unfinished runs had saved."] : []);

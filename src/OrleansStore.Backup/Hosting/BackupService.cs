@@ -43,6 +43,8 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public TargetGuard Guard { get; } = new(environment.Store);
 
+    public TargetUpkeep Upkeep { get; } = new(environment.Time);
+
     public IReadOnlyList<string> TargetNames { get; } = [.. options.Targets.Keys.Order(StringComparer.Ordinal)];
 
     /// <summary>The targets for which a scheduler in this process has found an error.</summary>

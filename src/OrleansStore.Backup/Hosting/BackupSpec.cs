@@ -16,6 +16,12 @@ internal sealed record BackupSpec
     /// <summary>Whether the target may be empty although it had backups.</summary>
     public bool IsNewTarget { get; init; }
 
+    /// <inheritdoc cref="Archive.Writing.RunOptions.IsFrequent"/>
+    public bool IsFrequent { get; init; }
+
+    /// <inheritdoc cref="Archive.Writing.RunOptions.Runner"/>
+    public string? Runner { get; init; }
+
     /// <exception cref="StoreException">There are too many names, or one is not that of a keyspace that can be left out.</exception>
     public static void CheckExcluded(IReadOnlyList<string> names, Topology topology)
     {

@@ -35,7 +35,9 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
 
             if (_operations.Count == MaxRemembered)
             {
-                _operations.RemoveAt(_operations.FindIndex(each => each.Status.Ended is not null));
+                // Frequent backups must not displace the result of a restore.
+                var backups = _operations.FindAll(each => each.Status is { Kind: "backup", Ended: not null });
+                _operations.Remove(backups.Count > MaxRemembered / 2 ? backups[0] : _operations.First(each => each.Status.Ended is not null));
             }
 
             var status = new OperationStatus($"{random.NextUInt64():x16}", kind, target, time.GetUtcNow()) { Backup = backup };

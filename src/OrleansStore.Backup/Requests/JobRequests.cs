@@ -43,13 +43,15 @@ internal sealed class CreateBackupRequest(string? target, BackupSpec? spec = nul
     protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         BackupSpec.CheckExcluded(spec?.Excluded ?? [], Router.Map.Topology);
-        return Task.FromResult(Start(service, "backup", service.NameOf(target), service.Folder(target), backup: null, (jobs, token) =>
-            service.ExclusiveAsync((held, inner) => CreateAsync(jobs, held, inner), token)));
+        var folder = service.Folder(target);
+        return Task.FromResult(Start(service, "backup", service.NameOf(target), folder, backup: null, (jobs, token) =>
+            service.ExclusiveAsync((held, inner) => CreateAsync(jobs, folder, held, inner), token)));
     }
 
-    private async Task CreateAsync(BackupJobs jobs, RunnerLock held, CancellationToken cancellationToken)
+    private async Task CreateAsync(BackupJobs jobs, StoreFolder folder, RunnerLock held, CancellationToken cancellationToken)
     {
-        if (await jobs.CreateAsync(held, spec ?? new BackupSpec(), cancellationToken) is { IsPartial: true } backup)
+        var whole = (spec ?? new BackupSpec()) with { IsFrequent = await BackupSchedule.IsFrequentAsync(folder, cancellationToken) };
+        if (await jobs.CreateAsync(held, whole, cancellationToken) is { IsPartial: true } backup)
         {
             throw BackupJobs.PartialFailure(backup);
         }

@@ -1,6 +1,8 @@
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service;
+using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Backup.Requests;
 
@@ -15,6 +17,11 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
     protected override async Task<BackupSchedule?> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         BackupSpec.CheckExcluded(schedule?.Excluded ?? [], Router.Map.Topology);
+        if (schedule?.Every < BackupSchedule.MinEveryOfOlderReleases)
+        {
+            await LevelGate.RequireAsync(Router.Status, Router.Time, FeatureLevels.Contention, "An interval below one minute", cancellationToken);
+        }
+
         await service.Guard.CheckAsync(service.Folder(target), cancellationToken);
         await BackupSchedule.WriteAsync(service.Folder(target), schedule, cancellationToken);
         service.CheckScheduleSoon(target);

@@ -2,10 +2,11 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Files.Records;
+using static OrleansStore.Archive.Chunks.BucketSlices;
 
 namespace OrleansStore.Backup.Restores;
 
-/// <summary>Reads the records of one chunk of a bucket. It returns none for a chunk that is left out.</summary>
+/// <summary>Reads the records of one slice of a bucket. It returns none for a slice that is left out.</summary>
 internal delegate Task<List<BackupRecord>> ChunkSource(BackupBucket bucket, int index, CancellationToken cancellationToken);
 
 /// <summary>Joins the names of one keyspace with their layouts and blocks, which lie in another bucket if the file was ever moved.</summary>
@@ -91,8 +92,9 @@ internal sealed class FileJoin(IReadOnlyList<BackupBucket> buckets, ChunkSource 
         {
             // The buckets divide the 16 hash bits into equal ranges.
             var (prefix, bucket) = (ContentKeys.Of(kind, content), buckets[(int)(((long)content.Bits * buckets.Count) >> 16)]);
-            var end = CountLeading(bucket.Chunks, chunk => chunk.GetFirstKey() < prefix || HasPrefix(chunk.GetFirstKey()));
-            for (var index = Math.Max(0, CountLeading(bucket.Chunks, chunk => chunk.GetFirstKey() <= prefix) - 1); index < end; index++)
+            var starts = BucketSlices.Of(bucket).Starts;
+            var end = CountLeading(starts, start => start < prefix || HasPrefix(start));
+            for (var index = Math.Max(0, CountLeading(starts, start => start <= prefix) - 1); index < end; index++)
             {
                 if (_chunk != (bucket.Number, index))
                 {
@@ -107,19 +109,6 @@ internal sealed class FileJoin(IReadOnlyList<BackupBucket> buckets, ChunkSource 
             }
 
             bool HasPrefix(StoreKey key) => key.Namespace == prefix.Namespace && key.Bytes.Span.StartsWith(prefix.Bytes.Span);
-        }
-
-        /// <summary>Counts by binary search the items with a property, all of which precede the others.</summary>
-        private static int CountLeading<T>(IReadOnlyList<T> items, Func<T, bool> leads)
-        {
-            var (low, high) = (0, items.Count);
-            while (low < high)
-            {
-                var middle = (low + high) / 2;
-                (low, high) = leads(items[middle]) ? (middle + 1, high) : (low, middle);
-            }
-
-            return low;
         }
     }
 }

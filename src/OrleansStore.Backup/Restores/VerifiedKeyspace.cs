@@ -77,11 +77,22 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
 
         async Task ReadBucketAsync(BackupBucket bucket, CancellationToken token)
         {
-            foreach (var (i, chunk) in bucket.Chunks.Index())
+            var counted = 0L;
+            for (var i = 0; i < BucketSlices.Of(bucket).Count; i++)
             {
                 var place = (bucket.Number, i);
-                await CheckAsync(async () => Take(await ReadChunkAsync(bucket, i, token), place), skip: () => _damagedChunks.Add(place));
-                count(chunk.Records);
+                await CheckAsync(async () => Take(await ReadAndCountAsync(place.i), place), skip: () => _damagedChunks.Add(place));
+            }
+
+            // These are the records of the slices that were left out.
+            count((int)(bucket.Records - counted));
+
+            async Task<List<BackupRecord>> ReadAndCountAsync(int slice)
+            {
+                var records = await reader.ReadSliceAsync(bucket, slice, token);
+                counted += records.Count;
+                count(records.Count);
+                return Select(records);
             }
         }
     }
@@ -89,7 +100,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     /// <summary>Reads the selected records of a bucket again, without the chunks that were found to be damaged.</summary>
     public async IAsyncEnumerable<List<BackupRecord>> ReadSelectedAsync(BackupBucket bucket, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var i in Enumerable.Range(0, bucket.Chunks.Count).Where(i => !_damagedChunks.Contains((bucket.Number, i))))
+        foreach (var i in Enumerable.Range(0, BucketSlices.Of(bucket).Count).Where(i => !_damagedChunks.Contains((bucket.Number, i))))
         {
             yield return await ReadChunkAsync(bucket, i, cancellationToken);
         }
@@ -99,12 +110,17 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     public IAsyncEnumerable<List<BackupFile>> ReadIntactFilesAsync(CancellationToken cancellationToken) => JoinFilesAsync(cancellationToken)
         .Select((files, batch) => files.Where((_, i) => !_skippedFiles.Contains(batch, i)).Select(static each => each.File!).ToList());
 
-    private static string DescribeChunk(BackupBucket bucket, int index) =>
-        $"{bucket.Chunks[index].Records} records or files of bucket {bucket.Number}, from '{bucket.Chunks[index].GetFirstKey()}' "
-        + (index + 1 < bucket.Chunks.Count ? $"to before '{bucket.Chunks[index + 1].GetFirstKey()}'," : "to its end,");
+    private static string DescribeChunk(BackupBucket bucket, int index)
+    {
+        var starts = BucketSlices.Of(bucket).Starts;
+        return $"{(bucket.Layers is null ? bucket.Chunks[index].Records : "any")} records or files of bucket {bucket.Number}, from '{starts[index]}' "
+            + (index + 1 < starts.Count ? $"to before '{starts[index + 1]}'," : "to its end,");
+    }
 
     private async Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, CancellationToken cancellationToken) =>
-        (await reader.ReadChunkAsync(bucket, index, cancellationToken)).FindAll(each => spec.Selects(each.Record.Key)).ConvertAll(LifecyclePause.Apply);
+        Select(await reader.ReadSliceAsync(bucket, index, cancellationToken));
+
+    private List<BackupRecord> Select(List<BackupRecord> records) => records.FindAll(each => spec.Selects(each.Record.Key)).ConvertAll(LifecyclePause.Apply);
 
     // Chunks never change, so every call gives the same batches.
     private IAsyncEnumerable<List<(StoreKey Name, BackupFile? File)>> JoinFilesAsync(CancellationToken cancellationToken)

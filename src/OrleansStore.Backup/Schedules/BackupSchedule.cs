@@ -10,7 +10,8 @@ namespace OrleansStore.Backup.Schedules;
 /// </remarks>
 internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
 {
-    public static readonly TimeSpan MinEvery = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MinEvery = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan MinEveryOfOlderReleases = TimeSpan.FromMinutes(1);
     public static readonly TimeSpan MaxEvery = TimeSpan.FromDays(30);
 
     private const string Off = "off";
@@ -18,8 +19,11 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
     // An object of its own, because release 0.3 accepts no further word in the schedule.
     private const string ExcludedName = "excluded";
 
-    // Schedules are checked once a minute. Without this allowance, each backup would begin one check later than the last.
-    private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(30);
+    // The default history of ten minutes reaches back to the previous backup, even if one run fails.
+    private static readonly TimeSpan MaxFrequentEvery = TimeSpan.FromMinutes(5);
+
+    /// <summary>Whether one datacenter runs it, and checks and prunes the target only hourly.</summary>
+    public bool IsFrequent => Every <= MaxFrequentEvery;
 
     /// <summary>The keyspaces that scheduled backups leave out.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
@@ -34,6 +38,10 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
                 (schedule with { Excluded = (await folder.ReadTextAsync(ExcludedName, cancellationToken))?.Split(',') ?? [] }, true),
             _ => throw folder.Damage(Area.Schedule, "it is not a schedule. Set it again with 'ostore backup schedule'"),
         };
+
+    /// <summary>Returns whether a target has a frequent schedule. A damaged schedule must not prevent a backup on request, and counts as none.</summary>
+    public static async Task<bool> IsFrequentAsync(StoreFolder folder, CancellationToken cancellationToken) =>
+        await folder.ReadTextAsync(Area.Schedule, cancellationToken) is { } text && Parse(text) is { IsFrequent: true };
 
     /// <summary>Stores a schedule, or turns it off with null.</summary>
     public static async Task WriteAsync(StoreFolder folder, BackupSchedule? schedule, CancellationToken cancellationToken)
@@ -54,8 +62,6 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
     public DateTimeOffset NextDue(BackupId? newest, DateTimeOffset now) =>
         // A backup from the future was made with a wrong clock. Waiting for it would stop the schedule.
         newest is { } last && last.Time <= now + Every ? last.Time + Every : now;
-
-    public bool IsDue(BackupId? newest, DateTimeOffset now) => NextDue(newest, now) <= now + Allowance;
 
     private static BackupSchedule? Parse(string text) =>
         text.Split(' ') is [var every, var keep] && int.TryParse(every, provider: null, out var seconds) && Retention.TryParse(keep, out var retention)

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Backup.Hosting;
-using OrleansStore.Backup.Operations;
 
 namespace OrleansStore.Backup.Schedules;
 
@@ -10,16 +9,20 @@ internal sealed partial class TargetScheduler : IDisposable
 {
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
 
-    // Each attempt delays writes for a moment, so a failing backup is not repeated every minute.
+    // Each attempt delays writes for a moment, so a failing backup is repeated only after this time, or after a shorter interval.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan VerifyInterval = TimeSpan.FromDays(7);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(20);
+
+    // A timer may fire just before the wall clock reaches its time.
+    private static readonly TimeSpan TimerMargin = TimeSpan.FromMilliseconds(20);
 
     private readonly BackupService _service;
     private readonly string _target;
     private readonly Func<ScheduleState, Task> _save;
     private readonly ILogger _logger;
     private readonly ScheduleMetrics _metrics;
+    private readonly CancellationTokenSource _disposal = new();
+    private readonly CancellationToken _disposed;
     private ScheduleState _state;
     private ScheduleState _saved;
     private Task _checking = Task.CompletedTask;
@@ -29,6 +32,9 @@ internal sealed partial class TargetScheduler : IDisposable
     private string? _operation;
     private bool _isDisposed;
 
+    // The number of timers that were set. Only the last one counts.
+    private long _timers;
+
     /// <param name="service">The backups of this process.</param>
     /// <param name="target">The name of the target.</param>
     /// <param name="state">The state that was saved last.</param>
@@ -36,6 +42,7 @@ internal sealed partial class TargetScheduler : IDisposable
     public TargetScheduler(BackupService service, string target, ScheduleState state, Func<ScheduleState, Task> save)
     {
         (_service, _target, _save, _saved, _logger) = (service, target, save, state, service.Environment.Logger);
+        _disposed = _disposal.Token;
         _metrics = new ScheduleMetrics(service.Store.Datacenter, target, service.Time);
         _state = state.RunningSince is not { } since ? state : new ScheduleState(
             state.WasScheduled,
@@ -63,7 +70,14 @@ internal sealed partial class TargetScheduler : IDisposable
     /// <summary>Ends the checks and saves. A running backup goes on, and the next scheduler finds it in the target.</summary>
     public void Dispose()
     {
+        if (_isDisposed)
+        {
+            return;
+        }
+
         _isDisposed = true;
+        _disposal.Cancel();
+        _disposal.Dispose();
         _metrics.Dispose();
         _service.SetFailing(_target, isFailing: false);
     }
@@ -88,6 +102,7 @@ internal sealed partial class TargetScheduler : IDisposable
             if (_checkError is null)
             {
                 Act(contents);
+                VerifyIfDue(contents);
             }
         }
         catch (Exception failure)
@@ -101,6 +116,7 @@ internal sealed partial class TargetScheduler : IDisposable
             LogCheckFailed(_target, _checkError);
         }
 
+        SetTimer();
         _metrics.HasFailed = Error is not null;
         if (!_isDisposed)
         {
@@ -150,10 +166,12 @@ internal sealed partial class TargetScheduler : IDisposable
             _state = _state with { FailedAt = null, Error = null };
         }
 
-        var isWaiting = _state.FailedAt is { } failed && failed <= Now && Now - failed < RetryDelay;
-        if (_operation is null && !isWaiting && contents.IsDue(Now))
+        var retryDelay = contents.Schedule is { IsFrequent: true } schedule ? schedule.Every : RetryDelay;
+        var isWaiting = _state.FailedAt is { } failed && failed <= Now && Now - failed < retryDelay;
+        if (_operation is null && !isWaiting && contents.IsDue(Now, _service.Store.Datacenter))
         {
-            _operation = _service.Operations.Start("backup", _target, backup: null, RunAsync).Id;
+            var folder = _service.Folder(_target);
+            _operation = _service.Operations.Start("backup", _target, backup: null, (run, stop) => new ScheduledRun(_service, folder, run).RunAsync(stop)).Id;
             _state = _state with { RunningSince = Now, Records = 0 };
             _ = CheckWhenEndedAsync(_operation);
         }
@@ -168,44 +186,34 @@ internal sealed partial class TargetScheduler : IDisposable
         }
     }
 
-    // Runs on the scheduler of the operations, so it touches no state of this class.
-    private async Task RunAsync(RunningOperation operation, CancellationToken stopping)
+    // It needs no lock, so backups go on meanwhile.
+    private void VerifyIfDue(TargetContents contents)
     {
-        var folder = _service.Folder(_target);
-        var jobs = new BackupJobs(_service, folder, operation);
-        await RunnerLock.TryRunAsync(_service.Store, _service.Time, TimeSpan.Zero, RunIfDueAsync, stopping);
-        if (operation.Backup is null)
+        var last = _service.Operations.List().FirstOrDefault(each => each.Kind == "verify" && each.Target == _target);
+        if (contents is { Schedule.IsFrequent: true, Summary: { } newest } && newest.Runner == _service.Store.Datacenter && contents.IsVerificationDue(Now)
+            && (last is null || (Now - last.Ended)?.Duration() >= RetryDelay))
         {
-            operation.AddNote("Nothing was done, because another operation holds the lock or has just made this backup.");
+            var folder = _service.Folder(_target);
+            _service.Operations.Start("verify", _target, newest.Id, (run, stop) => new BackupJobs(_service, folder, run).VerifyAsync(newest.Id, stop));
         }
+    }
 
-        async Task RunIfDueAsync(RunnerLock held, CancellationToken cancellationToken)
+    // The driver's minute is too coarse for a frequent schedule.
+    private void SetTimer()
+    {
+        if (!_isDisposed && _metrics.Contents is { Schedule: { IsFrequent: true } schedule } contents)
         {
-            var contents = await TargetContents.ReadAsync(folder, cancellationToken);
-            if (contents.Schedule is not { } schedule || !contents.IsDue(Now))
-            {
-                return;
-            }
-
-            if (!held.IsHeld && contents.EndsWithRescue)
-            {
-                // Each further backup would be a full one that is never pruned.
-                throw new StoreException(ErrorCode.DiskFull, "The store is too full to grant a lock. The newest rescue in the target has its data. Add space.");
-            }
-
-            var backup = await jobs.CreateAsync(held, new BackupSpec { Excluded = schedule.Excluded }, cancellationToken);
-            if (contents.NewestVerified is not { } verified || (Now - verified.Time).Duration() >= VerifyInterval)
-            {
-                // If this fails, nothing is pruned, because the older backups may be the only intact ones.
-                await jobs.VerifyAsync(backup.Id, cancellationToken);
-            }
-
-            await jobs.PruneAsync(held, schedule.Keep, isDryRun: false, cancellationToken);
-            if (backup.IsPartial)
-            {
-                throw BackupJobs.PartialFailure(backup);
-            }
+            var due = contents.NextDue(Now, _service.Store.Datacenter)!.Value;
+            var left = (_state.FailedAt + schedule.Every is { } retry && retry > due ? retry : due) - Now;
+            _ = CheckLaterAsync(left > TimeSpan.Zero && left < schedule.Every ? left + TimerMargin : schedule.Every, ++_timers);
         }
+    }
+
+    private async Task CheckLaterAsync(TimeSpan delay, long timer)
+    {
+        await Task.Delay(delay, _service.Time, _disposed)
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        await (timer == _timers ? CheckAsync(TimeSpan.Zero) : Task.CompletedTask);
     }
 
     [LoggerMessage(9110, LogLevel.Error, "The backup target {Target} cannot be used: {Reason}")]

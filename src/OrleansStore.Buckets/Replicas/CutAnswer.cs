@@ -9,11 +9,12 @@ internal sealed record CutAnswer(CutStatus Status)
 {
     public static readonly CutAnswer Unavailable = new(CutStatus.Unavailable);
     public static readonly CutAnswer Lost = new(CutStatus.Lost);
+    public static readonly CutAnswer Compacted = new(CutStatus.Compacted);
 
     /// <summary>The revision of the state that was read.</summary>
     public Revision Revision { get; init; }
 
-    /// <summary>Whether more prepared parts or records follow.</summary>
+    /// <summary>Whether more prepared parts, records or changes follow.</summary>
     public bool HasMore { get; init; }
 
     public ImmutableArray<(PartId Id, ImmutableArray<Participant> Others)> Prepared { get; init; } = [];
@@ -22,6 +23,8 @@ internal sealed record CutAnswer(CutStatus Status)
     public ImmutableArray<bool> Votes { get; init; } = [];
 
     public ImmutableArray<PackedRecord> Records { get; init; } = [];
+
+    public ImmutableArray<ChangedKey> Changes { get; init; } = [];
 
     public WholeLog? Log { get; init; }
 }

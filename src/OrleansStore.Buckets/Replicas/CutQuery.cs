@@ -17,4 +17,13 @@ internal enum CutQuery : byte
 
     /// <summary>The end of the log. It is valid only with <see cref="CutRequest.WholeLog"/>.</summary>
     LogEnd = 5,
+
+    /// <summary>
+    /// The keys of the changes from a revision up to the cut, in the order of the history. With parts, the changes that their commit makes. It needs feature
+    /// level 7.
+    /// </summary>
+    Changes = 6,
+
+    /// <summary>The records of the first of some keys, with a tombstone for each missing one. It needs feature level 7.</summary>
+    Lookup = 7,
 }

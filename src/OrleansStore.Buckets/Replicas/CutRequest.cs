@@ -19,14 +19,23 @@ internal sealed record CutRequest(ulong Cut, LogIndex Index, CutQuery Query, Mon
     /// <summary>A page ends with the record that brings it to this many bytes.</summary>
     public const int PageBytes = 256 * 1024;
 
+    /// <summary>The most keys in one request.</summary>
+    public const int MaxKeys = 128;
+
     public bool IsForRescue => Cut == WholeLog;
 
-    /// <summary>For a list of parts, the number of parts that earlier answers have listed.</summary>
+    /// <summary>The number of parts, or of changes of the revision <see cref="From"/>, that earlier answers have listed.</summary>
     public int Skip { get; init; }
 
-    /// <summary>For <see cref="CutQuery.Votes"/>, the attempts to look up. For <see cref="CutQuery.Records"/>, the prepared parts to commit first.</summary>
+    /// <summary>For <see cref="CutQuery.Votes"/>, the attempts to look up. For records and changes, the prepared parts to commit first.</summary>
     public ImmutableArray<PartId> Parts { get; init; } = [];
 
     /// <summary>For <see cref="CutQuery.Records"/>, the key after which the page begins; null for the first page.</summary>
     public StoreKey? AfterKey { get; init; }
+
+    /// <summary>For <see cref="CutQuery.Changes"/>, the first revision to list.</summary>
+    public Revision From { get; init; }
+
+    /// <summary>For <see cref="CutQuery.Lookup"/>, the keys.</summary>
+    public ImmutableArray<StoreKey> Keys { get; init; } = [];
 }

@@ -10,4 +10,7 @@ internal enum CutStatus : byte
 
     /// <summary>The replica does not have the state, and never will.</summary>
     Lost = 3,
+
+    /// <summary>The history no longer has all the requested changes.</summary>
+    Compacted = 4,
 }

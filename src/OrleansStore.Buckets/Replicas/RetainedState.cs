@@ -63,7 +63,9 @@ internal sealed class RetainedState(LogIndex index)
         Interlocked.Exchange(ref _pinned, null)?.Dispose();
     }
 
-    public CutAnswer Answer(CutRequest request)
+    /// <param name="request">The request.</param>
+    /// <param name="live">The present state of the replica, if it is loaded. Only <see cref="CutQuery.Changes"/> needs it.</param>
+    public CutAnswer Answer(CutRequest request, BucketState? live = null)
     {
         if (_isLost || request.Index != index)
         {
@@ -77,10 +79,10 @@ internal sealed class RetainedState(LogIndex index)
 
         // Another thread may discard the state while it is read.
         using var pin = state.Tables.Current?.TryPin();
-        return pin is null && state.HasTables ? CutAnswer.Lost : Answer(request, state);
+        return pin is null && state.HasTables ? CutAnswer.Lost : Answer(request, state, live);
     }
 
-    private CutAnswer Answer(CutRequest request, BucketState state)
+    private CutAnswer Answer(CutRequest request, BucketState state, BucketState? live)
     {
         var answer = request.Query switch
         {
@@ -90,6 +92,9 @@ internal sealed class RetainedState(LogIndex index)
             {
                 Votes = [.. request.Parts.Select(id => state.FindVote(id) is { Status: VoteStatus.Yes or VoteStatus.Committed })],
             },
+            CutQuery.Changes when request.Parts.IsEmpty => CutChanges.ListUpTo(request, state, live),
+            CutQuery.Changes when Commit(state, request.Parts) is var decided => CutChanges.List(request, decided, decided.Revision),
+            CutQuery.Lookup => CutChanges.LookUp(Commit(state, request.Parts), request.Keys),
             _ => ReadPage(Commit(state, request.Parts), request.AfterKey),
         };
         IsBeingRead = request.Query == CutQuery.Votes ? IsBeingRead : request.Query == CutQuery.Prepared || answer.HasMore;

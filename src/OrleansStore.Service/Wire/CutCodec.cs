@@ -13,7 +13,9 @@ namespace OrleansStore.Service.Wire;
 /// message   header 18, kind 10, bucket 0 | cut 8 | step 1 | began 8, Unix milliseconds | hold v, milliseconds, 0..5,000
 ///           | options 1: bit 0 a correlation id v follows, others 0
 /// request   cut 8 | log index v | query 1 | skip v | count v, and that many parts | options 1: bit 0 a key (RecordCodec) follows, others 0
-/// answer    status 1 | revision v | options 1: bit 0 more follows, others 0
+///           | for the query Changes: first revision v | for the query Lookup: count v, and that many keys
+/// answer    status 1 | revision v | options 1: bit 0 more follows, bit 1 the answer has changes, others 0
+///           | with changes: count v, and for each: key | revision v | kind of the previous record 1
 ///           | count v, and for each prepared part: part | count v, and for each other participant: bucket v, BucketId.Packed | made 8
 ///           | count v, and for each vote: 1 for yes, or 0
 ///           | count v, and for each record: length v | PackedRecord
@@ -24,6 +26,7 @@ namespace OrleansStore.Service.Wire;
 internal static class CutCodec
 {
     private const byte IsSet = 1;
+    private const byte HasChanges = 2;
 
     public static void Encode(Epoch epoch, CutMessage message, IBufferWriter<byte> output)
     {
@@ -67,18 +70,33 @@ internal static class CutCodec
         {
             RecordCodec.WriteKey(ref writer, key);
         }
+
+        if (request.Query == CutQuery.Changes)
+        {
+            writer.Varint(request.From.Value);
+        }
+        else if (request.Query == CutQuery.Lookup)
+        {
+            writer.Varint((uint)request.Keys.Length);
+            foreach (var wanted in request.Keys)
+            {
+                RecordCodec.WriteKey(ref writer, wanted);
+            }
+        }
     }
 
     public static CutRequest ReadRequest(ref WireReader reader, MonotonicTime deadline)
     {
         var (cut, index) = (reader.Fixed64("cut"), new LogIndex(reader.Varint("log index")));
-        var (query, skip) = ((CutQuery)reader.Enum("query", (byte)CutQuery.LogEnd), reader.Count("skip", 0, int.MaxValue));
+        var (query, skip) = ((CutQuery)reader.Enum("query", (byte)CutQuery.Lookup), reader.Count("skip", 0, int.MaxValue));
         var parts = ReadList(ref reader, ReadPart);
         return new CutRequest(cut, index, query, deadline)
         {
             Skip = skip,
             Parts = parts,
             AfterKey = ReadFlag(ref reader) ? RecordCodec.ReadKey(ref reader) : null,
+            From = query == CutQuery.Changes ? new Revision(reader.Varint("first revision")) : Revision.None,
+            Keys = query == CutQuery.Lookup ? ReadList(ref reader, RecordCodec.ReadKey) : [],
         };
     }
 
@@ -86,7 +104,12 @@ internal static class CutCodec
     {
         writer.Byte((byte)answer.Status);
         writer.Varint(answer.Revision.Value);
-        WriteFlag(ref writer, answer.HasMore);
+        writer.Byte((byte)((answer.HasMore ? IsSet : 0) | (answer.Changes.IsEmpty ? 0 : HasChanges)));
+        if (!answer.Changes.IsEmpty)
+        {
+            Write(ref writer, answer.Changes);
+        }
+
         writer.Varint((uint)answer.Prepared.Length);
         foreach (var (id, others) in answer.Prepared)
         {
@@ -122,15 +145,37 @@ internal static class CutCodec
         }
     }
 
-    public static CutAnswer ReadAnswer(ref WireReader reader) => new((CutStatus)reader.Enum("status", (byte)CutStatus.Lost))
+    public static CutAnswer ReadAnswer(ref WireReader reader)
     {
-        Revision = new Revision(reader.Varint("revision")),
-        HasMore = ReadFlag(ref reader),
-        Prepared = ReadList(ref reader, static (ref each) => (ReadPart(ref each), ReadList(ref each, ReadParticipant))),
-        Votes = ReadList(ref reader, ReadFlag),
-        Records = ReadList(ref reader, static (ref each) => PackedRecord.Parse(each.Counted("record", 1, PackedRecord.MaxExtendedBytes).ToArray())),
-        Log = ReadFlag(ref reader) ? ReadLog(ref reader) : null,
-    };
+        var (status, revision) = ((CutStatus)reader.Enum("status", (byte)CutStatus.Compacted), new Revision(reader.Varint("revision")));
+        var options = reader.Options("options", IsSet | HasChanges);
+        var changes = (options & HasChanges) != 0 ? ReadList(ref reader, ReadChange) : [];
+        reader.Require((options & HasChanges) == 0 || !changes.IsEmpty, "count", 0);
+        return new CutAnswer(status)
+        {
+            Revision = revision,
+            HasMore = (options & IsSet) != 0,
+            Changes = changes,
+            Prepared = ReadList(ref reader, static (ref each) => (ReadPart(ref each), ReadList(ref each, ReadParticipant))),
+            Votes = ReadList(ref reader, ReadFlag),
+            Records = ReadList(ref reader, static (ref each) => PackedRecord.Parse(each.Counted("record", 1, PackedRecord.MaxExtendedBytes).ToArray())),
+            Log = ReadFlag(ref reader) ? ReadLog(ref reader) : null,
+        };
+    }
+
+    private static void Write(ref WireWriter writer, ImmutableArray<ChangedKey> changes)
+    {
+        writer.Varint((uint)changes.Length);
+        foreach (var (key, revision, previous) in changes)
+        {
+            RecordCodec.WriteKey(ref writer, key);
+            writer.Varint(revision.Value);
+            writer.Byte((byte)previous);
+        }
+    }
+
+    private static ChangedKey ReadChange(ref WireReader reader) => new(
+        RecordCodec.ReadKey(ref reader), new Revision(reader.Varint("revision")), (PreviousKind)reader.Enum("previous record", (byte)PreviousKind.Owned));
 
     private static WholeLog ReadLog(ref WireReader reader) => new(
         new Term(reader.Varint("term")), new LogIndex(reader.Varint("log index")), reader.Count("uncommitted entries", 0, int.MaxValue),

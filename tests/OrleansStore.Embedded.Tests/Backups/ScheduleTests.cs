@@ -44,10 +44,10 @@ public sealed class ScheduleTests : IDisposable
             return Task.CompletedTask;
         };
 
-        Schedule(2 * Minute, "0h");
-        _store.World.RunFor(2.5 * Minute);
+        Schedule(6 * Minute, "0h");
+        _store.World.RunFor(6.5 * Minute);
         _store.Kill(1, CrashLoss.All);
-        _store.World.RunFor(2.4 * Minute);
+        _store.World.RunFor(6.4 * Minute);
 
         Assert.Equal(3, written.Count);
         var listed = List(2);
@@ -62,7 +62,7 @@ public sealed class ScheduleTests : IDisposable
         _target.Before = (action, name) =>
             action == "write" && name.Contains("/chunks/", StringComparison.Ordinal) ? throw new IOException("No space left") : Task.CompletedTask;
 
-        Schedule(Minute, "1h");
+        Schedule(6 * Minute, "1h");
         _store.World.RunFor(2.5 * Minute);
 
         Assert.Contains("No space left", List(1).LastError, StringComparison.Ordinal);
@@ -135,8 +135,79 @@ public sealed class ScheduleTests : IDisposable
     {
         var (schedule, now) = (new BackupSchedule(60 * Minute, Retention.Parse("1h")), DateTimeOffset.UnixEpoch.AddYears(50));
 
-        Assert.True(schedule.IsDue(BackupId.Create(default, now.AddYears(1), 1), now));
-        Assert.False(schedule.IsDue(BackupId.Create(default, now.AddSeconds(5), 1), now));
+        Assert.True(IsDueAfter(now.AddYears(1)));
+        Assert.False(IsDueAfter(now.AddSeconds(5)));
+
+        bool IsDueAfter(DateTimeOffset newest) => new TargetContents(schedule, true, BackupId.Create(default, newest, 1), null, 0).IsDue(now, "dc1");
+    }
+
+    [Fact]
+    public void FrequentSchedule_KeepsItsIntervalAndItsRunner_AndAnotherTakesOverAfterTwoMissedOnes()
+    {
+        Schedule(0.5 * Minute, "1h");
+        _store.World.RunFor(2.2 * Minute);
+        _store.Kill(1, CrashLoss.All);
+        _store.World.RunFor(2 * Minute);
+        _store.Restart(1);
+        _store.World.RunFor(Minute);
+
+        var backups = List(2).Backups.Reverse().Select(static each => each.Summary!).ToList();
+        Assert.Equal([30, 30, 30, 30, 90, 30, 30, 30], backups.Zip(backups.Skip(1), static (first, next) => next.Id.UnixSeconds - first.Id.UnixSeconds));
+        Assert.All(backups[..5], static each => Assert.Equal("dc1", each.Runner));
+        Assert.NotEqual("dc1", Assert.Single(backups[5..].Select(static each => each.Runner).Distinct()));
+    }
+
+    [Fact]
+    public void FrequentSchedule_RestsAfterSlowRuns_AndKeepsItsRunner()
+    {
+        _target.Before = (action, name) => action == "write" && name.Contains("/runs/", StringComparison.Ordinal)
+            ? _store.World.Delay(2 * Minute)
+            : Task.CompletedTask;
+
+        Schedule(0.5 * Minute, "1h");
+        _store.World.RunFor(7.5 * Minute);
+
+        var backups = List(1).Backups.Select(static each => each.Summary!).ToList();
+        Assert.Equal(["dc1", "dc1", "dc1"], backups.Select(static each => each.Runner));
+        Assert.InRange((backups[0].Id.Time - backups[1].Ended!.Value).TotalSeconds, 29, 31);
+    }
+
+    [Fact]
+    public void FrequentSchedule_GoesOnDuringItsVerification_AndDoesNotListAllObjectsInEachRun()
+    {
+        var (verification, lists) = (new TaskCompletionSource(), 0);
+        _target.Before = (action, name) =>
+        {
+            lists += action == "list" && name.EndsWith("/chunks", StringComparison.Ordinal) ? 1 : 0;
+            return action == "write" && name.Contains("/verified/", StringComparison.Ordinal) ? verification.Task : Task.CompletedTask;
+        };
+
+        Schedule(0.5 * Minute, "0h");
+        _store.World.RunFor(1.2 * Minute);
+        Assert.Equal((3, 0), (List(1).Backups.Count, lists));
+        _store.Run(1, () => Task.FromResult(verification.TrySetResult()));
+        _store.World.RunFor(2 * Minute);
+
+        // The verified backup, the one that was followed by pruning, and three later ones.
+        Assert.Equal((5, 1), (List(1).Backups.Count, lists));
+    }
+
+    [Fact]
+    public void FrequentSchedule_HoldsNoCutWhileItsTargetIsDead_AndResumesWithinAnInterval()
+    {
+        Schedule(0.5 * Minute, "1h");
+        _store.World.RunFor(0.2 * Minute);
+        _target.Before = (_, _) => throw new IOException("Connection refused");
+        for (var seconds = 0; seconds < 120; seconds++)
+        {
+            _store.World.RunFor(TimeSpan.FromSeconds(1));
+            Assert.All(_store.Numbers, number => Assert.Null(_store[number].Buckets.Contents.BackupTime));
+        }
+
+        _target.Before = null;
+        _store.World.RunFor(0.5 * Minute);
+
+        Assert.Equal(2, List(1).Backups.Count);
     }
 
     private void Schedule(TimeSpan every, string keep) => Execute(1, new SetScheduleRequest("main", new BackupSchedule(every, Retention.Parse(keep))));

@@ -198,6 +198,14 @@ public sealed class GoldenForwardTests
         var end = new CutAnswer(CutStatus.Read) { Log = new WholeLog(new Term(2), new LogIndex(9), Uncommitted: 1, new WallTime(6), Records: 3) };
         Check(new BucketReply(0) { Cut = end }, "0A 00 01 00 00 00 00 00 01 02 09 01 0600000000000000 03");
 
+        var changes = new CutRequest(9, new LogIndex(5), CutQuery.Changes, GoldenPayloads.Deadline) { Skip = 2, From = new Revision(7) };
+        Check(GoldenPayloads.Request(changes), Anonymous + "0B 0900000000000000 05 06 02 00 00 07");
+        var lookup = new CutRequest(9, new LogIndex(5), CutQuery.Lookup, GoldenPayloads.Deadline) { Keys = [StoreKey.FromText("a")] };
+        Check(GoldenPayloads.Request(lookup), Anonymous + "0B 0900000000000000 05 07 00 00 00 01 00 01 61");
+        var changed = new CutAnswer(CutStatus.Read) { HasMore = true, Changes = [new(StoreKey.FromText("a"), new Revision(7), PreviousKind.Owned)] };
+        Check(new BucketReply(0) { Cut = changed }, "0A 00 01 00 03 01 00 01 61 07 03 00 00 00 00");
+        Check(new BucketReply(0) { Cut = CutAnswer.Compacted }, "0A 00 04 00 00 00 00 00 00");
+
         var message = new CutMessage(9, CutStep.Mark, new WallTime(2)) { Hold = TimeSpan.FromMilliseconds(500), CorrelationId = 300 };
         Assert.Equal(
             "0A 01 0000000000000000 0700000000000000 0900000000000000 01 0200000000000000 F403 01 AC02".Replace(" ", string.Empty, StringComparison.Ordinal),

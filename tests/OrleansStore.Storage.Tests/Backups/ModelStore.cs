@@ -19,6 +19,12 @@ internal sealed class ModelStore(int buckets = 2)
 
     private readonly ulong[] _indexes = new ulong[buckets];
 
+    // The records of each bucket in the last backup.
+    private readonly Dictionary<int, List<StoreRecord>> _saved = [];
+
+    /// <summary>Whether backups are frequent ones, which add the changes of each bucket as a layer.</summary>
+    public bool UsesLayers { get; init; }
+
     public int BlobsRead { get; private set; }
 
     public static MasterKeys Keys(params char[] digits) =>
@@ -69,25 +75,24 @@ internal sealed class ModelStore(int buckets = 2)
         var (now, token) = (time ?? Noon, CancellationToken.None);
         var states = _buckets.Zip(_indexes, (bucket, index) => (Records: bucket.Values.ToList(), Index: index)).ToList();
         var id = sequence == 0 ? BackupId.ForRescue(folder.Store, now) : BackupId.Create(folder.Store, now, sequence);
-        var writer = await BackupWriter.StartAsync(folder, id, token);
+        var writer = await BackupWriter.StartAsync(folder, id, new RunOptions { IsFrequent = UsesLayers }, token);
         await (confirm?.Invoke() ?? Task.CompletedTask);
         var policy = new KeyspacePolicy { Synchronous = ["dc1"], Acknowledge = Acknowledgement.AllSynchronous, History = TimeSpan.FromHours(1) };
         writer.Begin(now, epoch: 3, [new BackupKeyspace(0, "default", buckets) { Primary = "dc1", Policy = policy }]);
         foreach (var (number, (records, index)) in states.Index())
         {
-            if (!writer.TryReuse(new BucketId((uint)number), origin: 1, index))
+            var (bucket, position) = (new BucketId((uint)number), new BucketPosition(1, index));
+            if (!writer.TryReuse(bucket, origin: 1, index))
             {
-                using var bucket = writer.OpenBucket(new BucketId((uint)number), new BucketPosition(1, index));
-                foreach (var record in records)
-                {
-                    await (HasBlob(record) ? bucket.AddAsync(record, _ => ReadBlob(record), token) : bucket.AddAsync(record, token));
-                }
-
-                await bucket.CompleteAsync(token);
+                await (writer.FindBase(bucket, origin: 1) is { } previous
+                    ? AddLayerAsync(writer, bucket, position, previous, records)
+                    : CopyAsync(writer.OpenBucket(bucket, position), records, UsesLayers ? new LayerBasis(0, now) : null));
             }
         }
 
-        return await writer.CommitAsync(token);
+        var manifest = await writer.CommitAsync(token);
+        states.Index().ToList().ForEach(each => _saved[each.Index] = each.Item.Records);
+        return manifest;
     }
 
     private static bool HasBlob(StoreRecord record) => record.Key.Bytes.Span.StartsWith("blob"u8);
@@ -99,6 +104,38 @@ internal sealed class ModelStore(int buckets = 2)
         + $"{record.CreateRevision} {record.ModifyRevision} {record.Version} {record.ExpiresAt} {record.Flags} {blob.Length} {Digest(blob)}";
 
     private static string Digest(ReadOnlyMemory<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes.Span), 0, 8);
+
+    private async Task CopyAsync(BucketWriter writer, List<StoreRecord> records, LayerBasis? basis)
+    {
+        using (writer)
+        {
+            foreach (var record in records)
+            {
+                await AddAsync(writer, record);
+            }
+
+            writer.Bucket = writer.Bucket with { Basis = basis };
+            await writer.CompleteAsync(default);
+        }
+    }
+
+    private async Task AddLayerAsync(BackupWriter writer, BucketId bucket, BucketPosition position, BackupBucket previous, List<StoreRecord> records)
+    {
+        var (saved, present) = (_saved[(int)bucket.Number], records.ToDictionary(static record => record.Key));
+        var keys = saved.Except(records).Concat(records.Except(saved)).Select(static record => record.Key).Distinct().Order().ToList();
+        using var layer = writer.OpenLayer(bucket, position, previous, keys.Count);
+        foreach (var key in keys)
+        {
+            await (present.TryGetValue(key, out var record)
+                ? AddAsync(await layer.BeginPutAsync(key, isNew: !await layer.HadAsync(key, default), default), record)
+                : layer.RemoveAsync(key, default));
+        }
+
+        await layer.CompleteAsync(previous.Basis, default);
+    }
+
+    private ValueTask AddAsync(BucketWriter writer, StoreRecord record) =>
+        HasBlob(record) ? writer.AddAsync(record, _ => ReadBlob(record), default) : writer.AddAsync(record, default);
 
     private ValueTask<ReadOnlyMemory<byte>> ReadBlob(StoreRecord record)
     {

@@ -13,7 +13,12 @@ internal sealed class TakenBackup(BackupManifest manifest)
     /// <summary>The bytes of the blocks, by the keys of their records.</summary>
     public SortedDictionary<StoreKey, byte[]> Blocks { get; } = [];
 
-    public bool HadPrepared => manifest.Keyspaces.SelectMany(static keyspace => keyspace.Buckets).Any(static bucket => bucket.Position.HadPrepared);
+    public IEnumerable<BackupBucket> Buckets => manifest.Keyspaces.SelectMany(static keyspace => keyspace.Buckets);
+
+    public bool HadPrepared => Buckets.Any(static bucket => bucket.Position.HadPrepared);
+
+    /// <summary>The most layers that one of its buckets has.</summary>
+    public int Layers => Buckets.Max(static bucket => bucket.Layers?.Count) ?? 0;
 
     public static async Task<TakenBackup> ReadAsync(BackupReader reader)
     {
@@ -36,13 +41,30 @@ internal sealed class TakenBackup(BackupManifest manifest)
             }
         }
 
-        return backup;
+        return backup.Records.Count == reader.Manifest.Summary.Records
+            ? backup
+            : throw new InvalidDataException($"The backup has {backup.Records.Count} records, but its summary counts {reader.Manifest.Summary.Records}.");
     }
 
     /// <summary>Returns the value of a key as text; null if the backup lacks it.</summary>
     public string? TextOf(string key, string keyspace = "default") => Records.GetValueOrDefault((keyspace, StoreKey.FromText(key)))?.GetText();
 
+    /// <summary>Returns the records and blocks that only one of two backups has, compared in every byte.</summary>
+    public List<string> DifferencesFrom(TakenBackup other)
+    {
+        // A damaged block may be readable for one copy and not for the other.
+        var withBlocks = !Buckets.Concat(other.Buckets).Any(static bucket => bucket.Position.Origin == 0);
+        var differences = Fingerprints(withBlocks).ToHashSet();
+        differences.SymmetricExceptWith(other.Fingerprints(withBlocks));
+        return [.. differences.Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>Describes every record with all its fields.</summary>
     public IEnumerable<string> Describe() => Records.Select(static each =>
         $"{each.Key} {each.Value.GetText()} {each.Value.CreateRevision} {each.Value.ModifyRevision} {each.Value.Version} {each.Value.ExpiresAt}");
+
+    private IEnumerable<string> Fingerprints(bool withBlocks) => Records.Where(each => withBlocks || each.Key.Key.Namespace != NamespaceId.Contents)
+        .Select(each => $"{each.Key.Keyspace} {Convert.ToHexString(each.Key.Key.Bytes.Span)} {each.Value with { Value = default }} "
+            + $"{each.Value.WideFlags} {each.Value.LockIndex} {Castagnoli.Append(0, each.Value.Value.Span)} "
+            + $"{Castagnoli.Append(0, Blocks.GetValueOrDefault(each.Key.Key))}");
 }

@@ -21,14 +21,32 @@ internal sealed class TestBackups(MasterKeys? keys = null)
 
     public TimeSpan? Hold { get; init; }
 
+    public RunOptions Options { get; init; } = new();
+
     /// <summary>Takes a backup and reads it back. Call it in the process of the datacenter.</summary>
-    public async Task<TakenBackup> TakeAsync(StoreDatacenter datacenter)
+    public Task<TakenBackup> TakeAsync(StoreDatacenter datacenter) =>
+        WriteAsync(Target, datacenter, writer => RunnerOf(datacenter).RunAsync(writer, CancellationToken.None));
+
+    /// <summary>Takes a backup, and a full one of the same cut into an empty target.</summary>
+    /// <exception cref="CutLostException">The replicas did not keep the cut.</exception>
+    public async Task<(TakenBackup Backup, TakenBackup Full)> TakeWithFullAsync(StoreDatacenter datacenter)
     {
-        var (router, folder) = (datacenter.Files.Router, new StoreFolder(Target, Store, keys));
-        var id = BackupId.Create(Store, router.Time.GetUtcNow(), ++_sequence);
-        _runners.TryAdd(datacenter, new BackupRunner(router, datacenter.Buckets, new SplitMix64(_sequence), Hold));
-        var writer = await BackupWriter.StartAsync(folder, id, CancellationToken.None);
-        await _runners[datacenter].RunAsync(writer, CancellationToken.None);
+        var runner = RunnerOf(datacenter);
+        await using var cut = await new CutFinder(datacenter.Files.Router, datacenter.Buckets, new SplitMix64(~++_sequence), Hold).FindAsync(default);
+        return (await WriteAsync(Target, datacenter, CopyAsync), await WriteAsync(new MemoryBackupTarget(), datacenter, CopyAsync));
+
+        Task CopyAsync(BackupWriter writer) => runner.CopyAsync(cut, writer, CancellationToken.None);
+    }
+
+    private BackupRunner RunnerOf(StoreDatacenter datacenter) => _runners.TryGetValue(datacenter, out var runner)
+        ? runner
+        : _runners[datacenter] = new BackupRunner(datacenter.Files.Router, datacenter.Buckets, new SplitMix64(_sequence), Hold);
+
+    private async Task<TakenBackup> WriteAsync(MemoryBackupTarget target, StoreDatacenter datacenter, Func<BackupWriter, Task> copy)
+    {
+        var (folder, id) = (new StoreFolder(target, Store, keys), BackupId.Create(Store, datacenter.Files.Router.Time.GetUtcNow(), ++_sequence));
+        var writer = await BackupWriter.StartAsync(folder, id, Options, CancellationToken.None);
+        await copy(writer);
         await writer.CommitAsync(CancellationToken.None);
         return await TakenBackup.ReadAsync(await BackupReader.OpenAsync(folder, id, CancellationToken.None));
     }

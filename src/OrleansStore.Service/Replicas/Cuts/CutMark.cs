@@ -23,10 +23,10 @@ internal sealed class CutMark(ulong cut)
     public bool Lacks(BucketId bucket) => !_states.TryGetValue(bucket, out var state) || state.IsPending;
 
     /// <summary>Answers a request in a turn of its bucket.</summary>
-    public CutAnswer Answer(BucketId bucket, CutRequest request, bool isLoaded)
+    public CutAnswer Answer(BucketId bucket, CutRequest request, BucketReplica? replica)
     {
-        var answer = _states.GetValueOrDefault(bucket)?.Answer(request) ?? CutAnswer.Unavailable;
-        if (!isLoaded)
+        var answer = _states.GetValueOrDefault(bucket)?.Answer(request, replica?.State) ?? CutAnswer.Unavailable;
+        if (replica is null)
         {
             DropIfReloadable(bucket);
         }

@@ -42,13 +42,14 @@ internal sealed class CutParticipant(BucketId bucket, CutTable cuts)
 
     /// <summary>Whether an input is a backup's request that can be answered without loading the replica.</summary>
     public bool CanAnswerUnloaded(HostInput input) =>
-        input is HostInput.Request { Content: CutRequest { IsForRescue: false } cut } && cuts.MarkOf(cut.Cut)?.Lacks(bucket) != true;
+        input is HostInput.Request { Content: CutRequest { IsForRescue: false, Query: not CutQuery.Changes } cut }
+        && cuts.MarkOf(cut.Cut)?.Lacks(bucket) != true;
 
     /// <summary>Answers a backup's request from the retained state. A committed state stays valid, so this needs no claim.</summary>
     public CutAnswer Answer(CutRequest request, BucketReplica? replica)
     {
         replica?.ApplyCommitted();
-        return cuts.MarkOf(request.Cut)?.Answer(bucket, request, isLoaded: replica is not null) ?? CutAnswer.Lost;
+        return cuts.MarkOf(request.Cut)?.Answer(bucket, request, replica) ?? CutAnswer.Lost;
     }
 
     private static bool IsBackupRequest(HostInput input) => input is HostInput.Request { Content: CutRequest { IsForRescue: false } };

@@ -84,7 +84,10 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     {
         var writers = Enumerable.Range(0, Cluster.Faults.IsLong ? 4 : 1).Select(_ => RepeatAsync(200, WriteAsync));
         await Task.WhenAll(
-            [RepeatAsync(2_000, _chores.BackUpAsync), RepeatAsync(2_000, _chores.IssueAnyAsync), RepeatAsync(6_000, ChangeKeyspacesAsync), .. writers]);
+        [
+            RepeatAsync(2_000, _chores.BackUpAsync), RepeatAsync(2_000, _chores.IssueAnyAsync), RepeatAsync(6_000, ChangeKeyspacesAsync),
+            RepeatAsync(3_000, new LayerCheck(Cluster).CompareAsync), .. writers,
+        ]);
         await _chores.AbortRestoresAsync();
     }
 
