@@ -14,7 +14,7 @@ internal sealed class ScheduleMetrics : IDisposable
         _tags = [new("datacenter", datacenter), new("target", target)];
         var started = time.GetUtcNow();
         Observe("age", "s", "The age of the newest backup. Without one, the time since the target was first checked.", () => AgeOf(Contents?.Newest));
-        Observe("restorable_age", "s", "The age of the newest backup that is neither partial nor damaged, likewise.", () => AgeOf(Contents?.Restorable?.Id));
+        Observe("restorable_age", "s", "The age of the newest backup that is neither partial nor damaged.", () => AgeOf(Contents?.Restorable?.Id));
         Observe("verified_age", "s", "The age of the newest backup that passed verification, counted likewise.", () => AgeOf(Contents?.NewestVerified));
         Observe("interval", "s", "The interval of the schedule. It is absent without a schedule.", () => (long?)Contents?.Schedule?.Every.TotalSeconds);
         Observe("damaged", "{backup}", "Backups that failed verification and still exist.", () => Contents?.Damaged);

@@ -42,7 +42,8 @@ public sealed class LayeredBackupTests : IDisposable
             var (backup, full) = store.Run(1, () => backups.TakeWithFullAsync(store[1]));
             _ = moving is null ? null : store.Finish(moving);
 
-            Assert.Empty(backup.DifferencesFrom(full));
+            Assert.Empty(backup.MissingIn(full));
+            Assert.Empty(full.MissingIn(backup));
             layered += backup.Layers > 0 ? 1 : 0;
             prepared += backup.Buckets.Any(static bucket => bucket is { Layers: not null, Basis.PreparedKeys: not null }) ? 1 : 0;
         }

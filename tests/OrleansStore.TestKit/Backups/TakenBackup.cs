@@ -49,21 +49,20 @@ internal sealed class TakenBackup(BackupManifest manifest)
     /// <summary>Returns the value of a key as text; null if the backup lacks it.</summary>
     public string? TextOf(string key, string keyspace = "default") => Records.GetValueOrDefault((keyspace, StoreKey.FromText(key)))?.GetText();
 
-    /// <summary>Returns the records and blocks that only one of two backups has, compared in every byte.</summary>
-    public List<string> DifferencesFrom(TakenBackup other)
+    /// <summary>Returns the records and blocks of this backup that another one lacks, compared in every byte.</summary>
+    /// <param name="other">A backup of the same cut.</param>
+    /// <param name="allowsLostBlocks">Whether it may lack blocks if it says so, because they were damaged or collected while it was taken.</param>
+    public IEnumerable<string> MissingIn(TakenBackup other, bool allowsLostBlocks = false)
     {
-        // A damaged block may be readable for one copy and not for the other.
-        var withBlocks = !Buckets.Concat(other.Buckets).Any(static bucket => bucket.Position.Origin == 0);
-        var differences = Fingerprints(withBlocks).ToHashSet();
-        differences.SymmetricExceptWith(other.Fingerprints(withBlocks));
-        return [.. differences.Order(StringComparer.Ordinal)];
+        var withBlocks = !allowsLostBlocks || other.Buckets.All(static bucket => bucket.Basis is { LacksBlocks: false });
+        return Fingerprints(withBlocks).Except(other.Fingerprints(withBlocks));
     }
 
     /// <summary>Describes every record with all its fields.</summary>
     public IEnumerable<string> Describe() => Records.Select(static each =>
         $"{each.Key} {each.Value.GetText()} {each.Value.CreateRevision} {each.Value.ModifyRevision} {each.Value.Version} {each.Value.ExpiresAt}");
 
-    private IEnumerable<string> Fingerprints(bool withBlocks) => Records.Where(each => withBlocks || each.Key.Key.Namespace != NamespaceId.Contents)
+    private IEnumerable<string> Fingerprints(bool withBlocks) => Records.Where(each => withBlocks || !Blocks.ContainsKey(each.Key.Key))
         .Select(each => $"{each.Key.Keyspace} {Convert.ToHexString(each.Key.Key.Bytes.Span)} {each.Value with { Value = default }} "
             + $"{each.Value.WideFlags} {each.Value.LockIndex} {Castagnoli.Append(0, each.Value.Value.Span)} "
             + $"{Castagnoli.Append(0, Blocks.GetValueOrDefault(each.Key.Key))}");

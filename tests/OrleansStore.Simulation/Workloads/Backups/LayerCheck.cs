@@ -1,4 +1,5 @@
 using OrleansStore.Backup.Cuts;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.TestKit.Backups;
 using OrleansStore.Verification;
@@ -16,11 +17,16 @@ internal sealed class LayerCheck(SimCluster cluster)
     {
         // A new runner copies everything, so one keeps the job until it fails.
         var runner = _runner ??= cluster.Any();
+        if (runner.Machine.Datacenter is not { } datacenter || !BackupService.Of(datacenter.Files.Router).IsStarted)
+        {
+            _runner = null;
+            return;
+        }
+
         try
         {
-            var datacenter = runner.Machine.Datacenter;
-            var (backup, full) = await runner.CallAsync(async _ => await _backups.TakeWithFullAsync(datacenter!));
-            if (backup.DifferencesFrom(full) is [var difference, ..])
+            var (backup, full) = await runner.CallAsync(async _ => await _backups.TakeWithFullAsync(datacenter));
+            if (backup.MissingIn(full, allowsLostBlocks: true).Concat(full.MissingIn(backup, allowsLostBlocks: true)).FirstOrDefault() is { } difference)
             {
                 cluster.Checks.Report(new Violation(VerifiedProperty.Backups, $"a backup with layers and a full one of its cut differ in {difference}"));
             }
