@@ -19,7 +19,7 @@ class Session:
     """A store with the backup target main."""
 
     def __init__(self, store: Store, programs: pathlib.Path) -> None:
-        self.store, self.ostore = store, [programs / "cli" / "ostore", "--endpoints", store.address, "--timeout", "120s"]
+        self.store, self.ostore = store, [programs / "cli" / "ostore", "--endpoints", store.address, "--timeout", "60s"]
 
     def call(self, method: str, path: str, body: object = None) -> Any:
         with contextlib.closing(http.client.HTTPConnection(self.store.address.removeprefix("http://"))) as connection:

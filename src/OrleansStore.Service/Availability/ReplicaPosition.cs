@@ -3,7 +3,7 @@ namespace OrleansStore.Service.Availability;
 /// <summary>The log position of one replica, as its datacenter reports it to the others.</summary>
 /// <param name="Bucket">The bucket.</param>
 /// <param name="Votes">Whether it votes, in a configuration that is stored as final.</param>
-/// <param name="Last">The last entry of its durable log.</param>
+/// <param name="Last">The last entry of its durable log. The answer to a backup also counts the entries that are being written.</param>
 /// <param name="Commit">The last entry that it knows to be committed; at most <paramref name="Last"/>.</param>
 public readonly record struct ReplicaPosition(BucketId Bucket, bool Votes, LogIndex Last, LogIndex Commit)
 {

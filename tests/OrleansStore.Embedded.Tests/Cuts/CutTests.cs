@@ -25,6 +25,24 @@ public sealed class CutTests
 
     private readonly TestBackups _backups = new();
 
+    [Theory, InlineData(1), InlineData(3)]
+    public void Backup_WaitsForAnEntry_ThatSlowDisksAreStillWriting(int datacenters)
+    {
+        using var store = new VirtualCluster(new() { Datacenters = datacenters, BucketCount = 1, DiskTime = TimeSpan.FromMilliseconds(100) });
+        store.Finish(BeginPut("first"));
+        _ = BeginPut("second");
+        store.World.RunFor(TimeSpan.FromMilliseconds(10));
+
+        Assert.Equal("second", Take(store).TextOf("key"));
+
+        Task<bool> BeginPut(string value) => store.Begin(1, async () =>
+        {
+            var write = Transaction.Of(Operation.Put(StoreKey.FromText("key"), System.Text.Encoding.UTF8.GetBytes(value)));
+            var reply = await store[1].Store.WriteAsync(write, default, VirtualCluster.Context(TimeSpan.FromSeconds(30)), default);
+            return reply.Result.Status == WriteStatus.Applied;
+        });
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(50)]

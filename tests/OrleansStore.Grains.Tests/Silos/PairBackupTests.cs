@@ -16,7 +16,7 @@ public sealed class PairBackupTests(SharedPairs shared)
     [PostgresFact, Trait("Category", "Long")]
     public async Task Backup_IsConsistent_ThroughASiloWithAndWithoutTheLinks()
     {
-        var (pairs, backups, transfers) = (shared.Pairs, new TestBackups { Hold = TimeSpan.FromSeconds(5) }, 0);
+        var (pairs, backups, transfers) = (shared.Pairs, new TestBackups { Hold = TimeSpan.FromSeconds(5), Options = new() { MaxLayerShare = 100 } }, 0);
         using var stop = new CancellationTokenSource();
         var writers = Task.WhenAll(SiloPairs.All().Select(async (each, seed) =>
         {
@@ -31,13 +31,16 @@ public sealed class PairBackupTests(SharedPairs shared)
         }));
         try
         {
-            for (var silo = 0; silo < SiloPairs.Silos; silo++)
+            // The second backup of each silo adds layers to its first.
+            for (var round = 0; round < 2 * SiloPairs.Silos; round++)
             {
                 var wanted = Volatile.Read(ref transfers) + 20;
                 await Until.TrueAsync("transfers run", () => Volatile.Read(ref transfers) >= wanted, seconds: 120);
 
-                var backup = await backups.TakeAsync(pairs.Engine(0, silo).Datacenter);
+                var (backup, full) = await backups.TakeWithFullAsync(pairs.Engine(0, round / 2).Datacenter);
 
+                Assert.Equal(round % 2, backup.Layers);
+                Assert.Equal(full.Describe(), backup.Describe());
                 Assert.InRange(SumOf(backup, "to"), wanted, int.MaxValue);
                 Assert.Equal(0, SumOf(backup, "from") + SumOf(backup, "to"));
             }

@@ -33,5 +33,15 @@ public sealed class BackupTargetTests(S3Fixture remote) : IClassFixture<S3Fixtur
         var list = await backups.ListAsync();
         Assert.Equal((id, null), (Assert.Single(list.Backups).Id, list.Targets[0].Error));
         Assert.Contains("s3://no-such-bucket", list.Targets[1].Error, StringComparison.Ordinal);
+
+        // A backup with a layer restores after the backup that it builds on was pruned.
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(i => store.PutAsync($"key-{i}", $"{Guid.NewGuid()}")));
+        await backups.WaitAsync(await backups.CreateAsync("main"));
+        await store.DeleteAsync("a");
+        id = (await backups.WaitAsync(await backups.CreateAsync("main"))).Backup!;
+        await backups.WaitAsync(await backups.PruneAsync("main", "0h"));
+        Assert.InRange((await backups.ListAsync()).Backups[0].WrittenBytes, 1, 100);
+        var restore = await backups.RestoreAsync(id, new RestoreOptions { Target = "main", Keyspace = "default", NewName = "copy" });
+        Assert.Equal(100, (await backups.WaitAsync(restore)).Records);
     }
 }

@@ -98,7 +98,7 @@ internal sealed class PeerDispatcher
                 SnapshotReceiver.OnChunk(from, SnapshotTransferCodec.DecodeChunk(payload));
                 break;
             case WireKind.PositionsQuestion:
-                PositionResponder.Respond(from, PositionsCodec.DecodeQuestion(payload), allowCached: true);
+                PositionResponder.Respond(from, PositionsCodec.DecodeQuestion(payload), isForCut: false);
                 break;
             case WireKind.Positions:
                 PeerPositions.OnResponse(from, PositionsCodec.Decode(payload));
@@ -143,7 +143,7 @@ internal sealed class PeerDispatcher
         Cuts.Apply(message, Clock.Now);
         if (message.CorrelationId is { } id)
         {
-            PositionResponder.Respond(from, id, allowCached: false);
+            PositionResponder.Respond(from, id, isForCut: true);
         }
     }
 }

@@ -31,7 +31,7 @@ internal sealed class CutAnnouncer(
         AnnounceLocally(message);
         return [(topology.Local, ReadOwnAsync()), .. responses];
 
-        async Task<PositionReport?> ReadOwnAsync() => await localPositions.ReadAsync();
+        async Task<PositionReport?> ReadOwnAsync() => await localPositions.ReadForCutAsync();
     }
 
     private IEnumerable<DatacenterId> ListPeers() => topology.Placement.Topology.Silos

@@ -2,6 +2,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
+using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Work;
@@ -12,7 +13,7 @@ namespace OrleansStore.Service.Replicas.Positions;
 /// <summary>Lists the log positions of this datacenter's replicas in all its processes, from memory and storage metadata. Safe for concurrent use.</summary>
 /// <remarks>It wakes no bucket. The last parameter is <see cref="SiloEnvironment.ListReplicasAsync"/>.</remarks>
 internal sealed class LocalPositions(
-    SiloTopology topology, SiloStorage storage, PeerMessenger messenger, IActivationGate gate, WorkGroup work, SiloClock clock,
+    HostTable hosts, SiloTopology topology, SiloStorage storage, PeerMessenger messenger, IActivationGate gate, WorkGroup work, SiloClock clock,
     Func<ValueTask<IEnumerable<SeenReplica>>> listReplicas)
 {
     /// <summary>Listing 65,536 buckets takes tens of milliseconds, so callers within this time share one result.</summary>
@@ -28,7 +29,7 @@ internal sealed class LocalPositions(
         {
             if (_cached is not { } last || clock.Now - last.At > MaxAge || last.Epoch != messenger.Epoch || last.Report.IsFaulted)
             {
-                last = (clock.Now, messenger.Epoch, ReadAsync());
+                last = (clock.Now, messenger.Epoch, ReadAsync(isForCut: false));
                 _cached = last;
             }
 
@@ -36,8 +37,11 @@ internal sealed class LocalPositions(
         }
     }
 
-    /// <summary>Returns positions that are read after this call began.</summary>
-    public async Task<PositionReport> ReadAsync()
+    /// <summary>Returns positions that are read after this call began, and whose logs include the entries that are still being written.</summary>
+    /// <remarks>A replica retains its state for a backup at the end of its log in memory. It could not serve a cut that ends before that.</remarks>
+    public Task<PositionReport> ReadForCutAsync() => ReadAsync(isForCut: true);
+
+    private async Task<PositionReport> ReadAsync(bool isForCut)
     {
         var opened = storage.Opened;
         if (gate.IsShared)
@@ -53,7 +57,7 @@ internal sealed class LocalPositions(
             var seen = (await listReplicas()).ToDictionary(static replica => replica.Bucket);
             var logs = opened.ListBuckets().ToDictionary(static stored => stored.Bucket);
             var positions = placement.HasChanged ? ListAfterChange(placement, seen, logs) : ListUnchanged(placement, seen, logs, isJoining);
-            var report = new PositionReport(isJoining, positions) { Epoch = placement.Topology.Epoch };
+            var report = new PositionReport(isJoining, isForCut ? positions.Select(WithUnwrittenEntries) : positions) { Epoch = placement.Topology.Epoch };
 
             // Whether a replica is settled depends on the topology, so start over if that has changed.
             if (placement == topology.Placement)
@@ -73,6 +77,11 @@ internal sealed class LocalPositions(
         var votes = seen.Status.State != "failed" && (!isJoining || seen.IsSettled);
         return new ReplicaPosition(stored.Bucket, votes, stored.LastIndex, commit < stored.LastIndex ? commit : stored.LastIndex);
     }
+
+    private ReplicaPosition WithUnwrittenEntries(ReplicaPosition position) =>
+        hosts.Find(position.Bucket) is { State: HostState.Active, LastStatus: { } status } && status.LastIndex > position.Last
+            ? position with { Last = status.LastIndex }
+            : position;
 
     /// <summary>The positions if the topology has never changed. A replica that is not listed votes, unless the datacenter joins.</summary>
     private IEnumerable<ReplicaPosition> ListUnchanged(

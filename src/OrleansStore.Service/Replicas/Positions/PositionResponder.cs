@@ -20,8 +20,8 @@ internal sealed class PositionResponder(LocalPositions positions, PeerMessenger 
 
     /// <param name="to">The datacenter that sent the query.</param>
     /// <param name="id">The correlation id of the query.</param>
-    /// <param name="allowCached">Whether positions that were read shortly before the query may be returned.</param>
-    public void Respond(DatacenterId to, ulong id, bool allowCached) => work.Run("position-report", async () =>
+    /// <param name="isForCut">Whether a backup asks. Other queries may get positions that were read shortly before.</param>
+    public void Respond(DatacenterId to, ulong id, bool isForCut) => work.Run("position-report", async () =>
     {
         if (!IsDependable)
         {
@@ -32,7 +32,7 @@ internal sealed class PositionResponder(LocalPositions positions, PeerMessenger 
         PositionReport report;
         try
         {
-            report = await (allowCached ? positions.GetRecentAsync() : positions.ReadAsync());
+            report = await (isForCut ? positions.ReadForCutAsync() : positions.GetRecentAsync());
         }
         catch (Exception reason) when (SiloStorage.IsTransient(reason))
         {
