@@ -44,6 +44,7 @@ public sealed class StatusReportTests
             [endpoint with { Backups = [new("main", false), new("nfs", false)] }, endpoint with { Backups = [stale] }]));
 
         Assert.Matches(@"main +30s +2m +id\nnfs +- +- +unknown.*\n.* is 2m old.*\n.*keyspace set orders --history-bytes", text);
+        Assert.StartsWith("warning: main has a schedule", BackupStatusText.Lines([endpoint with { Backups = [stale with { Restorable = null }] }]).Last());
     }
 
     [Fact]

@@ -40,6 +40,11 @@ internal static class BackupStatusText
             yield return $"warning: The newest restorable backup in {target.Name} is {AgeOf(backup)} old, but one is due every {Durations.Format(every)}.";
         }
 
+        if (target is { Readable: true, Restorable: null, Every: not null })
+        {
+            yield return $"warning: {target.Name} has a schedule, but none of its latest backups is complete and intact. See 'ostore backup list'.";
+        }
+
         foreach (var keyspace in target.Restorable?.ShortHistory ?? [])
         {
             yield return $"warning: Backups to {target.Name} copy whole buckets of the keyspace {keyspace}, because its history is too short. "

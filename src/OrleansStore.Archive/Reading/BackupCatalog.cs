@@ -25,7 +25,7 @@ internal static class BackupCatalog
     /// <summary>As <see cref="ListAsync"/>, but a period of frequent backups counts as one. If it is cancelled, it returns those that it has read.</summary>
     public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListPeriodsAsync(IBackupTarget target, int limit, CancellationToken cancellationToken)
     {
-        // Each long distance begins a row, so the ids tell which backups are certainly beyond the limit.
+        // A long gap between two ids always begins a new row, so the ids alone show which backups are beyond the limit.
         var (all, rows) = (await ListIdsAsync(target, cancellationToken), 1);
         var wanted = all.TakeWhile((each, i) => i == 0 || all[i - 1].Id.Time - each.Id.Time <= BackupPeriods.MaxInterval || ++rows <= limit)
             .Take(MaxFolded).ToList();

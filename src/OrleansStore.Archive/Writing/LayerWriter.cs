@@ -37,7 +37,7 @@ internal sealed class LayerWriter(BucketWriter records, BackupBucket previous, C
     }
 
     /// <inheritdoc cref="BucketWriter.CompleteAsync"/>
-    public async Task CompleteAsync(LayerBasis? basis, CancellationToken cancellationToken)
+    public async Task CompleteAsync(LayerBasis basis, CancellationToken cancellationToken)
     {
         await CarryUpToAsync(key: null, cancellationToken);
         records.Bucket = records.Bucket with { Basis = basis, VisibleRecords = _visible };

@@ -12,7 +12,7 @@ namespace OrleansStore.Backup.Cuts;
 /// <param name="writer">The backup.</param>
 internal sealed class BucketSaver(Cut cut, CutReader reader, KeyspaceStatus keyspace, BucketCopier copier, BackupWriter writer)
 {
-    // These keys are stored in the manifest. With more, this backup and the next one copy the bucket whole.
+    // The keys that prepared transactions change are stored in the manifest. Beyond this size, this run and the next copy the bucket whole.
     private const int MaxPreparedKeyBytes = 64 * 1024;
 
     // The changed keys of a bucket may take this share of the memory of the process.

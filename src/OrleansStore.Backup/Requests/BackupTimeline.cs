@@ -26,7 +26,7 @@ internal sealed class BackupTimeline
     /// <summary>The newest backup whose cut is not after the time, whatever its state; null if there is none.</summary>
     public ListedBackup? Last { get; private set; }
 
-    /// <summary>How long after its cut a backup stands for the store. Beyond that, backups have failed or were pruned.</summary>
+    /// <summary>How long before the requested time a backup may have been taken. A longer gap means that backups failed or were pruned.</summary>
     public TimeSpan Coverage => (_schedule?.Every ?? TimeSpan.Zero) + BackupPeriods.MaxDelay;
 
     /// <summary>Returns null if the folder has no backups.</summary>
@@ -52,7 +52,7 @@ internal sealed class BackupTimeline
         return timeline;
     }
 
-    /// <summary>Returns the reason why a backup cannot stand for a keyspace, or for the whole store with null. Returns null if it can.</summary>
+    /// <summary>Returns the reason why a backup cannot restore a keyspace, or the whole store for null. Returns null if it can.</summary>
     public (ErrorCode Code, string Text)? FindFlaw(ListedBackup backup, string? keyspace) => backup switch
     {
         { Summary: null } => (ErrorCode.BackupDamaged, "cannot be read"),

@@ -1,4 +1,5 @@
 using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 
@@ -7,18 +8,36 @@ namespace OrleansStore.Backup.Schedules;
 /// <summary>One run of a schedule: the backup, and the verification and pruning that follow it.</summary>
 internal sealed class ScheduledRun(BackupService service, StoreFolder folder, RunningOperation operation)
 {
+    // All targets share the lock. Without a place in its queue, a schedule could meet the run of a frequent one at every attempt.
+    private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(30);
+
     private readonly BackupJobs _jobs = new(service, folder, operation);
+    private (BackupSummary Backup, BackupSchedule Schedule, bool IsVerificationDue)? _taken;
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        await RunnerLock.TryRunAsync(service.Store, service.Time, TimeSpan.Zero, RunIfDueAsync, stopping);
-        if (operation.Backup is null)
+        await RunnerLock.TryRunAsync(service.Store, service.Time, LockWait, CreateIfDueAsync, stopping);
+        if (_taken is not var (backup, schedule, isVerificationDue))
         {
             operation.AddNote("Nothing was done, because another operation holds the lock or has just made this backup.");
+            return;
+        }
+
+        // Nothing is pruned until a due verification has passed, because the older backups may be the only intact ones.
+        // A frequent schedule cannot wait for that, so its scheduler verifies in another operation.
+        await (isVerificationDue && !schedule.IsFrequent ? _jobs.VerifyAsync(backup.Id, stopping) : Task.CompletedTask);
+        if (!schedule.IsFrequent || (!isVerificationDue && service.Upkeep.TryBeginPruning(folder)))
+        {
+            await service.ExclusiveAsync((held, token) => _jobs.PruneAsync(held, schedule.Keep, isDryRun: false, token), stopping);
+        }
+
+        if (backup.IsPartial)
+        {
+            throw BackupJobs.PartialFailure(backup);
         }
     }
 
-    private async Task RunIfDueAsync(RunnerLock held, CancellationToken cancellationToken)
+    private async Task CreateIfDueAsync(RunnerLock held, CancellationToken cancellationToken)
     {
         var (contents, datacenter) = (await TargetContents.ReadAsync(folder, cancellationToken), service.Store.Datacenter);
         if (contents.Schedule is not { } schedule || !contents.IsDue(service.Time.GetUtcNow(), datacenter))
@@ -33,20 +52,6 @@ internal sealed class ScheduledRun(BackupService service, StoreFolder folder, Ru
         }
 
         var spec = new BackupSpec { Excluded = schedule.Excluded, IsFrequent = schedule.IsFrequent, Runner = datacenter };
-        var backup = await _jobs.CreateAsync(held, spec, cancellationToken);
-
-        // Nothing is pruned until a due verification has passed, because the older backups may be the only intact ones.
-        // A frequent schedule cannot wait for that, so its scheduler verifies in another operation.
-        var isVerificationDue = contents.IsVerificationDue(service.Time.GetUtcNow());
-        await (isVerificationDue && !schedule.IsFrequent ? _jobs.VerifyAsync(backup.Id, cancellationToken) : Task.CompletedTask);
-        if (!schedule.IsFrequent || (!isVerificationDue && service.Upkeep.TryBeginPruning(folder)))
-        {
-            await _jobs.PruneAsync(held, schedule.Keep, isDryRun: false, cancellationToken);
-        }
-
-        if (backup.IsPartial)
-        {
-            throw BackupJobs.PartialFailure(backup);
-        }
+        _taken = (await _jobs.CreateAsync(held, spec, cancellationToken), schedule, contents.IsVerificationDue(service.Time.GetUtcNow()));
     }
 }

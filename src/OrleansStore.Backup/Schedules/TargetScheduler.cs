@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Backup.Hosting;
+using OrleansStore.Backup.Operations;
 
 namespace OrleansStore.Backup.Schedules;
 
@@ -136,6 +137,8 @@ internal sealed partial class TargetScheduler : IDisposable
             .MaxBy(static each => each.Ended);
         return last is { Error: { } error } && !(contents.Summary?.Time > last.Ended) ? error.Message
             : contents.Summary is { IsPartial: true } newest ? BackupJobs.PartialFailure(newest).Message
+            : contents.Schedule is { IsFrequent: true } && contents.IsVerificationDue(Now) && FindLastVerification()?.Error is { } failure
+                ? $"Nothing is pruned until a backup has passed its verification. {failure.Message}"
             : null;
     }
 
@@ -186,10 +189,12 @@ internal sealed partial class TargetScheduler : IDisposable
         }
     }
 
+    private OperationStatus? FindLastVerification() => _service.Operations.List().FirstOrDefault(each => each.Kind == "verify" && each.Target == _target);
+
     // It needs no lock, so backups go on meanwhile.
     private void VerifyIfDue(TargetContents contents)
     {
-        var last = _service.Operations.List().FirstOrDefault(each => each.Kind == "verify" && each.Target == _target);
+        var last = FindLastVerification();
         if (contents is { Schedule.IsFrequent: true, Summary: { } newest } && newest.Runner == _service.Store.Datacenter && contents.IsVerificationDue(Now)
             && (last is null || (Now - last.Ended)?.Duration() >= RetryDelay))
         {

@@ -210,6 +210,18 @@ public sealed class ScheduleTests : IDisposable
         Assert.Equal(2, List(1).Backups.Count);
     }
 
+    [Fact]
+    public void TwoFrequentSchedules_BothKeepTheirInterval_AlthoughTheyAreDueTogether()
+    {
+        _target.Before = (action, _) => action == "write" ? _store.World.Delay(TimeSpan.FromSeconds(2)) : Task.CompletedTask;
+        Schedule(0.5 * Minute, "1h");
+        Execute(1, new SetScheduleRequest("idle", new BackupSchedule(0.5 * Minute, Retention.Parse("1h"))));
+
+        _store.World.RunFor(2.4 * Minute);
+
+        Assert.All(Execute(1, new ListBackupsRequest(null, 100)), static target => Assert.Equal(5, target.Backups.Count));
+    }
+
     private void Schedule(TimeSpan every, string keep) => Execute(1, new SetScheduleRequest("main", new BackupSchedule(every, Retention.Parse(keep))));
 
     private ListedTarget List(int datacenter) => Assert.Single(Execute(datacenter, new ListBackupsRequest("main", 100)));

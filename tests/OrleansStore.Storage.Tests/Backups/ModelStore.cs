@@ -131,7 +131,7 @@ internal sealed class ModelStore(int buckets = 2)
                 : layer.RemoveAsync(key, default));
         }
 
-        await layer.CompleteAsync(previous.Basis, default);
+        await layer.CompleteAsync(previous.Basis!, default);
     }
 
     private ValueTask AddAsync(BucketWriter writer, StoreRecord record) =>
