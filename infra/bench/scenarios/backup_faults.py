@@ -52,8 +52,9 @@ def check(backup: str, records: dict[str, str], acknowledged: dict[str, float]) 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name, default in ("minutes", 10), ("restores", 20), ("rate", 100), ("first-port", 16400):
+    for name, default in ("minutes", 20), ("restores", 20), ("rate", 100), ("first-port", 16400):
         parser.add_argument(f"--{name}", type=int, default=default)
+    parser.add_argument("--faults", default="all", help="as for ostore verify")
     args = parser.parse_args()
     with workspace() as programs:
         folder, server, stop = pathlib.Path.cwd(), pathlib.Path("server"), threading.Event()
@@ -63,7 +64,7 @@ def main() -> None:
             f'exec "{programs}/silo/OrleansStore.Silo" "$@" --backup-target "main=file:{folder}/backups-faults"\n')
         server.chmod(0o755)
         command = ["verify", "--silo", "server", "--delay", "40ms", "--duration", f"{args.minutes}m", "--rate", f"{args.rate}", "--recovery", "60s"]
-        with subprocess.Popen([programs / "cli" / "ostore", *command]) as verify:
+        with subprocess.Popen([programs / "cli" / "ostore", *command, "--faults", args.faults]) as verify:
             prepare()
             callers = [threading.Thread(target=transfer, args=(caller, acknowledged, stop), daemon=True) for caller in range(CALLERS)]
             for caller in callers:

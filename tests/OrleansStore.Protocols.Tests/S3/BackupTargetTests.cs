@@ -35,7 +35,7 @@ public sealed class BackupTargetTests(S3Fixture remote) : IClassFixture<S3Fixtur
         Assert.Contains("s3://no-such-bucket", list.Targets[1].Error, StringComparison.Ordinal);
 
         // A backup with a layer restores after the backup that it builds on was pruned.
-        await Task.WhenAll(Enumerable.Range(0, 100).Select(i => store.PutAsync($"key-{i}", $"{Guid.NewGuid()}")));
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(i => store.PutAsync($"key-{i}", $"{Guid.NewGuid()}").AsTask()));
         await backups.WaitAsync(await backups.CreateAsync("main"));
         await store.DeleteAsync("a");
         id = (await backups.WaitAsync(await backups.CreateAsync("main"))).Backup!;
