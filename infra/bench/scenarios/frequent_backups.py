@@ -80,7 +80,7 @@ def changes(programs: pathlib.Path, args: argparse.Namespace) -> None:
             runs.append((session.read_bytes() - before[0], processor_seconds(session.store.processes) - before[1], time.monotonic() - before[2]))
         backups, expected = session.list_backups(), digest(session.ostore)
     manifests = statistics.mean(path.stat().st_size for path in pathlib.Path("backups-changes").glob("*/manifests/*"))
-    read, processor, seconds = map(statistics.mean, zip(*runs))
+    read, processor, seconds = (statistics.fmean(column) for column in zip(*runs))
     written = statistics.mean(backup["writtenBytes"] for backup in backups[1:]) + manifests
     print(f"The first backup wrote {backups[0]['writtenBytes'] / 1e6:.1f} MB. A later one read {read / 1e6:.2f} MB, wrote {written / 1e6:.2f} MB, "
           f"and took {seconds:.2f} s and {processor:.2f} s of processor time.", flush=True)
