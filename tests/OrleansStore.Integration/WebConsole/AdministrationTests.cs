@@ -163,7 +163,9 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await tab.SeeAsync("The keyspace before gets the state of");
         await tab.AnswerAsync("Restore");
         await Expect(tab.Field("Operations")).ToContainTextAsync("Keyspace before: restored");
-        await console.ChangeAsync("DELETE", "/v1/keyspaces/before?force=true");
+
+        // The store is shared, so the copy has a directory with object lock if the tests of files ran earlier.
+        await console.ChangeAsync("DELETE", "/v1/keyspaces/before?force=true&destroy-locked-files=true");
         await tab.GoAsync("overview");
         await Expect(tab.Field("Backups")).ToContainTextAsync("Last one");
 
