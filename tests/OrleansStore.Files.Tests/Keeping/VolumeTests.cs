@@ -112,6 +112,37 @@ public sealed class VolumeTests
     {
         using var cluster = new VirtualCluster(new ClusterSettings { Datacenters = 1 });
         cluster.Put(1, "a", Bytes(10));
+        TakeInodes(cluster);
+
+        Assert.Equal(ErrorCode.DiskFull, Assert.Throws<StoreException>(() => cluster.Put(1, "b", Bytes(10))).Code);
+        cluster.Execute(1, new DeleteFileRequest("a", FileTerms.None));
+
+        cluster.DiskOf(1).CapacityInodes = 10_000;
+        cluster.Await(null, () => Warning(cluster, ReadinessCodes.InodesLow) ?? Warning(cluster, ReadinessCodes.DiskFull));
+        cluster.Put(1, "b", Bytes(10));
+    }
+
+    [Fact]
+    public void Deletion_KeepsTheHistory_WhenOnlyInodesAreShort()
+    {
+        using var cluster = new VirtualCluster(new ClusterSettings { Datacenters = 1, BucketCount = 1 });
+        var first = cluster.Put(1, "a", Bytes(10)).File.Revision;
+        for (var i = 0; i < 100; i++)
+        {
+            cluster.Put(1, "a", Bytes(4000));
+        }
+
+        TakeInodes(cluster);
+        cluster.Execute(1, new DeleteFileRequest("a", FileTerms.None));
+        cluster.DiskOf(1).CapacityInodes = 10_000;
+        cluster.Await(null, () => Warning(cluster, ReadinessCodes.DiskFull));
+        cluster.Execute(1, new UndeleteFileRequest("a", first, FileTerms.None));
+
+        Assert.Equal(Bytes(10), cluster.Read(1, "a"));
+    }
+
+    private static void TakeInodes(VirtualCluster cluster)
+    {
         cluster.DiskOf(1).CapacityInodes = 320;
         for (var free = FreeInodes(cluster); free > 8; free--)
         {
@@ -119,12 +150,6 @@ public sealed class VolumeTests
         }
 
         cluster.Await(true, () => Warning(cluster, ReadinessCodes.InodesLow) is not null && Warning(cluster, ReadinessCodes.DiskFull) is not null);
-        Assert.Equal(ErrorCode.DiskFull, Assert.Throws<StoreException>(() => cluster.Put(1, "b", Bytes(10))).Code);
-        cluster.Execute(1, new DeleteFileRequest("a", FileTerms.None));
-
-        cluster.DiskOf(1).CapacityInodes = 10_000;
-        cluster.Await(null, () => Warning(cluster, ReadinessCodes.InodesLow) ?? Warning(cluster, ReadinessCodes.DiskFull));
-        cluster.Put(1, "b", Bytes(10));
     }
 
     private static long FreeInodes(VirtualCluster cluster) => cluster.Run(1, async () => await cluster.DiskOf(1).GetSpaceAsync("/")).Inodes.Available;

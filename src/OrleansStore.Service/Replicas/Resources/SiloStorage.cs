@@ -41,6 +41,12 @@ internal sealed class SiloStorage
     public bool CanFreeEnoughSpace()
     {
         var statistics = Opened.Statistics;
+        if (statistics.Space.Inodes.Available < statistics.Space.Inodes.LogReserve && statistics.Space.AvailableBytes >= statistics.Space.ReserveBytes)
+        {
+            // Only inodes are short, and a shorter history takes about as many files.
+            return false;
+        }
+
         var missing = statistics.Space.ReserveBytes - statistics.Space.AvailableBytes - statistics.LogBytes;
         foreach (var bucket in missing > 0 ? ListBuckets() : [])
         {
