@@ -12,6 +12,7 @@ namespace OrleansStore.Datacenters.Silos;
 /// offset size
 ///      0    8  bucket, packed
 ///      8    1  flags: 1 it may be in the memory of the silo, 2 it is settled
+///              the upper six bits, which readers may ignore: 0 if it is not loaded, or else 1 + the entries in memory after the commit, at most 63
 ///      9    1  state: 1 leader, 2 follower, 3 candidate, 4 hibernated, 5 failed
 ///     10    2  datacenter that leads, 0 for none
 ///     12    8  term
@@ -28,6 +29,8 @@ public static class ReplicaReport
     private const int VotersBytes = 8;
     private const byte HereFlag = 1;
     private const byte SettledFlag = 2;
+    private const int TailShift = 2;
+    private const int MaxTail = byte.MaxValue >> TailShift;
 
     private static readonly ImmutableArray<string> States = ["leader", "follower", "candidate", "hibernated", "failed"];
 
@@ -45,7 +48,7 @@ public static class ReplicaReport
         {
             var (bucket, isHere, isSettled, status) = replica;
             BinaryPrimitives.WriteUInt64LittleEndian(bytes, bucket.Packed);
-            bytes[8] = (byte)((isHere ? HereFlag : 0) | (isSettled ? SettledFlag : 0));
+            bytes[8] = (byte)((isHere ? HereFlag : 0) | (isSettled ? SettledFlag : 0) | (EncodeTail(replica) << TailShift));
             bytes[9] = (byte)(States.IndexOf(status.State) + 1);
             BinaryPrimitives.WriteUInt16LittleEndian(bytes[10..], status.Leader.Value);
             BinaryPrimitives.WriteUInt64LittleEndian(bytes[12..], status.Term.Value);
@@ -84,6 +87,11 @@ public static class ReplicaReport
         return replicas.ToImmutable();
     }
 
+    // A longer tail is reported as shorter than it is. At worst, a backup then has to look for another cut.
+    private static int EncodeTail(in SeenReplica replica) => replica.LastInMemory == LogIndex.None || replica.LastInMemory < replica.Status.Commit
+        ? 0
+        : (int)Math.Min(1 + replica.LastInMemory.Value - replica.Status.Commit.Value, MaxTail);
+
     private static SeenReplica DecodeReplica(ReadOnlySpan<byte> bytes)
     {
         if (!BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(bytes), out var bucket) || bytes[9] < 1 || bytes[9] > States.Length)
@@ -97,6 +105,10 @@ public static class ReplicaReport
             new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(bytes[20..])),
             new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(bytes[28..])),
             States[bytes[9] - 1]);
-        return new SeenReplica(bucket, (bytes[8] & HereFlag) != 0, (bytes[8] & SettledFlag) != 0, status);
+        var tail = (uint)bytes[8] >> TailShift;
+        return new SeenReplica(bucket, (bytes[8] & HereFlag) != 0, (bytes[8] & SettledFlag) != 0, status)
+        {
+            LastInMemory = tail == 0 ? LogIndex.None : new LogIndex(status.Commit.Value + tail - 1),
+        };
     }
 }

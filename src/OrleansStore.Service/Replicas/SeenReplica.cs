@@ -11,4 +11,7 @@ public readonly record struct SeenReplica(BucketId Bucket, bool IsHere, bool IsS
 {
     /// <summary>As <see cref="Availability.ReplicaPosition.Voters"/>.</summary>
     public ulong Voters { get; init; }
+
+    /// <summary>The end of the log in memory, which includes the entries that are still being written; none if the replica is not loaded.</summary>
+    internal LogIndex LastInMemory { get; init; }
 }

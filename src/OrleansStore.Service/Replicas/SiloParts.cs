@@ -78,7 +78,7 @@ internal sealed class SiloParts
         Caller = new ReplicaCaller(Calls, poster, Messenger, Peers, Topology, gate, actorCalls, Clock);
         Requests = new RequestReceiver(local, poster, Caller, Calls, Messenger, Scheduler, Work, Clock, invalid);
         SnapshotReceiver = new SnapshotReceiver(Storage, SnapshotLoader, Messenger, Topology, Cluster, Memory, Work, logger);
-        var localPositions = new LocalPositions(Hosts, Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
+        var localPositions = new LocalPositions(Topology, Storage, Messenger, gate, Work, Clock, listReplicas);
         PeerPositions = new PeerPositions(Messenger, Peers, ids, Topology, Storage, Work, Clock);
         PositionResponder = new PositionResponder(localPositions, Messenger, Storage, Work);
         CutAnnouncer = new CutAnnouncer(Cuts, PeerPositions, localPositions, Messenger, Peers, Topology, gate, Clock);

@@ -68,6 +68,17 @@ public sealed class SharedReplicasTests
         }
     }
 
+    [Theory, InlineData(0, 0), InlineData(100, 100), InlineData(101, 101), InlineData(162, 162), InlineData(163, 162), InlineData(5000, 162)]
+    public void Report_TellsASiblingOfEntriesThatAreStillBeingWritten(ulong last, ulong reported)
+    {
+        var leader = Seen(1, "leader", isHere: true);
+        leader = leader with { Status = leader.Status with { Commit = new LogIndex(100) }, LastInMemory = new LogIndex(last) };
+
+        var merged = new SharedReplicas([[Seen(1, "hibernated")], ReplicaReport.Decode(ReplicaReport.Encode([leader]))]);
+
+        Assert.Equal(leader with { LastInMemory = new LogIndex(reported) }, Assert.Single(merged.All));
+    }
+
     private static string? StateOf(SharedReplicas replicas, uint bucket) => replicas.Find(new BucketId(bucket))?.State;
 
     private static SeenReplica Seen(uint bucket, string state, ulong term = 1, bool isHere = false, bool isSettled = false) =>

@@ -29,6 +29,7 @@ internal sealed class ReplicaStatuses(
         return buckets.Select(bucket => new SeenReplica(bucket, gate.IsHere(bucket), settled.IsSettledOrUnneeded(bucket, commits), LastKnown(bucket))
         {
             Voters = hasChanged ? settled.VotersOf(bucket, commits) : 0,
+            LastInMemory = hosts.Find(bucket) is { State: HostState.Active, LastStatus: { } status } ? status.LastIndex : LogIndex.None,
         });
     }
 

@@ -2,7 +2,6 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
-using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Work;
@@ -13,7 +12,7 @@ namespace OrleansStore.Service.Replicas.Positions;
 /// <summary>Lists the log positions of this datacenter's replicas in all its processes, from memory and storage metadata. Safe for concurrent use.</summary>
 /// <remarks>It wakes no bucket. The last parameter is <see cref="SiloEnvironment.ListReplicasAsync"/>.</remarks>
 internal sealed class LocalPositions(
-    HostTable hosts, SiloTopology topology, SiloStorage storage, PeerMessenger messenger, IActivationGate gate, WorkGroup work, SiloClock clock,
+    SiloTopology topology, SiloStorage storage, PeerMessenger messenger, IActivationGate gate, WorkGroup work, SiloClock clock,
     Func<ValueTask<IEnumerable<SeenReplica>>> listReplicas)
 {
     /// <summary>Listing 65,536 buckets takes tens of milliseconds, so callers within this time share one result.</summary>
@@ -57,7 +56,8 @@ internal sealed class LocalPositions(
             var seen = (await listReplicas()).ToDictionary(static replica => replica.Bucket);
             var logs = opened.ListBuckets().ToDictionary(static stored => stored.Bucket);
             var positions = placement.HasChanged ? ListAfterChange(placement, seen, logs) : ListUnchanged(placement, seen, logs, isJoining);
-            var report = new PositionReport(isJoining, isForCut ? positions.Select(WithUnwrittenEntries) : positions) { Epoch = placement.Topology.Epoch };
+            positions = isForCut ? positions.Select(each => WithUnwrittenEntries(each, seen.GetValueOrDefault(each.Bucket))) : positions;
+            var report = new PositionReport(isJoining, positions) { Epoch = placement.Topology.Epoch };
 
             // Whether a replica is settled depends on the topology, so start over if that has changed.
             if (placement == topology.Placement)
@@ -78,10 +78,8 @@ internal sealed class LocalPositions(
         return new ReplicaPosition(stored.Bucket, votes, stored.LastIndex, commit < stored.LastIndex ? commit : stored.LastIndex);
     }
 
-    private ReplicaPosition WithUnwrittenEntries(ReplicaPosition position) =>
-        hosts.Find(position.Bucket) is { State: HostState.Active, LastStatus: { } status } && status.LastIndex > position.Last
-            ? position with { Last = status.LastIndex }
-            : position;
+    private static ReplicaPosition WithUnwrittenEntries(ReplicaPosition position, in SeenReplica seen) =>
+        seen.LastInMemory > position.Last ? position with { Last = seen.LastInMemory } : position;
 
     /// <summary>The positions if the topology has never changed. A replica that is not listed votes, unless the datacenter joins.</summary>
     private IEnumerable<ReplicaPosition> ListUnchanged(
