@@ -7,6 +7,19 @@ namespace OrleansStore.Integration;
 [Trait("Category", "Slow")]
 public sealed class FullDiskTests
 {
+    [MountFact, Trait("Category", "Long")]
+    public async Task DiskOfAVerification_HasSpaceForTheRecordsOfAFullMemory_AndCanStillBeFilled()
+    {
+        using var folder = new TestFolder();
+        await using var disk = await SmallDisk.TryMountAsync(Directory.CreateDirectory(folder.Child("disk")).FullName, wantsImage: true);
+        var drive = new DriveInfo(disk!.Folder);
+
+        // Without a loop device, the disk is in memory.
+        Assert.InRange(drive.AvailableFreeSpace, disk.CanFreeze ? 4 * SmallDisk.Bytes : SmallDisk.Bytes, long.MaxValue);
+        await disk.FillAsync(TimeProvider.System, CancellationToken.None);
+        Assert.InRange(drive.AvailableFreeSpace, 0, 1 << 20);
+    }
+
     [MountFact]
     public async Task Store_RefusesPuts_LosesNothing_AndResumesWhenSpaceIsFreed()
     {

@@ -99,6 +99,7 @@ internal sealed class VerifyCommand : CliCommand
             Relocates = plan.Run.Faults.SequenceEqual([FaultKind.Relocate]),
             WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
             WantsHungDisk = plan.Run.Faults.Contains(FaultKind.HungDisk),
+            FillsMemory = plan.Run.Faults.Contains(FaultKind.MemoryFull),
             WantsSplits = plan.Run.Faults.Contains(FaultKind.Split),
 
             // The trash keeps a file for at least a minute, and a shorter run should not wait for that.

@@ -97,7 +97,7 @@ public sealed class OwnCluster : IStartedCluster
         var canSplit = !options.WantsSplits || await SiloProcess.HasFlagAsync(options.Program, "--silo-absence", time).ConfigureAwait(false);
         var folder = Directory.CreateDirectory(options.Folder);
         var smallDisk = options.WantsSmallDisk || options.WantsHungDisk
-            ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName, options.WantsHungDisk).ConfigureAwait(false)
+            ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName, options.WantsHungDisk || options.FillsMemory).ConfigureAwait(false)
             : null;
         OwnCluster? cluster = null;
         try

@@ -39,6 +39,9 @@ public sealed record OwnClusterOptions
     /// <summary>Whether the last datacenter gets a small disk that can be frozen.</summary>
     internal bool WantsHungDisk { get; init; }
 
+    /// <summary>Whether the run may fill the memory, so that a small disk must have space for those records.</summary>
+    internal bool FillsMemory { get; init; }
+
     /// <summary>The number of silos of each datacenter. More than one need Orleans.</summary>
     internal int Silos { get; init; } = 1;
 

@@ -5,8 +5,12 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 /// <summary>A file system that is small enough to fill, in memory or in an image file. Creating one requires permission to mount.</summary>
 internal sealed class SmallDisk : IAsyncDisposable
 {
-    /// <summary>The size in bytes. It covers the store's disk reserve and the log of a run.</summary>
+    /// <summary>The size of a disk in memory. It covers the store's disk reserve and the log of a run.</summary>
     public const long Bytes = 1L << 30;
+
+    // The records that fill the memory stay in the history after their deletion, and a split copies some of it. The store must still have space for blocks.
+    // The image is sparse, and this is the largest size that has the smallest reserve.
+    private const long ImageBytes = 5L << 30;
 
     private const string MountImage =
         "command -v fsfreeze && truncate -s $2 \"$1.img\" && mkfs.ext4 -q -m 0 \"$1.img\" && mount -o loop \"$1.img\" \"$1\"";
@@ -35,11 +39,11 @@ internal sealed class SmallDisk : IAsyncDisposable
 
     /// <summary>Mounts a new one.</summary>
     /// <param name="folder">An empty folder, which becomes the file system's root.</param>
-    /// <param name="wantsFreezing">Whether to try an image file first. A file system in memory cannot be frozen.</param>
+    /// <param name="wantsImage">Whether to try an image file first. It is larger, and a file system in memory cannot be frozen.</param>
     /// <returns>The disk, or null if this process cannot mount one.</returns>
-    public static async Task<SmallDisk?> TryMountAsync(string folder, bool wantsFreezing = false) =>
+    public static async Task<SmallDisk?> TryMountAsync(string folder, bool wantsImage = false) =>
         !OperatingSystem.IsLinux() ? null
-        : wantsFreezing && await RunAsync("sh", "-c", MountImage, "sh", folder, $"{Bytes}").ConfigureAwait(false) ? new(folder) { CanFreeze = true }
+        : wantsImage && await RunAsync("sh", "-c", MountImage, "sh", folder, $"{ImageBytes}").ConfigureAwait(false) ? new(folder) { CanFreeze = true }
         : await RunAsync("mount", "-t", "tmpfs", "-o", $"size={Bytes}", "tmpfs", folder).ConfigureAwait(false) ? new SmallDisk(folder)
         : null;
 
@@ -62,7 +66,11 @@ internal sealed class SmallDisk : IAsyncDisposable
     public async Task FillAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         var zeros = new byte[FillStep];
-        using var filler = new FileStream(_filler, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
+
+        // Only the last gigabyte is written. The rest is just allocated, which takes neither time nor space in the image file.
+        var allocated = Math.Max(0, new DriveInfo(Folder).AvailableFreeSpace - Bytes);
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, BufferSize = 0, PreallocationSize = allocated };
+        using var filler = new FileStream(_filler, options) { Position = allocated };
         try
         {
             while (true)
