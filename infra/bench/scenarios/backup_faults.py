@@ -2,6 +2,8 @@
 
 Callers move money between the accounts of a keyspace, and each transfer also puts a key of its own. Every restored backup must keep the sum, agree with
 these keys, and hold each transfer that was acknowledged before its run began.
+
+The faults of single silos need --silos 2, which rules out the fault replace. The fault relocate runs only alone.
 """
 import argparse, base64, contextlib, datetime, http.client, itertools, json, pathlib, random, subprocess, sys, threading, time
 
@@ -52,7 +54,7 @@ def check(backup: str, records: dict[str, str], acknowledged: dict[str, float]) 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name, default in ("minutes", 20), ("restores", 20), ("rate", 100), ("first-port", 16400):
+    for name, default in ("minutes", 20), ("restores", 20), ("rate", 100), ("silos", 1), ("first-port", 16400):
         parser.add_argument(f"--{name}", type=int, default=default)
     parser.add_argument("--faults", default="all", help="as for ostore verify")
     args = parser.parse_args()
@@ -64,7 +66,7 @@ def main() -> None:
             f'exec "{programs}/silo/OrleansStore.Silo" "$@" --backup-target "main=file:{folder}/backups-faults"\n')
         server.chmod(0o755)
         command = ["verify", "--silo", "server", "--delay", "40ms", "--duration", f"{args.minutes}m", "--rate", f"{args.rate}", "--recovery", "60s"]
-        with subprocess.Popen([programs / "cli" / "ostore", *command, "--faults", args.faults]) as verify:
+        with subprocess.Popen([programs / "cli" / "ostore", *command, "--faults", args.faults, "--silos", f"{args.silos}"]) as verify:
             prepare()
             callers = [threading.Thread(target=transfer, args=(caller, acknowledged, stop), daemon=True) for caller in range(CALLERS)]
             for caller in callers:
