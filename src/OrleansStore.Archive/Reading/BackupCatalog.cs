@@ -7,10 +7,10 @@ namespace OrleansStore.Archive.Reading;
 /// <summary>Lists the backups in a target, and records the results of verifications there.</summary>
 internal static class BackupCatalog
 {
-    private const int ConcurrentReads = 16;
+    /// <summary>The most backups that a list folds into periods. That is more than a week of backups that are 30 s apart.</summary>
+    public const int MaxFolded = 25_000;
 
-    // More than a week of backups that are 30 s apart.
-    private const int MaxFolded = 25_000;
+    private const int ConcurrentReads = 16;
 
     /// <summary>Lists the newest backups of all stores, newest first. It needs no key.</summary>
     /// <returns>At most <paramref name="limit"/> backups, and whether there are more.</returns>

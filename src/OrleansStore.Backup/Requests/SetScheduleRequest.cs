@@ -1,3 +1,4 @@
+using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Buckets.StateMachine;
@@ -19,6 +20,7 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
         BackupSpec.CheckExcluded(schedule?.Excluded ?? [], Router.Map.Topology);
         if (schedule?.Every < BackupSchedule.MinEveryOfOlderReleases)
         {
+            RequireListable(schedule);
             await LevelGate.RequireAsync(Router.Status, Router.Time, FeatureLevels.Contention, "An interval below one minute", cancellationToken);
         }
 
@@ -26,5 +28,17 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
         await BackupSchedule.WriteAsync(service.Folder(target), schedule, cancellationToken);
         service.CheckScheduleSoon(target);
         return schedule;
+    }
+
+    // Each run lists all manifests, so too many would stop the schedule and its pruning. Longer intervals were released without a limit.
+    private static void RequireListable(BackupSchedule schedule)
+    {
+        var maxHours = (int)(BackupCatalog.MaxFolded * schedule.Every).TotalHours;
+        if (schedule.Keep.Hours > maxHours)
+        {
+            throw new StoreException(
+                ErrorCode.BadRequest,
+                $"A schedule of {Durations.Format(schedule.Every)} can keep all its backups for at most {maxHours}h. Keep daily ones after that.");
+        }
     }
 }

@@ -65,9 +65,11 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
 
         // Splits and moves wait for backups, so a slow run is followed by a rest of its own length, up to one interval.
         var rested = ended + TimeSpan.FromTicks(Math.Clamp((ended - summary.Id.Time).Ticks, 0, schedule.Every.Ticks));
-        var isStandby = datacenter is not null && summary.Runner is not null && summary.Runner != datacenter;
-        return (rested > due ? rested : due) + (isStandby ? StandbyIntervals * schedule.Every : TimeSpan.Zero);
+        return (rested > due ? rested : due) + (datacenter is not null && IsStandby(datacenter) ? StandbyIntervals * schedule.Every : TimeSpan.Zero);
     }
+
+    /// <summary>Returns whether another datacenter runs a frequent schedule.</summary>
+    public bool IsStandby(string datacenter) => Schedule is { IsFrequent: true } && Summary is { Runner: { } runner } && runner != datacenter;
 
     public bool IsDue(DateTimeOffset now, string datacenter) => NextDue(now, datacenter) <= (Schedule is { IsFrequent: true } ? now : now + Allowance);
 

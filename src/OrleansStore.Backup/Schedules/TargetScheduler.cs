@@ -173,8 +173,9 @@ internal sealed partial class TargetScheduler : IDisposable
         var isWaiting = _state.FailedAt is { } failed && failed <= Now && Now - failed < retryDelay;
         if (_operation is null && !isWaiting && contents.IsDue(Now, _service.Store.Datacenter))
         {
-            var folder = _service.Folder(_target);
-            _operation = _service.Operations.Start("backup", _target, backup: null, (run, stop) => new ScheduledRun(_service, folder, run).RunAsync(stop)).Id;
+            var (folder, isStandby) = (_service.Folder(_target), contents.IsStandby(_service.Store.Datacenter));
+            _operation = _service.Operations.Start(
+                "backup", _target, backup: null, (run, stop) => new ScheduledRun(_service, folder, run, isStandby).RunAsync(stop)).Id;
             _state = _state with { RunningSince = Now, Records = 0 };
             _ = CheckWhenEndedAsync(_operation);
         }

@@ -172,6 +172,29 @@ public sealed class ScheduleTests : IDisposable
         Assert.InRange((backups[0].Id.Time - backups[1].Ended!.Value).TotalSeconds, 29, 31);
     }
 
+    [Theory, InlineData(100), InlineData(115), InlineData(130), InlineData(145)]
+    public void FrequentSchedule_KeepsItsRunner_WhenPruningTakesSeveralIntervals(int seconds)
+    {
+        _target.Before = (action, name) => action == "list" && name.EndsWith("/chunks", StringComparison.Ordinal)
+            ? _store.World.Delay(TimeSpan.FromSeconds(seconds))
+            : Task.CompletedTask;
+
+        Schedule(0.5 * Minute, "1h");
+        _store.World.RunFor(TimeSpan.FromSeconds(seconds + 75));
+
+        Assert.Equal(["dc1", "dc1", "dc1", "dc1"], List(1).Backups.Select(static each => each.Summary!.Runner));
+    }
+
+    [Fact]
+    public void FrequentSchedule_IsRefused_WhenItWouldKeepTooManyBackups()
+    {
+        var refusal = Assert.Throws<StoreException>(() => Schedule(0.5 * Minute, "209h"));
+
+        Assert.Equal((ErrorCode.BadRequest, true), (refusal.Code, refusal.Message.Contains("at most 208h", StringComparison.Ordinal)));
+        Schedule(0.5 * Minute, "208h");
+        Schedule(Minute, "9999h");
+    }
+
     [Fact]
     public void FrequentSchedule_GoesOnDuringItsVerification_AndDoesNotListAllObjectsInEachRun()
     {
