@@ -17,7 +17,7 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         var listing = await ListAsync(cancellationToken);
         var regular = listing.Backups.FindAll(id => !id.IsRescue);
         var verified = await folder.ListIdsAsync(Area.Verified, cancellationToken);
-        var damaged = await folder.ListIdsAsync(Area.Damaged, cancellationToken);
+        var damaged = listing.Damage.Keys.ToList();
         var intact = regular.Except(damaged).ToList();
 
         // A backup that lacks data never takes the place of one that has them.
@@ -37,7 +37,8 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         List<BackupId> doomed =
         [
             .. regular.Except(listing.Needed).Except(intact.Intersect(verified).TakeLast(1))
-                .Except(KeptWithout(damaged)).Except(KeptWithout(flawed)).Except(KeptWithout([.. flawed, .. selective])),
+                .Except(KeptWithout(damaged)).Except(KeptWithout(flawed)).Except(KeptWithout([.. flawed, .. selective]))
+                .Except(KeptWithout([.. flawed, .. listing.Damage.Values.SelectMany(static affected => affected)])),
         ];
         return isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken);
 
@@ -76,7 +77,7 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
             }
         }
 
-        return listing;
+        return listing with { Damage = await SharedDamage.ReadAsync(folder, listing.Summaries.Values, cancellationToken) };
     }
 
     private async Task<PruneResult> DeleteAsync(Listing listing, List<BackupId> doomed, CancellationToken cancellationToken)
@@ -97,7 +98,9 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
         await SweepAsync(Area.Verified, (run, _) => !kept.Contains(run));
 
         // A failed verification forces the next backup to be a full one, so its marker stays until that has happened.
-        await SweepAsync(Area.Damaged, (run, _) => !kept.Contains(run) && (run.IsRescue || run.Sequence < live.LastBase));
+        // It also stays while a kept backup may share the damage, or the next pruning would take that one for intact.
+        await SweepAsync(Area.Damaged, (run, _) => !kept.Contains(run) && (run.IsRescue || run.Sequence < live.LastBase)
+            && !listing.Damage.GetValueOrDefault(run, []).Intersect(kept).Any());
         return new PruneResult(doomed, objects, live.Notes);
 
         // Names are "area/run", "area/run/number", or one of them with the suffix of a partial file. Later runs and rescues may still be writing.
@@ -127,5 +130,8 @@ internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> c
     {
         /// <summary>The summaries that can be read, without those of rescues.</summary>
         public Dictionary<BackupId, BackupSummary> Summaries { get; } = [];
+
+        /// <summary>The backups that are marked as damaged, each with those that may share its damage.</summary>
+        public Dictionary<BackupId, List<BackupId>> Damage { get; init; } = [];
     }
 }

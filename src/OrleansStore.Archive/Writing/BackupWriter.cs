@@ -137,14 +137,14 @@ internal sealed class BackupWriter
     }
 
     /// <summary>Starts to write a whole bucket. If the result is disposed before it is complete, the bucket can be opened again.</summary>
-    public BucketWriter OpenBucket(BucketId bucket, BucketPosition position) => Open(bucket, new BackupBucket(bucket.Number, position));
+    public BucketWriter OpenBucket(BucketId bucket, BucketPosition position) => Open(bucket, new BackupBucket(bucket.Number, position), ReadUnlessDamagedAsync);
 
     /// <summary>Starts to add a layer to a bucket that <see cref="FindBase"/> has returned. It can be given up like a whole one.</summary>
     public LayerWriter OpenLayer(BucketId bucket, BucketPosition position, BackupBucket previous, int changedKeys)
     {
         var kept = LayerRules.CountKeptLayers(previous, changedKeys);
         var start = new BackupBucket(bucket.Number, position) { Chunks = previous.Chunks, Layers = kept > 0 ? [.. previous.Layers!.Take(kept)] : null };
-        return new LayerWriter(Open(bucket, start), previous, ReadPreviousAsync);
+        return new LayerWriter(Open(bucket, start, ReadPreviousAsync), previous, ReadPreviousAsync);
     }
 
     /// <summary>Adds a remark for the operator to the manifest. Remarks after the first thousand are dropped.</summary>
@@ -284,14 +284,14 @@ internal sealed class BackupWriter
         }
     }
 
-    private BucketWriter Open(BucketId id, BackupBucket start)
+    private BucketWriter Open(BucketId id, BackupBucket start, ChunkReader readPrevious)
     {
         lock (_gate)
         {
             // A bucket that completes after the next Begin is added to the attempt that was given up.
             var attempt = Current;
             attempt.Reset(id, start);
-            return new BucketWriter(_uploader, start, _previous.LevelsOf(id), _lost, Count, Complete);
+            return new BucketWriter(_uploader, start, _previous.LevelsOf(id), _lost, readPrevious, Count, Complete);
 
             void Count(ChunkReference chunk)
             {
@@ -311,7 +311,20 @@ internal sealed class BackupWriter
         }
     }
 
-    // Damage fails this run. The marker makes the next one a full backup.
+    private async Task<List<BackupRecord>> ReadUnlessDamagedAsync(IReadOnlyList<ChunkReference> chunks, int index, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _uploader.Files.ReadChunkAsync(chunks[index], new byte[chunks[index].Object.Bytes], cancellationToken);
+        }
+        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        {
+            // A whole copy does not need the chunk. Its blobs are copied again, which also gives the new chunk another hash.
+            return [];
+        }
+    }
+
+    // A layer builds on the previous chunks, so their damage fails this run. The marker makes the next one a full backup.
     private async Task<List<BackupRecord>> ReadPreviousAsync(IReadOnlyList<ChunkReference> chunks, int index, CancellationToken cancellationToken)
     {
         try

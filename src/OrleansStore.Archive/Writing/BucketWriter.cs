@@ -27,17 +27,18 @@ internal sealed class BucketWriter : IDisposable
     /// <param name="empty">The bucket without its chunks.</param>
     /// <param name="previous">The levels of the bucket in the previous backup.</param>
     /// <param name="lost">The objects of that backup that must not be reused.</param>
+    /// <param name="readPrevious">Reads a chunk of that backup, to find its blobs.</param>
     /// <param name="count">Receives each chunk at once.</param>
     /// <param name="complete">Receives the bucket when it is stored.</param>
     public BucketWriter(
         ObjectUploader uploader, BackupBucket empty, IReadOnlyList<IReadOnlyList<ChunkReference>> previous, NumberSet<BackupId> lost,
-        Action<ChunkReference> count, Action<BackupBucket> complete)
+        ChunkReader readPrevious, Action<ChunkReference> count, Action<BackupBucket> complete)
     {
         (_uploader, Bucket, _count, _complete) = (uploader, empty, count, complete);
         var intact = previous.Select(chunks => chunks.Where(chunk => !lost.Contains(chunk.Object.Run, chunk.Object.Number)).ToList()).ToList();
         _previousChunks = intact.Take(1).SelectMany(chunks => chunks).DistinctBy(chunk => chunk.Object.Hash)
             .ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
-        _previousBlobs = [.. intact.Select(chunks => new PreviousBlobs(uploader.Files, chunks, lost))];
+        _previousBlobs = [.. intact.Select(chunks => new PreviousBlobs(readPrevious, chunks, lost))];
         _builder = new ChunkBuilder(uploader.Codec.BoundarySeed);
     }
 

@@ -10,8 +10,8 @@ namespace OrleansStore.Archive.Writing;
 /// <param name="Check">Its objects that cannot be reused; null if it was not checked.</param>
 internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
 {
-    // Ends the marker of a backup whose lost objects are all known. Such damage needs no full backup.
-    private const string KnownDamage = "The next backup writes them again.";
+    /// <summary>Ends the marker of a backup whose lost objects are all known. Such damage needs no full backup.</summary>
+    public const string KnownDamage = "The next backup writes them again.";
 
     /// <summary>Returns the backup to reuse, or else the reason for a full backup.</summary>
     public static async Task<(ParentBackup? Parent, string? Obstacle)> ChooseAsync(
@@ -48,7 +48,7 @@ internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
         }
 
         var check = await ParentCheck.RunAsync(folder, parent, codec, checkedBytes ?? RunOptions.MaxCheckedBytes, cancellationToken);
-        var finding = $"{check.Lost.Count} objects of backup {newest} are missing or altered.";
+        var finding = $"{check.Lost.Count} objects of backup {newest} are missing or altered. All backups since the run of {check.OldestLost} are affected.";
 
         // A runner that has lost its lock may find that the backup was pruned meanwhile.
         if (check.Lost.Count > 0 && await folder.ExistsAsync($"{Area.Manifests}/{newest}", cancellationToken))

@@ -16,11 +16,15 @@ internal sealed class ParentCheck
     // One object in this many is read. The seed makes each run choose others.
     private readonly ulong _stride;
     private readonly ulong _seed;
+    private ulong _oldestLostRun = ulong.MaxValue;
 
     private ParentCheck(ObjectFiles files, ulong stride, ulong seed) => (_files, _stride, _seed) = (files, stride, seed);
 
     /// <summary>The chunks and blobs that are missing or altered. A run numbers both kinds in one series.</summary>
     public NumberSet<BackupId> Lost { get; } = new();
+
+    /// <summary>The name of the lost object that was written first; null if none is lost.</summary>
+    public string? OldestLost { get; private set; }
 
     /// <summary>The chunks that are lost, or that refer to a lost blob.</summary>
     public HashSet<ObjectReference> AffectedChunks { get; } = [];
@@ -49,12 +53,21 @@ internal sealed class ParentCheck
         {
             foreach (var (chunk, lost) in batch.Zip(await Task.WhenAll(batch.Select(chunk => check.FindLostAsync(chunk, cancellationToken)))))
             {
-                lost.ForEach(each => check.Lost.Add(each.Run, each.Number));
+                lost.ForEach(each => check.AddLost(each == chunk.Object ? Area.Chunks : Area.Blobs, each));
                 check.AffectedChunks.UnionWith(lost.Count > 0 ? [chunk.Object] : []);
             }
         }
 
         return check;
+    }
+
+    private void AddLost(string area, ObjectReference lost)
+    {
+        Lost.Add(lost.Run, lost.Number);
+        if (lost.Run.Sequence < _oldestLostRun)
+        {
+            (_oldestLostRun, OldestLost) = (lost.Run.Sequence, ObjectFiles.NameOf(area, lost));
+        }
     }
 
     private async Task<List<ObjectReference>> FindLostAsync(ChunkReference chunk, CancellationToken cancellationToken)

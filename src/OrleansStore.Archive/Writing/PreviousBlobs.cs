@@ -1,12 +1,11 @@
 using OrleansStore.Archive.Chunks;
-using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Objects;
 
 namespace OrleansStore.Archive.Writing;
 
 /// <summary>Finds the blobs that the previous backup has for a bucket. Keys are looked up in ascending order, so it holds one chunk at a time.</summary>
-internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkReference> chunks, NumberSet<BackupId> lost)
+internal sealed class PreviousBlobs(ChunkReader read, IReadOnlyList<ChunkReference> chunks, NumberSet<BackupId> lost)
 {
     private int _nextChunk;
     private List<BackupRecord> _records = [];
@@ -23,7 +22,7 @@ internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkRefere
 
         if (chunk is not null)
         {
-            (_records, _nextRecord) = (chunk.Blobs.Count == 0 ? [] : await ReadAsync(chunk, cancellationToken), 0);
+            (_records, _nextRecord) = (chunk.Blobs.Count == 0 ? [] : await read(chunks, _nextChunk - 1, cancellationToken), 0);
         }
 
         while (_nextRecord < _records.Count && _records[_nextRecord].Record.Key < record.Key)
@@ -34,18 +33,5 @@ internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkRefere
         return _nextRecord < _records.Count && _records[_nextRecord] is var (previous, blob)
             && previous.Key == record.Key && previous.Value.Span.SequenceEqual(record.Value.Span)
             && blob is not null && !lost.Contains(blob.Object.Run, blob.Object.Number) ? blob : null;
-    }
-
-    private async Task<List<BackupRecord>> ReadAsync(ChunkReference chunk, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await files.ReadChunkAsync(chunk, new byte[chunk.Object.Bytes], cancellationToken);
-        }
-        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
-        {
-            // Its blobs are copied again, which also gives the new chunk another hash.
-            return [];
-        }
     }
 }

@@ -4,6 +4,7 @@ using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Writing;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Storage.Tests.Backups.ModelStore;
 
@@ -101,6 +102,50 @@ public sealed class LayerTests
         Assert.Equal("a", Assert.Single(await reader.ReadSliceAsync(bucket, 0, default)).Record.Key.GetText());
         Assert.Equal(ErrorCode.BackupDamaged, (await Assert.ThrowsAsync<StoreException>(() => reader.ReadSliceAsync(bucket, 1, default))).Code);
         Assert.Equal(ErrorCode.BackupDamaged, (await Assert.ThrowsAsync<StoreException>(() => VerifyAsync(Folder, id))).Code);
+    }
+
+    [Fact]
+    public async Task Layer_IsGivenUp_WhenItsSearchForABlobFindsADamagedChunk()
+    {
+        var parent = await BackUpAsync(store => store.Put(0, "blob-1", "1"));
+        _target.Objects.Single(static each => each.Key.Contains("/chunks/", StringComparison.Ordinal)).Value[^1] ^= 1;
+        var writer = await BackupWriter.StartAsync(Folder, BackupId.Create(Id, Noon, 2), new RunOptions { CheckedBytes = null }, default);
+        writer.Begin(Noon, epoch: 3, parent.Keyspaces);
+        var (bucket, record) = (new BucketId(0), Record("blob-2", [2]));
+        using var layer = writer.OpenLayer(bucket, new BucketPosition(1, 2), writer.FindBase(bucket, origin: 1)!, changedKeys: 1);
+        var records = await layer.BeginPutAsync(record.Key, isNew: true, default);
+
+        var failure = await Assert.ThrowsAsync<StoreException>(() => records.AddAsync(record, _ => new(record.Value), default).AsTask());
+
+        Assert.Equal(ErrorCode.BackupDamaged, failure.Code);
+        Assert.Equal([parent.Summary.Id], await Folder.ListIdsAsync(Area.Damaged, default));
+    }
+
+    [Theory, InlineData(null), InlineData(1), InlineData(3)]
+    public async Task Pruning_KeepsAnIntactBackupOfADay_WhoseLastOnesShareALostLayer(int? verified)
+    {
+        List<BackupId> ids = [(await BackUpAsync(store => store.Put(0, "a", "1"))).Summary.Id];
+        var expected = _store.Describe();
+        _store.Put(0, "b", "2");
+        while (ids.Count < 4)
+        {
+            ids.Add((await BackUpAsync()).Summary.Id);
+        }
+
+        // Either a verification finds the loss, or else the next run does.
+        await Folder.DeleteAsync($"{Area.Chunks}/{ids[1]}/1", default);
+        if (verified is { } index)
+        {
+            await Assert.ThrowsAsync<StoreException>(() => BackupCatalog.VerifyAsync(Folder, ids[index], TimeProvider.System, (_, _) => { }, default));
+        }
+
+        for (var day = 1; day < 4; day++)
+        {
+            await _store.BackUpAsync(Folder, ++_sequence, Noon.AddDays(day));
+            await new Pruner(Folder, _ => Task.CompletedTask).PruneAsync(Retention.Parse("7d"), Noon.AddDays(day), isDryRun: false, default);
+        }
+
+        Assert.Equal(expected, await ReadAsync(Folder, ids[0]));
     }
 
     [Fact]
