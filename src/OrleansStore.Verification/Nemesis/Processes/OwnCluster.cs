@@ -96,8 +96,9 @@ public sealed class OwnCluster : IStartedCluster
         // That flag came with the same release as splits.
         var canSplit = !options.WantsSplits || await SiloProcess.HasFlagAsync(options.Program, "--silo-absence", time).ConfigureAwait(false);
         var folder = Directory.CreateDirectory(options.Folder);
+        var wantsImage = options.WantsHungDisk || options.FillsMemory;
         var smallDisk = options.WantsSmallDisk || options.WantsHungDisk
-            ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName, options.WantsHungDisk || options.FillsMemory).ConfigureAwait(false)
+            ? await SmallDisk.TryMountAsync(folder.CreateSubdirectory("small-disk").FullName, wantsImage).ConfigureAwait(false)
             : null;
         OwnCluster? cluster = null;
         try
