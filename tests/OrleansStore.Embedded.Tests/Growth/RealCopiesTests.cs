@@ -218,6 +218,22 @@ public sealed class RealCopiesTests
         AssertRecords(store);
     }
 
+    [Theory, InlineData(3), InlineData(4)]
+    public void Drain_DoesNotLeaveTheTopologyToADeadAcceptor(int drained)
+    {
+        using var store = Create(datacenters: 2, spares: 2);
+        store.AddSilo(3, seed: 1);
+        store.AddSilo(4, seed: 2);
+        store.AwaitBalance();
+        store.RunUntil(() => store[1].Uplink.Acceptors.Length == 4);
+        Kill(store, 2);
+
+        store.ChangeSilo(drained, SiloChangeKind.Drain);
+        store.ChangeSilo(drained, SiloChangeKind.Resume);
+
+        Assert.Equal(SiloState.Active, store[1].Uplink.Topology.FindSilo(VirtualCluster.IdOf(drained))!.State);
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public void EmptiedSilo_IsNotNeededForKeyspaces_WhenAnotherDatacenterFails(bool isDrained)
     {

@@ -32,15 +32,17 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
             orderby !silo.IsServing, !current.IsAcceptor(member.Replica)
             select (Silo: silo, member.Replica)).ToList();
         var chosen = Choose(next, candidates);
-        if (ToleratedFailures(chosen.Length) > 0)
+        if (ToleratedFailures(chosen.Length) == 0)
         {
-            return chosen;
+            // With one or two acceptors, every change needs each of them. A spare silo, whose loss the buckets would survive, should not be among them.
+            var needed = candidates.Where(each => current.IsAcceptor(each.Replica) || IsSpare(each.Silo.Id) == false)
+                .OrderBy(each => IsSpare(each.Silo.Id) == true).ToList();
+            chosen = needed.Count > 0 ? Choose(next, needed) : chosen;
         }
 
-        // With one or two acceptors, every change needs each of them. A spare silo, whose loss the buckets would survive, should not be among them.
-        var needed = candidates.Where(each => current.IsAcceptor(each.Replica) || IsSpare(each.Silo.Id) == false)
-            .OrderBy(each => IsSpare(each.Silo.Id) == true).ToList();
-        return needed.Count > 0 ? Choose(next, needed) : chosen;
+        // A smaller set may need an acceptor that is down. No further change could then be made, not even the one that declares it lost.
+        ReplicaId[] remaining = [.. candidates.Select(static each => each.Replica).Where(current.IsAcceptor).Order()];
+        return !ReachesMajority(chosen) && ReachesMajority(remaining) ? remaining : chosen;
     }
 
     /// <summary>Returns new acceptors for the current topology, if they should change and this datacenter should propose that; otherwise null.</summary>
@@ -102,6 +104,9 @@ internal sealed class AcceptorSelector(FormationState state, PeerReports peers)
     private bool IsFirstAcceptor(EpochRegister register) => register.IsOrphaned
         ? ListAllMembers()[0] == register.Id
         : register.State.Value.Acceptors.FirstOrDefault(acceptor => acceptor == register.Id || IsConnected(acceptor)) == register.Id;
+
+    private bool ReachesMajority(ReplicaId[] acceptors) =>
+        acceptors.Count(acceptor => acceptor.Datacenter == state.Own.Datacenter.Value || IsConnected(acceptor)) > acceptors.Length / 2;
 
     private bool IsConnected(ReplicaId acceptor) =>
         peers.Identities.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation;
