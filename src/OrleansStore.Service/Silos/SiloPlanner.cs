@@ -125,13 +125,18 @@ internal sealed class SiloPlanner
         var reports = loads.SelectMany(static load => load.Value.Replicas.Select(replica => (Silo: load.Key, Load: replica)))
             .ToLookup(static each => each.Load.Bucket);
 
+        // The balancer asks other datacenters only for a rebuild or a drain. A list that used their figures otherwise could show a move that never begins.
+        var usesAll = Shares.Exists(share => (share.Load is null || !share.Silo.IsServing) && map.AllBuckets.Any(each => map.IsHeldBy(each, share.Silo.Id)));
+        var siblings = Shares.Select(static share => share.Silo.Id).ToHashSet();
+
         // A child stays with its parent until the doubling is closed.
         foreach (var bucket in map.AllBuckets.Where(bucket => !map.IsNewChild(bucket)))
         {
             var silo = map.SiloOf(bucket, datacenter);
             if (map.IsHeldBy(bucket, silo))
             {
-                var (known, voters) = (reports[bucket.Packed].DefaultIfEmpty(), map.SilosOf(bucket).ToArray());
+                var known = reports[bucket.Packed].Where(each => usesAll || siblings.Contains(each.Silo)).DefaultIfEmpty();
+                var voters = map.SilosOf(bucket).ToArray();
                 var own = known.FirstOrDefault(each => each.Silo == silo).Load;
                 var bytes = map.WitnessOf(bucket) == silo ? 0 : known.Max(static each => each.Load.Bytes);
 
@@ -141,7 +146,7 @@ internal sealed class SiloPlanner
                     + (own is { IsArriving: true } or { IsRecent: true, Rate: 0 } ? known.Max(static each => each.Load.Rate) / 2 * factor : own.Rate);
                 var stored = bytes == 0 ? 0 : Math.Max(bytes, own is { IsArriving: false } ? own.StoredBytes : known.Max(static each => each.Load.StoredBytes));
                 Shares.FindAll(share => share.Silo.Id != silo && known.Any(each => each.Silo == share.Silo.Id)).ForEach(share => share.LeavingBytes += stored);
-                var isStuck = voters.Count(isReachable) <= voters.Length / 2 && !known.Any(static each => each.Load.Leads);
+                var isStuck = voters.Count(isReachable) <= voters.Length / 2 && !reports[bucket.Packed].Any(static each => each.Load.Leads);
                 yield return (Shares.Find(share => share.Silo.Id == silo)!,
                     new PlannedReplica(bucket, bytes, new Vector2(BaseBytes + bytes, rate), own.IsArriving, own.IsRecent, isStuck)
                     {

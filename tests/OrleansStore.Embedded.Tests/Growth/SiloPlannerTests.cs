@@ -127,6 +127,17 @@ public sealed class SiloPlannerTests
         Assert.All(Enumerable.Range(0, buffer.WrittenCount), end => Assert.Throws<CorruptionException>(() => SiloMessage.Decode(buffer.WrittenSpan[..end])));
     }
 
+    [Fact]
+    public void ReportsOfOtherDatacenters_CauseNoMove_WhileAllSiblingsServe()
+    {
+        Balance();
+        var map = PlacementMap.Create(_topology);
+        var loads = CreatePlanner().Shares.ToDictionary(static share => share.Silo.Id, static share => share.Load!);
+        loads[new(9)] = loads[Home] with { Replicas = [.. loads[Home].Replicas.Select(static each => each with { Bytes = 10 * Gibibyte })] };
+
+        Assert.Empty(new SiloPlanner(map, Home, loads, static _ => true).Plan());
+    }
+
     /// <summary>Carries out plans until there is none, and returns the bytes that have moved.</summary>
     private long Balance()
     {
