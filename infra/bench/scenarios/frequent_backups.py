@@ -3,16 +3,19 @@
   changes  60 backups of 300,000 records, after 0.1 % of them changed. It then restores the first and the last backup with --memory-limit 256M.
   load     A schedule of 30 s on --records records under 1,000 scattered puts a second. It ends with a doubling of the buckets.
   rate     The highest rate of puts in three datacenters, in turn without and with a schedule of 30 s.
+  hold     The slowest put during each of 20 backups, in three datacenters that are 80 ms apart.
   many     Lists and prunes 2,880 backups.
 """
-import argparse, base64, contextlib, datetime, http.client, json, os, pathlib, random, re, statistics, time
+import argparse, base64, concurrent.futures, contextlib, datetime, http.client, json, os, pathlib, random, re, statistics, time
 from collections.abc import Iterator
 from typing import Any
 
+from delays import delayed
 from scenarios.backup import digest, load
 from servers import Store, processor_seconds, run, until, workspace
 
 RECORD_BYTES = 280
+PROXY_OFFSET = 30
 
 
 class Session:
@@ -60,9 +63,10 @@ class Session:
 
 
 @contextlib.contextmanager
-def serve(name: str, programs: pathlib.Path, port: int, *flags: str, datacenters: int = 1) -> Iterator[Session]:
+def serve(name: str, programs: pathlib.Path, port: int, *flags: str, datacenters: int = 1, proxy_offset: int = 0) -> Iterator[Session]:
     target = ["--backup-target", f"main=file:backups-{name.split('-')[0]}"]
-    with contextlib.closing(Store(name, programs / "silo" / "OrleansStore.Silo", port, [*target, *flags], datacenters=datacenters)) as store:
+    server = programs / "silo" / "OrleansStore.Silo"
+    with contextlib.closing(Store(name, server, port, [*target, *flags], datacenters=datacenters, proxy_offset=proxy_offset)) as store:
         store.wait_until_ready()
         yield Session(store, programs)
 
@@ -139,6 +143,28 @@ def rate(programs: pathlib.Path, args: argparse.Namespace) -> None:
         print(f"With the schedule, puts reach {', '.join(f'{ratio:.2f}' for ratio in ratios)} of their rate.", flush=True)
 
 
+def hold(programs: pathlib.Path, args: argparse.Namespace) -> None:
+    links = delayed([args.first_port + 20 + number for number in (1, 2, 3)], PROXY_OFFSET, 0.08)
+    with links, serve("hold", programs, args.first_port, datacenters=3, proxy_offset=PROXY_OFFSET) as session, concurrent.futures.ThreadPoolExecutor() as pool:
+        def time_put() -> float:
+            began = time.monotonic()
+            session.change(1, 5000)
+            return 1000 * (time.monotonic() - began)
+
+        session.change(5000, 5000)
+        session.schedule("5m")
+        session.await_first_backup()
+        usual, slowest = statistics.median(time_put() for _ in range(100)), []
+        for _ in range(20):
+            backup, times = pool.submit(session.perform, "backups"), []
+            while not backup.done():
+                times.append(time_put())
+            backup.result()
+            slowest.append(max(times))
+        print(f"A put takes {usual:.0f} ms. The slowest one during a backup took {statistics.median(slowest):.0f} ms in the median, "
+              f"and at most {max(slowest):.0f} ms.", flush=True)
+
+
 def many(programs: pathlib.Path, args: argparse.Namespace) -> None:
     with serve("many", programs, args.first_port, "--buckets", "4") as session:
         session.change(1000, 1000)
@@ -154,7 +180,7 @@ def many(programs: pathlib.Path, args: argparse.Namespace) -> None:
 
 
 def main() -> None:
-    steps = {"changes": changes, "load": under_load, "rate": rate, "many": many}
+    steps = {"changes": changes, "load": under_load, "rate": rate, "hold": hold, "many": many}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--steps", nargs="+", choices=steps, default=list(steps))
     for name, default in ("records", 5_000_000), ("seconds", 600), ("rounds", 3), ("first-port", 16300):
