@@ -72,6 +72,9 @@ async def serve_neighbour(port: int) -> None:
 async def cycle(row: Row, port: int) -> int:
     with contextlib.closing(Fronts(port)) as fronts:
         keyspace = f"/v1/keyspaces/{row.keyspace or 'tenant'}"
+
+        # The first sweep of lifecycle rules loads all buckets of `default`. On a slow machine, it could fall between the two measurements.
+        await repeated(lambda: fronts.http("GET", "/v1/kv?limit=1"))()
         await fronts.http("PUT", keyspace, {"buckets": row.buckets, "quotaBytes": row.quota, "quotaFileBytes": row.quota})
         await repeated(lambda: row.prepare(fronts))()
         held = await exhaust(row, fronts)
