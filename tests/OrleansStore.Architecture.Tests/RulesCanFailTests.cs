@@ -196,6 +196,7 @@ public sealed class RulesCanFailTests
     [InlineData(".gitignore")]
     [InlineData("Directory.Packages.props")]
     [InlineData("Directory.Build.targets")]
+    [InlineData("global.json")]
     [InlineData("slow.runsettings")]
     [InlineData("infra/")]
     [InlineData("data/")]

@@ -8,7 +8,7 @@ internal static partial class TopLevelRule
     /// <summary>Left behind by builds, tests and a store started here; <c>.gitignore</c> names them.</summary>
     private static readonly string[] Ignored = ["bin/", "obj/", "TestResults/", "artifacts/", "BenchmarkDotNet.Artifacts/", "data/"];
 
-    private static readonly string[] Allowed = ["src/", "tests/", "silo/", "client/", "infra/", "OrleansStore.sln", "README.md", "LICENSE"];
+    private static readonly string[] Allowed = ["src/", "tests/", "silo/", "client/", "infra/", "OrleansStore.sln", "global.json", "README.md", "LICENSE"];
 
     /// <summary>Checks names at the top level; those of folders end in a slash.</summary>
     public static IEnumerable<string> Check(IEnumerable<string> names) => names
