@@ -3,7 +3,7 @@
 orleans           The embedded engine and the Orleans engine, both with --primary dc1.
 orleans-postgres  The same, with a PostgreSQL server for each datacenter of the Orleans engine.
 
-It needs wrk, which calls dc1 over HTTP with random keys. The scenario etcd compares the store with etcd.
+It needs wrk, which calls dc1 over HTTP with random keys. The scenario etcd compares the store with etcd, and compare.sh --against etcd runs it.
 --loads selects the callers: all at that one server, spread over the three servers of each system, or 1,000 at one server.
 """
 import argparse, contextlib, pathlib
