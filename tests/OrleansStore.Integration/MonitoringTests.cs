@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using OrleansStore.Integration.Deployment;
+using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Integration;
 
@@ -20,6 +21,17 @@ public sealed partial class MonitoringTests
 
         Assert.Equal(alerts, runbook.Where(line => line.StartsWith("### ", StringComparison.Ordinal)).Select(line => line[4..]));
         Assert.All(alerts, alert => Assert.Contains($"- alertname: {alert}\n", tests, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void EveryStatusCode_IsNamedInTheRunbook()
+    {
+        var runbook = File.ReadAllText(Repository.PathOf("infra/docs/operate/runbook.md"));
+        var codes = typeof(ReadinessCodes).GetFields().Select(constant => constant.GetValue(null)).OfType<string>().ToList();
+        var missing = codes.FindAll(code => !runbook.Contains($"`{code}`", StringComparison.Ordinal));
+
+        Assert.Contains(ReadinessCodes.NoMajority, codes);
+        Assert.True(missing.Count == 0, $"The runbook does not name these codes: {string.Join(", ", missing)}");
     }
 
     // Over a range, a stat panel shows the last value of a series that has ended, so a dead datacenter would stay green.
