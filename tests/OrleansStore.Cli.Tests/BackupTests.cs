@@ -22,6 +22,24 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task RestoreOfAPrefix_IntoItsOwnKeyspace_AdvisesWhatWorks()
+    {
+        await new Ostore().RunAsync("encryption", "new-key", KeyFile);
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        (await ostore.RunAsync("keyspace", "create", "shop", "--buckets", "1")).Ends(ExitCode.Ok);
+        (await ostore.RunAsync("put", "orders/1", "piano", "--keyspace", "shop")).Ends(ExitCode.Ok);
+        var id = Assert.Single((await ostore.RunAsync("backup", "create")).Ends(ExitCode.Ok).Lines);
+        string[] restore = ["restore", id, "--keyspace", "shop", "--prefix", "orders/"];
+
+        var refused = await ostore.RunAsync(restore);
+
+        Assert.Contains("--keyspace shop --as NAME", refused.Errors);
+        Assert.DoesNotContain("--replace", refused.Errors);
+        (await ostore.RunAsync([.. restore, "--as", "before"])).Ends(ExitCode.Ok);
+    }
+
+    [Fact]
     public async Task DeletedPrefix_ComesBackFromAnEncryptedBackup_WithOrWithoutAStore()
     {
         await new Ostore().RunAsync("encryption", "new-key", KeyFile);

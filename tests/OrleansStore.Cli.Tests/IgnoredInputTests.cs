@@ -21,6 +21,9 @@ public sealed class IgnoredInputTests(StoreFixture real) : IClassFixture<StoreFi
     [InlineData("--value has no effect", "elect a --listen --value me")]
     [InlineData("--ttl has no effect", "elect a --listen --ttl 5s")]
     [InlineData("not only a namespace", "keyspace delete a --namespace b")]
+    [InlineData("but --keyspace names b", "keyspace delete a --keyspace b")]
+    [InlineData("the prefix '~acme/'", "restore 1 --keyspace shop --namespace acme --replace")]
+    [InlineData("right for the whole store", "access grant a --right admin --namespace b")]
     [InlineData("--user has no effect", "get a --user a:b --header Authorization:x")]
     [InlineData("Did you mean --if-absent?", "put --if-absnet a")]
     [InlineData("'-n' follows 'head'", "lock a head -n 5 file")]
@@ -38,7 +41,7 @@ public sealed class IgnoredInputTests(StoreFixture real) : IClassFixture<StoreFi
     }
 
     [Theory]
-    [InlineData("keyspace list --keyspace other", "--keyspace")]
+    [InlineData("datacenter list --keyspace other", "--keyspace")]
     [InlineData("upgrade status -n other", "--namespace")]
     [InlineData("status -n other", "--namespace")]
     public async Task StoreWideCommand_NamesTheGlobalOptionThatItDoesNotUse(string line, string option) =>

@@ -27,8 +27,6 @@ internal sealed class CredentialCommands : CommandGroup
     {
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => Name == S3KeyName ? ["--namespace"] : ["--keyspace", "--namespace"];
-
     public static CredentialCommands ForTokens(CommandRunner runner)
     {
         var group = new CredentialCommands(runner, "token", "Issues, lists and revokes the tokens of users.");

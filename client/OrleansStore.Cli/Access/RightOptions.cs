@@ -29,16 +29,23 @@ internal sealed class RightOptions
 
     /// <summary>Returns a role with the given rights.</summary>
     /// <exception cref="UsageException">A right or prefix is invalid.</exception>
-    public AccessRole Read(string name, CliSession session, ParseResult arguments) => new(name)
+    public AccessRole Read(string name, CliSession session, ParseResult arguments)
     {
-        Rights = (arguments.GetValue(_store) ?? []).SelectMany(static text => text.Split(','))
-            .Aggregate(StoreRights.None, static (all, each) => all | Parse(each)),
-        Rules =
-        [
-            .. _keys.SelectMany(each => (arguments.GetValue(each.Option) ?? [])
-                .Select(prefix => new AccessRule(session.Keyspace ?? StoreKeyspace.DefaultName, ReadRulePrefix(session, each.Option, prefix), each.Right))),
-        ],
-    };
+        var role = new AccessRole(name)
+        {
+            Rights = (arguments.GetValue(_store) ?? []).SelectMany(static text => text.Split(','))
+                .Aggregate(StoreRights.None, static (all, each) => all | Parse(each)),
+            Rules =
+            [
+                .. _keys.SelectMany(each => (arguments.GetValue(each.Option) ?? []).Select(
+                    prefix => new AccessRule(session.Keyspace ?? StoreKeyspace.DefaultName, ReadRulePrefix(session, each.Option, prefix), each.Right))),
+            ],
+        };
+        var isNarrowed = session.Namespace is not null || arguments.GetValue<string?>("--keyspace") is not null;
+        return isNarrowed && role.Rights != StoreRights.None && role.Rules.IsEmpty
+            ? throw new UsageException("--right gives a right for the whole store, which --keyspace and --namespace cannot limit. Nothing changed.")
+            : role;
+    }
 
     // A rule for the literal prefix "app/*" would be accepted and match nothing.
     private static byte[] ReadRulePrefix(CliSession session, Option option, string text) => text.EndsWith('*')

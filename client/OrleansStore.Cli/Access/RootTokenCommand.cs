@@ -22,8 +22,6 @@ internal sealed class RootTokenCommand : CliCommand
                 + "It replaces an earlier root token. Delete the file once an administrator has a token.",
             "ostore access root-token data/root-token") => Arguments.Add(_file);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     protected override bool Connects => false;
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)

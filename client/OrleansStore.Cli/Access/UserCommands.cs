@@ -50,8 +50,6 @@ internal sealed class UserCommands : CommandGroup
             "ostore access user delete shop");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     private string[] ReadRoles(ParseResult arguments) => [.. (arguments.GetValue(_roles) ?? []).SelectMany(static text => text.Split(','))];
 
     private string[] RequireRoles(ParseResult arguments) =>

@@ -42,8 +42,6 @@ internal sealed class BucketCommands : CommandGroup
             "ostore bucket transfer 7 --to dc2");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
-
     private string ReadTarget(ParseResult arguments) =>
         arguments.GetValue(_target) ?? throw new UsageException("--to is missing. Name the datacenter that becomes the leader, as in --to dc2.");
 

@@ -68,12 +68,16 @@ internal sealed class KeyspaceCommands : CommandGroup
         Add("delete", "Permanently deletes a keyspace and all its records.", [_name, _force, _destroy], DeleteAsync, "ostore keyspace delete orders");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     private async Task<ExitCode> ListAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var all = await session.Connection.ListKeyspacesAsync(cancellationToken: cancellationToken);
-        StoreKeyspace[] shown = arguments.GetValue(_listed) is { } name ? [all.FirstOrDefault(each => each.Name == name) ?? throw NotFound(name)] : [.. all];
+        var selected = arguments.GetValue(_listed) ?? session.Keyspace;
+        if (selected != arguments.GetValue(_listed) && arguments.GetValue<string?>("--keyspace") is null)
+        {
+            session.Notify($"ostore: {GlobalOptions.KeyspaceVariable} limits the list to {selected}. Unset it to list all keyspaces.");
+        }
+
+        StoreKeyspace[] shown = selected is { } name ? [all.FirstOrDefault(each => each.Name == name) ?? throw NotFound(name)] : [.. all];
         for (var i = 0; arguments.GetValue(_usage) && i < shown.Length; i++)
         {
             shown[i] = await session.Connection.MeasureKeyspaceAsync(shown[i].Name, cancellationToken: cancellationToken);
@@ -110,11 +114,6 @@ internal sealed class KeyspaceCommands : CommandGroup
     private async Task<ExitCode> DeleteAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (name, isForced) = (arguments.GetRequiredValue(_name), arguments.GetValue(_force));
-        if (session.Namespace is not null)
-        {
-            throw new UsageException($"This would delete all of keyspace {name}, not only a namespace. To empty a namespace, use `ostore del --prefix ''`.");
-        }
-
         try
         {
             var deletion = arguments.GetValue(_destroy) ? session.Connection.DestroyKeyspaceAsync(name, isForced, cancellationToken)

@@ -40,8 +40,6 @@ internal sealed class SiloCommands : CommandGroup
             "ostore silo ok-to-stop dc1-2");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     private static async Task<ExitCode> ListAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var answer = await session.Connection.ListSilosAsync(cancellationToken);

@@ -37,8 +37,6 @@ internal sealed class StatusCommand : CliCommand
             "ostore status --buckets --output json",
             "ostore status --watch --interval 500ms") => this.AddAll(_buckets, _workers, _watch, _interval, _count);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
-
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         using var client = new StatusClient(session.Endpoints, session.Timeout, session.Host.Time, session.Security, session.Keyspace);

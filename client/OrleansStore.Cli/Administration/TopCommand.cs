@@ -15,8 +15,6 @@ internal sealed class TopCommand(CommandRunner runner) : CliCommand(
     "ostore top",
     "ostore top --output json")
 {
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         using var client = new StatusClient(session.Endpoints, session.Timeout, session.Host.Time, session.Security);
@@ -34,6 +32,7 @@ internal sealed class TopCommand(CommandRunner runner) : CliCommand(
         }
 
         var flows = silos.SelectMany(static silo => silo.Flows ?? [])
+            .Where(flow => session.Keyspace is null || flow.Keyspace == session.Keyspace)
             .GroupBy(static flow => (flow.Keyspace, flow.User), static (_, parts) => parts.Aggregate(Sum))
             .OrderByDescending(static flow => (flow.Running + flow.Waiting, flow.CompletedPerSecond + flow.RefusedPerSecond)).ToList();
         var table = new TextTable("keyspace", "user", "running", "waiting", "completed/s", "refused/s");

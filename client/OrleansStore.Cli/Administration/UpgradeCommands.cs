@@ -30,8 +30,6 @@ internal sealed class UpgradeCommands : CommandGroup
             "ostore upgrade finalize --output json");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     private static ExitCode Write(CliSession session, StoreVersion version)
     {
         var finishesAt = version.RisesAt?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);

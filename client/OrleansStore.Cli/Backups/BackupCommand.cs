@@ -111,8 +111,6 @@ internal sealed class BackupCommand : CommandGroup
             $"ostore backup rescue --fill-from {ExampleId}");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
-
     private static async Task<ExitCode> ListOperationsAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var answer = await session.Connection.Backups.RunAsync(BackupCalls.ListOperations(), cancellationToken);
@@ -127,11 +125,6 @@ internal sealed class BackupCommand : CommandGroup
 
     private async Task<ExitCode> CreateAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        if (arguments.GetValue<string?>("--keyspace") is not null)
-        {
-            throw new UsageException("A backup has all keyspaces that --exclude does not name, so --keyspace does not apply. A restore can select one.");
-        }
-
         var options = new CreateBackupOptions
         {
             Target = arguments.GetValue(_target),

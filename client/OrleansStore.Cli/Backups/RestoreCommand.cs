@@ -40,8 +40,6 @@ internal sealed class RestoreCommand : CliCommand
             "ostore restore --abort") =>
         this.AddAll(_id, _at, _target, _as, _prefix, _skipDamaged, _replace, _withCredentials, _defaultPlacement, _abort);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
-
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var options = new RestoreOptions
@@ -55,6 +53,12 @@ internal sealed class RestoreCommand : CliCommand
             Prefix = arguments.GetValue(_prefix),
             SkipDamaged = arguments.GetValue(_skipDamaged),
         };
+        if (session.Keyspace != options.Keyspace)
+        {
+            // With --replace, a wrong guess in either direction would delete data.
+            throw new UsageException("OSTORE_KEYSPACE is set. Unset it if you mean the whole store, or name the keyspace with --keyspace.");
+        }
+
         var (id, time) = (arguments.GetValue(_id), arguments.GetValue(_at));
         if (arguments.GetValue(_abort))
         {
@@ -67,12 +71,6 @@ internal sealed class RestoreCommand : CliCommand
         if ((id, time) is not (({ Length: > 0 }, null) or (null, not null)))
         {
             throw new UsageException("Give the id of a backup, from `ostore backup list`, or a time with --at, but not both.");
-        }
-
-        if (session.Keyspace != options.Keyspace)
-        {
-            // With --replace, a wrong guess in either direction would delete data.
-            throw new UsageException("OSTORE_KEYSPACE is set. Unset it to restore the whole store, or name the keyspace with --keyspace.");
         }
 
         if (time is { } at)

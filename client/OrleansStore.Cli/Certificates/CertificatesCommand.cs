@@ -31,8 +31,6 @@ internal sealed class CertificatesCommand : CliCommand
             "ostore certificates tls --datacenter dc1=10.0.1.1,dc1.example.com --datacenter dc2=10.0.2.1 --datacenter dc3=10.0.3.1") =>
         this.AddAll(_folder, _datacenters, _clients, _lifetime);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     protected override bool Connects => false;
 
     protected override Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)

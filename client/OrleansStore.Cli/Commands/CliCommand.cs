@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Processes;
 using OrleansStore.Cli.Sessions;
@@ -35,12 +34,7 @@ internal abstract class CliCommand : DocumentedCommand
         }
 
         MisspeltOptions.Refuse(arguments);
-        var owner = UnusedGlobalOptions.Any() ? this : Parents.OfType<DocumentedCommand>().FirstOrDefault() ?? this;
-        foreach (var name in owner.UnusedGlobalOptions.Where(name => arguments.GetResult(name) is OptionResult { Implicit: false }))
-        {
-            session.Notify($"ostore: {name} does not apply to `{PathOf(owner)}` and is ignored.");
-        }
-
+        CommandScope.Of(this).Check(session, arguments);
         return RunAsync(session, arguments, cancellationToken);
     }
 }

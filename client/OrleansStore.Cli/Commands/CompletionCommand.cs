@@ -45,8 +45,6 @@ internal sealed class CompletionCommand : CliCommand
             "ostore completion zsh >> ~/.zshrc",
             "ostore completion pwsh >> $PROFILE") => Arguments.Add(_shell);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace", "--output"];
-
     protected override bool Connects => false;
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)

@@ -13,9 +13,6 @@ internal abstract class DocumentedCommand(string name, string help) : Command(na
     /// <summary>Example command lines for the help. Each must parse.</summary>
     public abstract IEnumerable<string> Examples { get; }
 
-    /// <summary>The global options that cannot affect this command. Wrapper scripts pass them to every command, so they only cause a notice.</summary>
-    public virtual IEnumerable<string> UnusedGlobalOptions => [];
-
     /// <summary>Returns the words that select a command, such as <c>ostore access user create</c>.</summary>
     public static string PathOf(Command command) => command.Parents.FirstOrDefault() is Command parent ? $"{PathOf(parent)} {command.Name}" : "ostore";
 }

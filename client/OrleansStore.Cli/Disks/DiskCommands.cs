@@ -37,8 +37,6 @@ internal sealed class DiskCommands : CommandGroup
         Add("scrub", "Has a disk read and verify all its copies now.", [_id], Change("scrub"), "ostore disk scrub 5f0c2a9e41d7b386");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     private static async Task<ExitCode> ListAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var answer = await session.Connection.ListDisksAsync(cancellationToken);

@@ -44,8 +44,6 @@ internal sealed class EncryptionCommands : CommandGroup
             "ostore encryption rotate --wait 1h");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     private async Task<ExitCode> NewKeyAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var path = arguments.GetRequiredValue(_file);

@@ -42,8 +42,6 @@ internal sealed class MirrorCommand : CliCommand
             "ostore mirror --from consul://10.0.0.1:8500 --prefix config/ --keyspace settings --compare") =>
         this.AddAll(_from, _prefix, _once, _compare, _overwrite, _user, _token, _authorities, _certificate, _key);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
-
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var address = SourceAddress.Parse(arguments.GetValue(_from) ?? throw new UsageException("Name the source with --from, such as etcd://10.0.0.1:2379."));

@@ -51,8 +51,6 @@ internal sealed class ServiceCommands : CommandGroup
             "ostore service watch orders --output json");
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     /// <summary>Reports failing heartbeats until the command is stopped.</summary>
     private static async Task<ExitCode> KeepRegisteredAsync(CliSession session, ServiceRegistration registration, CancellationToken cancellationToken)
     {

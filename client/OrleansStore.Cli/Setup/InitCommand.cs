@@ -60,8 +60,6 @@ internal sealed class InitCommand : CliCommand
             "ostore init restored --restore-of store --datacenter dc1=10.0.4.1 --datacenter dc2=10.0.5.1 --datacenter dc3=10.0.6.1") =>
         this.AddAll([_folder, _datacenters, _silos, _postgres, _join, _restoreOf, _targets, _s3Endpoint, .. _ports.Values, _lifetime]);
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
-
     protected override bool Connects => false;
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)

@@ -101,9 +101,10 @@ internal static class RestorePlan
         $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
         $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");
 
-    public static StoreException IsNotEmpty(KeyspaceRestore plan) => plan.IsDefault ? DefaultIsNotEmpty() : Refuse(
-        $"The keyspace {plan.Spec.Name} exists and is not empty. Add --replace to delete it first, or restore beside it with " +
-        $"--keyspace {plan.Source.Name} --as NAME.");
+    public static StoreException IsNotEmpty(KeyspaceRestore plan, RestoreSpec spec) => plan.IsDefault ? DefaultIsNotEmpty() : Refuse(
+        $"The keyspace {plan.Spec.Name} exists and is not empty. "
+        + (spec.Prefix.IsEmpty || plan.Spec.Name != plan.Source.Name ? "Add --replace to delete it first, or restore" : "Restore the prefix")
+        + $" beside it with --keyspace {plan.Source.Name} --as NAME.");
 
     private static KeyspaceRestore PlanKeyspace(RestoreSpec spec, BackupKeyspace source, Topology topology)
     {

@@ -34,7 +34,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             var existing = await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken);
             if (await existing.Statistics.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 })
             {
-                throw RestorePlan.IsNotEmpty(plan);
+                throw RestorePlan.IsNotEmpty(plan, spec);
             }
         }
 
@@ -195,7 +195,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             // A caller wrote to the keyspace just before it was closed. No keyspace has been deleted or loaded yet.
             await new RestoreAbort(router).EmptyAsync(channel, cancellationToken);
             await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
-            throw RestorePlan.IsNotEmpty(plan);
+            throw RestorePlan.IsNotEmpty(plan, spec);
         }
 
         return outcome == RestoreOutcome.Complete;
