@@ -33,18 +33,18 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
     /// <summary>How many records have flags that were kept.</summary>
     public long WithFlags { get; private set; }
 
-    /// <summary>Reads a record.</summary>
+    /// <summary>Reads a record, and says whether its value could be plain text that happens to be valid base64.</summary>
     /// <exception cref="FormatException">The part is not a valid record. The message is a clause that gives the reason.</exception>
     /// <exception cref="ImportFileException">An earlier record has the same key.</exception>
-    public TransferRecord Parse(ReadOnlyMemory<byte> part)
+    public TransferRecord Parse(ReadOnlyMemory<byte> part, out bool mayBePlainText)
     {
         TextInput.RequireUtf8(part.Span);
         try
         {
             using var json = JsonDocument.Parse(part, TransferRecord.Strict);
             return json.RootElement.ValueKind != JsonValueKind.Object ? throw new FormatException("it is not a JSON object")
-                : OwnMembers.Any(name => json.RootElement.TryGetProperty(name, out _)) ? TransferRecord.Parse(part, valuesAreText: false, out _)
-                : Parse(json.RootElement);
+                : OwnMembers.Any(name => json.RootElement.TryGetProperty(name, out _)) ? TransferRecord.Parse(part, valuesAreText: false, out mayBePlainText)
+                : Parse(json.RootElement, out mayBePlainText);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {
@@ -97,7 +97,7 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
         }
     }
 
-    private TransferRecord Parse(JsonElement json)
+    private TransferRecord Parse(JsonElement json, out bool mayBePlainText)
     {
         // Consul's export and its HTTP interface write the same names in different cases.
         var members = json.EnumerateObject().ToDictionary(static member => member.Name, static member => member.Value, StringComparer.OrdinalIgnoreCase);
@@ -115,6 +115,10 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
             new StoreKey(NamespaceId.Default, key),
             hasValue ? Bytes("value", value) : format == ImportFormat.Etcd ? [] : throw new FormatException("it has no value"),
             ContentType: null) { IsForeign = true };
+
+        // Consul writes flags for each record, and etcd's keys are base64 too.
+        mayBePlainText = format == ImportFormat.Consul && !members.ContainsKey("flags") && value.ValueKind == JsonValueKind.String
+            && TransferRecord.MayBePlainText(value.GetString()!, record.Value.Span);
         _withoutValue += hasValue ? 0 : 1;
         var space = NamespaceOf(members);
         return selected is null ? Accept(record, space, members)

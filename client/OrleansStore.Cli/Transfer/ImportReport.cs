@@ -76,7 +76,9 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         if (input.FirstPlainTextKey is { } key)
         {
             yield return $"Values were read as base64, but some of them, such as the value of {KeyText.Show(key)}, do not decode to text. "
-                + "If the file has plain text, import it again with --format ndjson-text.";
+                + (input.Format == ImportFormat.Consul
+                    ? "If the file has plain text, import it again with: jq -c '.[]' FILE | ostore import - --format ndjson-text"
+                    : "If the file has plain text, import it again with --format ndjson-text.");
         }
 
         if (tally is { Records: 0, Failure: null })

@@ -112,12 +112,9 @@ internal sealed class ImportSource
             throw new FormatException($"it has more than {TransferRecord.MaxLineBytes} bytes");
         }
 
-        if (!IsLines)
-        {
-            return Foreign.Parse(part);
-        }
-
-        var record = TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out var mayBePlainText);
+        var record = IsLines
+            ? TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out var mayBePlainText)
+            : Foreign.Parse(part, out mayBePlainText);
 
         // With --format the caller has said how values are encoded.
         FirstPlainTextKey ??= mayBePlainText && _options.Format == ImportFormat.Auto ? record.Key : null;

@@ -139,8 +139,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         key = isOfFront ? new StoreKey(NamespaceId.Fronts, key.Bytes) : key;
         var value = ReadValue(json, valuesAreText);
         var revision = Number(json, "revision", ulong.MaxValue);
-        mayBePlainText = !valuesAreText && !isOfFront && revision is null
-            && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
+        mayBePlainText = !valuesAreText && !isOfFront && revision is null && Text(json, "value") is { } written && MayBePlainText(written, value);
         var contentType = Text(json, "contentType");
         return new TransferRecord(key, value, contentType == StoreItem.DefaultContentType ? null : contentType)
         {
@@ -186,8 +185,9 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         }
     }
 
-    // The base64 of binary data usually contains padding, + or /.
-    private static bool LooksLikeText(string value) => value.Length > 0 && value.All(char.IsAsciiLetterOrDigit);
+    /// <summary>Whether a value that was decoded from base64 could be plain text. The base64 of binary data usually contains padding, + or /.</summary>
+    public static bool MayBePlainText(string written, ReadOnlySpan<byte> decoded) =>
+        written.Length > 0 && written.All(char.IsAsciiLetterOrDigit) && !Utf8.IsValid(decoded);
 
     // Tools such as jq write null for a member that a record does not have.
     private static JsonElement? Member(JsonElement json, string name) =>

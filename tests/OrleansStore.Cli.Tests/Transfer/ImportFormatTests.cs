@@ -78,6 +78,17 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
     }
 
     [Theory]
+    [InlineData("", true)]
+    [InlineData(""","contentType":"text/plain" """, true)]
+    [InlineData(""","flags":0""", false)]
+    public async Task Import_SaysThatTheValuesOfAnArrayMayBeText_UnlessConsulWroteThem(string members, bool warns)
+    {
+        var array = Encoding.UTF8.GetBytes($$"""[{"key":"{{TestKeys.Unique()}}","value":"paid"{{members}}}]""");
+
+        Assert.Equal(warns, (await ImportAsync(array)).Ends(ExitCode.Ok).Errors.Contains("--format ndjson-text", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("[1]", "it is not a JSON object")]
     [InlineData("""[{"key":"a","value":"?"}]""", "not base64")]
     [InlineData("""[{"key":"a","value":""}""", "not JSON, or it is truncated")]
