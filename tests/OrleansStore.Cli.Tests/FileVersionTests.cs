@@ -132,6 +132,25 @@ public sealed class FileVersionTests(ReplicatedStoreFixture real) : IDisposable,
     }
 
     [Fact]
+    public async Task Undelete_RemovesTheMarkers_IfCopiesWouldExceedTheQuota()
+    {
+        var name = $"k{Guid.NewGuid():N}";
+        await _store.CreateKeyspaceAsync(name, new() { Buckets = 1, Policy = new() { QuotaFileBytes = 5000 } });
+        var (files, paths) = (_store.InKeyspace(name).Files, (string[])["docs/a", "docs/b", "docs/c"]);
+        await RunAsync("versioning", "docs/", "--set", "enabled", "--keyspace", name);
+        foreach (var path in paths)
+        {
+            await files.WriteAsync(path, new byte[1000]);
+            await files.DeleteAsync(path);
+        }
+
+        var result = await RunAsync("undelete", "-r", "docs/", "--keyspace", name);
+
+        Assert.Contains("the delete markers are removed instead", result.Errors);
+        Assert.Equal(paths, await files.ListAsync("docs/", new() { ListsVersions = true }).Select(entry => entry.Path).Where(paths.Contains).ToArrayAsync());
+    }
+
+    [Fact]
     public async Task DefaultRetention_Stays_UnlessItsModeIsSetToNone()
     {
         await RunAsync("versioning", _root, "--set", "locked", "--mode", "governance", "--days", "30");

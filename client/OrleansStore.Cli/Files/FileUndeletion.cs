@@ -88,16 +88,51 @@ internal sealed class FileUndeletion(FileArguments shared)
             throw new UsageException("--since needs a directory with versioning, because only delete markers have the time of a deletion.");
         }
 
+        var removesMarkers = arguments.GetValue(_removeMarkers) ? 1 : 0;
         var run = new DirectoryRun(session, directory, "restored") { IsDryRun = arguments.GetValue(_dryRun) };
+        if (removesMarkers == 0 && !run.IsDryRun && !await HasQuotaForCopiesAsync(session, directory, since, cancellationToken))
+        {
+            StopCopying();
+        }
+
+        // The failure of one file does not cancel the writes of the others, so that the reported count is right.
         return await run.RunAsync(
             ListDeletedAsync(session, directory, since, run, cancellationToken),
             static file => file.Size,
-            (file, end) => run.WriteAsync(file, () => session.Store.Files.UndeleteAsync(file.Path, OptionsFor(file), end)),
+            (file, _) => run.WriteAsync(file, () => RestoreAsync(file)),
             cancellationToken);
 
-        // A file that is named by its version is copied, so its delete marker stays.
-        FileUndeleteOptions? OptionsFor(StoreFileInfo file) => file.Versioning is null || arguments.GetValue(_removeMarkers)
-            ? null
-            : new() { Revision = file.Revision, Condition = WriteCondition.NotExists };
+        async ValueTask<FileWriteResult> RestoreAsync(StoreFileInfo file)
+        {
+            if (file.Versioning is not null && Volatile.Read(ref removesMarkers) == 0)
+            {
+                try
+                {
+                    // A file that is named by its version is copied, so its delete marker stays.
+                    var version = new FileUndeleteOptions { Revision = file.Revision, Condition = WriteCondition.NotExists };
+                    return await session.Store.Files.UndeleteAsync(file.Path, version, cancellationToken);
+                }
+                catch (StoreException e) when (e.Code is ErrorCode.QuotaExceeded or ErrorCode.DiskFull or ErrorCode.MemoryFull)
+                {
+                    StopCopying();
+                }
+            }
+
+            return await session.Store.Files.UndeleteAsync(file.Path, options: null, cancellationToken);
+        }
+
+        void StopCopying()
+        {
+            if (Interlocked.Exchange(ref removesMarkers, 1) == 0)
+            {
+                session.Notify("ostore: There is no space for copies, so the delete markers are removed instead. `rewind` will miss those deletions.");
+            }
+        }
     }
+
+    // Copying until the store refuses would restore all files too, but it would leave no quota for the application.
+    private static async Task<bool> HasQuotaForCopiesAsync(CliSession session, string directory, DateTimeOffset? since, CancellationToken cancellationToken) =>
+        await FileQuota.FindFreeBytesAsync(session, onUnknown: null, cancellationToken) is not { } free
+        || await ListDeletedAsync(session, directory, since, new DirectoryRun(session, directory, "counted"), cancellationToken)
+            .Select(static file => file.Versioning is null ? 0 : file.Size).SumAsync(cancellationToken) <= free;
 }

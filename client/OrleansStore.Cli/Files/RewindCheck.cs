@@ -49,24 +49,14 @@ internal sealed class RewindCheck(CliSession session, string directory, DateTime
 
     private async Task RequireQuotaAsync(long copiedBytes, CancellationToken cancellationToken)
     {
-        StoreKeyspace keyspace;
-        try
-        {
-            keyspace = await session.Connection.MeasureKeyspaceAsync(session.Keyspace ?? StoreKeyspace.DefaultName, cancellationToken);
-        }
-        catch (StoreException refusal) when (refusal.Code is ErrorCode.Forbidden or ErrorCode.Unavailable)
-        {
-            // The rights on a directory, and the buckets of its files, are enough to rewind it.
-            session.Notify($"ostore: The quota of files was not checked. {refusal.Message}");
-            return;
-        }
-
-        if (keyspace is { Policy.QuotaFileBytes: { } quota, Usage.FileBytes: var used } && used + copiedBytes > quota)
+        var free = await FileQuota.FindFreeBytesAsync(
+            session, reason => session.Notify($"ostore: The quota of files was not checked. {reason}"), cancellationToken);
+        if (copiedBytes > free)
         {
             throw new FailureException(
                 ErrorCode.QuotaExceeded,
-                $"The copies need {copiedBytes} bytes, but the quota of files has only {Math.Max(0, quota - used)} left. Nothing changed.",
-                $"Raise it with `ostore keyspace set {keyspace.Name} --quota-file-bytes SIZE`.");
+                $"The copies need {copiedBytes} bytes, but the quota of files has only {free} left. Nothing changed.",
+                $"Raise it with `ostore keyspace set {session.Keyspace ?? StoreKeyspace.DefaultName} --quota-file-bytes SIZE`.");
         }
     }
 }
