@@ -39,7 +39,7 @@ internal sealed class VerifyOptions
         "--silo", "PATH", "The server program to start. Default: the installed ostore-server, or the one built in this clone.");
 
     private readonly DefaultedOption<ServerEngine> _engine = ChoiceOf<ServerEngine>.Option(
-        "--engine", "The engine of the temporary store. Servers before release 0.4 need embedded.", ServerEngine.Orleans);
+        "--engine", "The engine of the temporary store.", ServerEngine.Orleans);
 
     private readonly Option<int?> _silos = CountOption.CreateOptional(
         "--silos", "The number of silos in each temporary datacenter. Default: 1, or 2 if --faults names a fault of a silo.", 1, OwnCluster.MaxSilos);
