@@ -67,6 +67,27 @@ public sealed class TelemetryTests
             ended.SelectMany(activity => activity.TagObjects), tag => tag.Value?.ToString()?.Contains("secret", StringComparison.Ordinal) ?? false);
     }
 
+    [Fact]
+    public async Task TakenLock_IsAnAnswer_AndItsSpanNamesKeyspaceAndServer()
+    {
+        var ended = new ConcurrentQueue<Activity>();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == Source,
+            Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
+            ActivityStopped = ended.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        await using var server = ScriptedServer.Answering(ScriptedReply.Problem(409, "lock-held"));
+        using var store = Scripted.Connect(server);
+
+        Assert.Null(await store.InKeyspace("jobs").TryAcquireLockAsync("a"));
+
+        var span = Assert.Single(ended);
+        Assert.Equal(ActivityStatusCode.Ok, span.Status);
+        Assert.Equal(["jobs", server.Address.Host, server.Address.Port], ((string[])["db.namespace", "server.address", "server.port"]).Select(span.GetTagItem));
+    }
+
     private static MeterListener Listen(ConcurrentQueue<(string Name, double Value, string Tags)> measured)
     {
         var listener = new MeterListener

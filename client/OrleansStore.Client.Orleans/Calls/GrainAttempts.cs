@@ -52,7 +52,7 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
 
     private async ValueTask<Attempt<TResult>> SendAsync(IStoreRouter router, TimeSpan serverTimeout, CancellationToken cancellationToken)
     {
-        using var activity = GrainTelemetry.StartAttempt();
+        using var activity = GrainTelemetry.StartAttempt(router.KeyspaceName);
         try
         {
             var position = FindSentPosition();

@@ -10,9 +10,10 @@ internal static class GrainTelemetry
     private static readonly ActivitySource Source = new(ClientTelemetry.Name);
 
     /// <summary>Starts the activity of one attempt, and passes the trace context on with the next grain call. Returns null if tracing is off.</summary>
-    public static Activity? StartAttempt()
+    public static Activity? StartAttempt(string? keyspace)
     {
-        var activity = Source.StartActivity("orleansstore grain call", ActivityKind.Client)?.SetTag("db.system.name", "orleansstore");
+        var activity = Source.StartActivity("orleansstore grain call", ActivityKind.Client)?.SetTag("db.system.name", "orleansstore")
+            .SetTag("db.namespace", keyspace ?? StoreKeyspace.DefaultName);
         TraceParent.SetFromActivity();
         return activity;
     }

@@ -3,7 +3,7 @@ namespace OrleansStore.Client.Diagnostics;
 /// <summary>The values of the tag <c>outcome</c>.</summary>
 internal static class CallOutcomes
 {
-    /// <summary>The store decided the request, a failed precondition and a missing record included.</summary>
+    /// <summary>The store decided the request, a failed precondition, a missing record and a taken lock included.</summary>
     public const string Answered = "answered";
 
     /// <summary>The outcome of a write is unknown.</summary>

@@ -26,7 +26,7 @@ internal sealed class ClientTelemetry : IDisposable
 
     /// <summary>Begins a call.</summary>
     /// <returns>Null if tracing is off.</returns>
-    public Activity? Start(string operation)
+    public Activity? Start(string operation, string keyspace)
     {
         if (_inFlight.Enabled)
         {
@@ -36,7 +36,7 @@ internal sealed class ClientTelemetry : IDisposable
         // Build the name only if there is a listener.
         return _source.HasListeners()
             ? _source.StartActivity($"orleansstore {operation}", ActivityKind.Client)?.SetTag("db.system.name", "orleansstore")
-                .SetTag("db.operation.name", operation)
+                .SetTag("db.operation.name", operation).SetTag("db.namespace", keyspace)
             : null;
     }
 

@@ -36,7 +36,8 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
     /// <inheritdoc cref="RetryLoop.RunAsync"/>
     public async ValueTask<TResult> RunAsync(TimeSpan? timeout, TimeSpan? timeToLive, CancellationToken cancellationToken)
     {
-        var (started, activity, outcome) = (Now, environment.Telemetry.Start(call.Operation), CallOutcomes.Failed);
+        var (started, outcome) = (Now, CallOutcomes.Failed);
+        var activity = environment.Telemetry.Start(call.Operation, environment.Keyspace ?? StoreKeyspace.DefaultName);
         call.MaxAnswerBytes = environment.Options.MaxAnswerBytes;
         try
         {
@@ -51,9 +52,15 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             outcome = CallOutcomes.Cancelled;
             throw;
         }
+        catch (StoreException e) when (e.Code is ErrorCode.LockHeld or ErrorCode.PreconditionFailed or ErrorCode.NotFound)
+        {
+            outcome = CallOutcomes.Answered;
+            throw;
+        }
         finally
         {
             call.End(_wasAbandoned);
+            activity?.SetTag("server.address", _endpoint?.Location.Host).SetTag("server.port", _endpoint?.Location.Port);
             environment.Telemetry.End(activity, call.Operation, outcome, _count, Now - started);
         }
     }
