@@ -32,11 +32,15 @@ public sealed class StoreNamespace
         _prefix = Encoding.ASCII.GetBytes($"~{name}/");
     }
 
+    private StoreNamespace(string name, byte[] prefix) => (Name, _prefix) = (name, prefix);
+
     /// <summary>The name.</summary>
     public string Name { get; }
 
     /// <summary>The prefix of every key in the namespace.</summary>
     public ReadOnlyMemory<byte> Prefix => _prefix;
+
+    internal string PathPrefix => Encoding.ASCII.GetString(_prefix);
 
     /// <summary>Adds the namespace prefix to a key.</summary>
     /// <param name="key">A key relative to the namespace.</param>
@@ -46,9 +50,14 @@ public sealed class StoreNamespace
     /// <summary>Removes the namespace prefix from a key.</summary>
     /// <param name="key">A result of <see cref="Qualify"/>.</param>
     /// <exception cref="ArgumentException"><paramref name="key"/> is not in this namespace.</exception>
-    public StoreKey Strip(StoreKey key) => key.Bytes.Length > _prefix.Length && key.Bytes.Span.StartsWith(_prefix)
+    public StoreKey Strip(StoreKey key) => Contains(key)
         ? new StoreKey(key.Namespace, key.Bytes[_prefix.Length..])
         : throw new ArgumentException("The key is not in this namespace.", nameof(key));
+
+    internal bool Contains(StoreKey key) => key.Bytes.Length > _prefix.Length && key.Bytes.Span.StartsWith(_prefix);
+
+    /// <summary>Returns the namespace that has the prefix of this one, followed by that of another.</summary>
+    internal StoreNamespace Nest(StoreNamespace inner) => new(inner.Name, Join(inner._prefix));
 
     /// <summary>Returns the prefix followed by the bytes.</summary>
     internal byte[] Join(ReadOnlySpan<byte> bytes)

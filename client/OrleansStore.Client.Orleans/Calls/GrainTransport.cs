@@ -15,6 +15,8 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
 
     public ClientSettings Settings => settings;
 
+    public StorePlace Place => new(settings, client.Routers.KeyspaceName ?? StoreKeyspace.DefaultName);
+
     public FileScope Files { get; } = new(new GrainFiles(client));
 
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch

@@ -21,6 +21,8 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
     public ClientSettings Settings => environment.Settings;
 
+    public StorePlace Place { get; } = new(environment.Settings, environment.Keyspace ?? StoreKeyspace.DefaultName);
+
     public bool SupportsBatches => true;
 
     private HttpBatches Batches => field ??= new(environment, _tickets);

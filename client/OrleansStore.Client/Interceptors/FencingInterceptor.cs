@@ -10,6 +10,8 @@ internal sealed class FencingInterceptor(IStore store, LockToken token, Func<Tas
 {
     private readonly Guard _guard = Guard.HoldsLock(token);
 
+    public override StorePlace Place => Next.Place with { Locks = Next.Place.Locks.Add(token) };
+
     public override FileScope Files => Next.Files with { Locks = Next.Files.Locks.Add((token, onLost)) };
 
     public override ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch

@@ -3,6 +3,8 @@ namespace OrleansStore.Client.Pipeline;
 /// <summary>Turns requests back into calls of the public interfaces, so that the views also work over a user's own <see cref="IStore"/>.</summary>
 internal sealed class CustomStoreTransport(IStore store) : ITransport
 {
+    public StorePlace Place => StorePlace.Of(store);
+
     private ILockSource Locks => LockExtensions.SourceOf(store);
 
     private ILeaseSource Leases => LeaseExtensions.SourceOf(store);

@@ -12,6 +12,8 @@ internal interface ITransport
 
     ClientSettings Settings => ClientSettings.Default;
 
+    StorePlace Place => new(this, Keyspace: null);
+
     /// <summary>Executes a request, with all its retries.</summary>
     /// <exception cref="NotSupportedException">This transport does not serve the request.</exception>
     ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken);

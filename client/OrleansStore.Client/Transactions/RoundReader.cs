@@ -17,8 +17,6 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
     // The reads that were started before the round. Null in the first round.
     private ConcurrentDictionary<RoundKey, Task<StoreItem?>>? _prefetched;
 
-    public IStore Store => store;
-
     /// <summary>Whether a record that the round has read may have been outdated before the transaction began.</summary>
     public bool MayBeStale => _prefetched is null && !_requested.IsEmpty;
 

@@ -1,3 +1,6 @@
+using OrleansStore.Client.Interceptors;
+using OrleansStore.Client.Pipeline;
+
 namespace OrleansStore.Client.Transactions;
 
 /// <summary>Runs the rounds of a transaction that reads, computes and writes.</summary>
@@ -6,13 +9,17 @@ namespace OrleansStore.Client.Transactions;
 /// settled first.
 /// </remarks>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, ValueTask<T>> work, CallOptions? options)
+internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueTask<T>> work, CallOptions? options)
 {
     // The first backoff after a conflict. It grows with each round and is randomized, so that conflicting callers spread out.
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private const int MaxPauses = 50;
 
     private readonly RoundsDeadline _deadline = new(options?.Timeout, "The transaction timed out before it could commit. Nothing was written.");
+
+    // A round may reach into several namespaces, so it adds their prefixes itself.
+    private readonly IStore _store = Interceptor.LeaveNamespaces(view);
+    private readonly StorePlace _place = StorePlace.Of(view);
 
     // The key of the last guard that failed.
     private RoundKey? _contested;
@@ -23,15 +30,15 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     /// <exception cref="StoreException">No round was performed, or it is not known whether the last one was.</exception>
     public async ValueTask<T> RunAsync(CancellationToken cancellationToken)
     {
-        var reader = new RoundReader(store, _deadline, options?.Seen, cancellationToken);
-        using var turn = new RetryTurn(store, _deadline);
+        var reader = new RoundReader(_store, _deadline, options?.Seen, cancellationToken);
+        using var turn = new RetryTurn(view, _deadline);
         for (var round = 1; round <= TransactExtensions.MaxRounds; round++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             reader = round == 1 ? reader : reader.Next();
 
             // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
-            if (await TryRoundAsync(new TransactRound(reader), cancellationToken).ConfigureAwait(true) is (true, var result))
+            if (await TryRoundAsync(new TransactRound(reader, _place), cancellationToken).ConfigureAwait(true) is (true, var result))
             {
                 return result!;
             }
@@ -58,14 +65,16 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         T result;
         try
         {
-            result = await work(new StoreTransaction(round, keyspace: null)).ConfigureAwait(false);
+            result = await work(new StoreTransaction(round, view, _place.Namespace, keyspace: null)).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
             // The function may have failed on inconsistent reads, some from before another transaction and some from after it.
+            // Only a cancellation and an outage depend on no read, and they would stop a validation too.
             var reads = round.End(isAbandoned: true);
-            if ((failure is not (StoreException or OperationCanceledException) || (round.MayBeMisled() && !cancellationToken.IsCancellationRequested))
-                && !await AreUnchangedAsync(round, reads, failure, cancellationToken).ConfigureAwait(false))
+            var isInterrupted = (failure is OperationCanceledException && cancellationToken.IsCancellationRequested)
+                || (failure is StoreException { IsTransient: true } && round.IsFailureOfRead(failure));
+            if (!isInterrupted && !await AreUnchangedAsync(round, reads, failure, cancellationToken).ConfigureAwait(false))
             {
                 return (false, default);
             }
@@ -73,34 +82,37 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             throw;
         }
 
+        (var earlier, _rejection) = (_rejection?.Guard, null);
+        var isPerformed = await TryFinishAsync(round, cancellationToken).ConfigureAwait(false);
+        await ThrowIfRejectionIsFinalAsync(round, earlier, cancellationToken).ConfigureAwait(false);
+        return (isPerformed, result);
+    }
+
+    private async ValueTask<bool> TryFinishAsync(TransactRound round, CancellationToken cancellationToken)
+    {
         try
         {
-            (var earlier, _rejection) = (_rejection?.Guard, null);
-            var isPerformed = await TryEndAsync(round, round.End(isAbandoned: false), round.FirstChangedFile, cancellationToken).ConfigureAwait(false);
-            await ThrowIfRejectionIsFinalAsync(round, earlier, cancellationToken).ConfigureAwait(false);
-            return (isPerformed, result);
+            return await TryEndAsync(round, round.End(isAbandoned: false), round.FirstChangedFile, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && round.HasOnlyKeptLeases())
         {
             // An updated record ends with its lease, so the next round finds it missing.
-            return (false, default);
+            return false;
         }
         catch (StoreException e) when (e.Code == ErrorCode.FileChanged || (e.Code == ErrorCode.NotFound && round.HasSeenAllSources()))
         {
             // The store reads the files of a step before it checks the guards, so a conflict can also take this form.
-            return (false, default);
+            return false;
         }
-        catch (Exception refusal) when (round.MayBeMisled()
-            && refusal is ArgumentException
-                or StoreException { Code: ErrorCode.NotFound or ErrorCode.LeaseEnded or ErrorCode.QuotaExceeded or ErrorCode.NotANumber })
+        catch (Exception refusal) when (refusal is ArgumentException or StoreException { IsTransient: false, Code: not ErrorCode.OutcomeUnknown })
         {
             // Nothing was written, and current records may lead the function to other writes.
-            if (await AreUnchangedAsync(round, round.End(isAbandoned: true), refusal, cancellationToken).ConfigureAwait(false))
+            if (await AreUnchangedAsync(round, round.End(isAbandoned: true, checksSingleRead: true), refusal, cancellationToken).ConfigureAwait(false))
             {
                 throw;
             }
 
-            return (false, default);
+            return false;
         }
     }
 
@@ -110,7 +122,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         if (_rejection is var (outcome, guard) && (outcome.Reason == ErrorCode.OutOfRange || (AreEqual(guard, earlier) && round.HasAdded(guard!))))
         {
             // The index of a guard would count those of the reads, which the caller does not know.
-            var failure = (guard is null ? outcome : new(outcome.RequestId, failedGuard: null) { Key = guard.Key }).ToException();
+            var named = guard is null ? outcome : new(outcome.RequestId, failedGuard: null) { Key = guard.Key };
+            var failure = (named.Key is { } key ? named with { Key = _place.Localize(key) } : named).ToException();
             if (await AreUnchangedAsync(round, round.End(isAbandoned: true, checksSingleRead: true), failure, cancellationToken).ConfigureAwait(false))
             {
                 throw failure;
@@ -127,6 +140,11 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         {
             return await TryEndAsync(round, reads, changedFile: null, cancellationToken).ConfigureAwait(false);
         }
+        catch (StoreException refusal) when (failure is StoreException { IsTransient: false } first && first.Code == refusal.Code)
+        {
+            // The store refuses this caller whatever it has read, for example because its lock is lost.
+            return true;
+        }
         catch (StoreException refusal)
         {
             throw new StoreException(
@@ -141,11 +159,11 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     private async ValueTask<bool> TryCommitAsync(Transaction transaction, string? changedFile, CancellationToken cancellationToken)
     {
         var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen, OmitRevision = true };
-        var outcome = await store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
+        var outcome = await _store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
         _rejection = outcome is WriteOutcome.PreconditionFailed failed ? (failed, transaction.Guards.ElementAtOrDefault(failed.FailedGuard ?? -1)) : null;
         if (_rejection?.Guard is { } guard)
         {
-            _contested = new RoundKey(guard.Keyspace, guard.Key);
+            _contested = new RoundKey(guard.Keyspace, _place.Localize(guard.Key));
         }
 
         return outcome switch
@@ -168,7 +186,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         try
         {
             var query = new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace, Seen = options?.Seen };
-            var settled = await store.GetOutcomeAsync(key, unknown.RequestId, query, cancellationToken).ConfigureAwait(false);
+            var settled = await _store.GetOutcomeAsync(key, unknown.RequestId, query, cancellationToken).ConfigureAwait(false);
             return settled.Status switch
             {
                 OutcomeStatus.Applied => true,

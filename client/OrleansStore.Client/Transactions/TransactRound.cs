@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Client.Transactions;
 
 /// <summary>The reads and buffered writes of one round. Safe for concurrent use.</summary>
-internal sealed class TransactRound(RoundReader reader)
+/// <param name="reader">Reads the records. Their keys include the prefixes of their namespaces.</param>
+/// <param name="place">The place of the view on which the transaction runs.</param>
+internal sealed class TransactRound(RoundReader reader, StorePlace place)
 {
     // One guard checks the number of records, and one that none is newer than the newest that was read. The second alone would miss deletions.
     private const int GuardsPerList = 2;
@@ -18,12 +21,18 @@ internal sealed class TransactRound(RoundReader reader)
     private readonly List<Guard> _guards = [];
     private readonly Dictionary<RoundKey, Task<StoreFileInfo?>> _files = [];
     private readonly List<string> _changedFiles = [];
+    private readonly HashSet<LockToken> _locks = [.. place.Locks];
     private bool _isOver;
 
-    public IStore Store => reader.Store;
+    public StorePlace Place => place;
 
     /// <summary>The path of the first file that the round changes; null if there is none.</summary>
     public string? FirstChangedFile => _changedFiles.FirstOrDefault();
+
+    private IEnumerable<Task> Reads => _gets.Values.Concat<Task>(_lists.Values).Concat(_files.Values);
+
+    /// <summary>Returns the name of a keyspace in this round, which is null for the transaction's own.</summary>
+    public string? NameOf(string? keyspace) => keyspace == place.Keyspace ? null : keyspace;
 
     public async ValueTask<StoreItem?> GetAsync(RoundKey key, CancellationToken cancellationToken)
     {
@@ -159,12 +168,25 @@ internal sealed class TransactRound(RoundReader reader)
         }
     }
 
-    /// <summary>Whether the function may have acted on stale records. It is false after a failed read, because a validation would only fail too.</summary>
-    public bool MayBeMisled()
+    /// <summary>Adds a guard for each lock that does not protect the round yet.</summary>
+    public void RequireLocks(ImmutableArray<LockToken> locks)
     {
         lock (_gate)
         {
-            return reader.MayBeStale && !_gets.Values.Any(static read => read.IsFaulted);
+            foreach (var token in locks.Where(token => !_locks.Contains(token)))
+            {
+                AddGuard(Guard.HoldsLock(token));
+                _locks.Add(token);
+            }
+        }
+    }
+
+    /// <summary>Whether an exception is the failure of one of the round's reads.</summary>
+    public bool IsFailureOfRead(Exception failure)
+    {
+        lock (_gate)
+        {
+            return Reads.Any(read => read.Exception?.InnerException == failure);
         }
     }
 
@@ -194,7 +216,10 @@ internal sealed class TransactRound(RoundReader reader)
         {
             _isOver = true;
 
-            // The caller has seen nothing of a read that failed or is still under way.
+            // A failure, such as that of a list that is too long, tells something about a later instant than an earlier read.
+            checksSingleRead |= Reads.Any(static read => read.IsFaulted);
+
+            // The caller has seen no records of a read that failed or is still under way.
             var gets = _gets.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             var lists = _lists.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             var files = _files.Where(static each => each.Value.IsCompletedSuccessfully).ToList();

@@ -11,6 +11,8 @@ public abstract class SpanningBehaviour : StoreBehaviour
 
     private readonly StoreKey _key = StoreKey.FromText(TestKeys.Unique());
 
+    private string Key => _key.GetText();
+
     [Fact]
     public async Task Transaction_ChangesTheSameKeyInTwoKeyspaces_OnceOrNotAtAll()
     {
@@ -96,6 +98,83 @@ public abstract class SpanningBehaviour : StoreBehaviour
         await faulty.TransactAsync(async tx => tx.In(Other).Put(_key, (await tx.In(Other).GetAsync(_key))?.GetText() + "x"));
 
         Assert.Equal("x", (await Store.TransactAsync(tx => tx.In(Other).GetAsync(_key)))!.GetText());
+    }
+
+    [Fact]
+    public async Task Transact_SeesItsOwnWrites_UnderEveryNameOfTheirPlace()
+    {
+        var view = Store.InKeyspace(Other).Namespace("acme");
+
+        await view.TransactAsync(async tx =>
+        {
+            tx.Put(Key, "a");
+            await tx.In(Other).UpdateAsync(Key, await tx.In(Other).GetTextAsync(Key) + "b");
+            await tx.In(view).UpdateAsync(Key, await tx.In(view).GetTextAsync(Key) + "c");
+            Assert.Equal("abc", await tx.In(Store.InKeyspace(Other)).GetTextAsync($"~acme/{Key}"));
+        });
+
+        Assert.Equal("abc", await view.GetTextAsync(Key));
+    }
+
+    [Fact]
+    public async Task Transact_LeavesAndEntersNamespaces_AndIsRepeatedForEach()
+    {
+        var (acme, bolt, directory, rounds) = (Store.Namespace("acme"), Store.Namespace("bolt").Namespace("eu"), Store.InKeyspace(Other), 0);
+
+        await acme.TransactAsync(async tx =>
+        {
+            tx.Put(Key, $"saw {await tx.In(directory).GetTextAsync(Key)}");
+            if (++rounds == 1)
+            {
+                await directory.PutTextAsync(Key, "taken").ThrowIfNotApplied();
+            }
+
+            tx.In(bolt).Put($"{{{Key}}}/1", "nested");
+            Assert.Equal($"{{{Key}}}/1", Assert.Single(await tx.In(bolt).ListAsync($"{{{Key}}}/")).Key.GetText());
+        });
+
+        Assert.Equal((2, "saw taken", "nested"), (rounds, await acme.GetTextAsync(Key), await bolt.GetTextAsync($"{{{Key}}}/1")));
+    }
+
+    [Fact]
+    public async Task Transact_KeepsTheLocksOfAnotherView_AndRefusesAnotherClient()
+    {
+        var held = await Store.AcquireLockAsync(Key);
+        var fenced = Store.ProtectedBy(held.Token);
+        await held.DisposeAsync();
+
+        var lost = await Assert.ThrowsAsync<StoreException>(async () => await Store.TransactAsync(async tx => tx.In(fenced).Put(Key, "late")));
+        await Assert.ThrowsAsync<ArgumentException>(async () => await Store.TransactAsync(async tx => tx.In(new FaultyStore(Store)).Put(Key, "foreign")));
+
+        Assert.Equal(ErrorCode.LockLost, lost.Code);
+        Assert.Null(await Store.GetAsync(Key));
+    }
+
+    [Theory]
+    [InlineData("bound")]
+    [InlineData("text")]
+    [InlineData("keyspace")]
+    public async Task Transact_HidesTheExceptionOfTornReads_AlsoInALaterRound(string failure)
+    {
+        var (balance, rounds) = ($"{Key}-balance", 0);
+        await Store.PutTextAsync(Key, "open").ThrowIfNotApplied();
+
+        var result = await Store.TransactAsync(async tx =>
+        {
+            if (await tx.GetTextAsync(Key) == "closed")
+            {
+                return "closed";
+            }
+
+            var spent = failure == "text" ? "none" : "0";
+            var (state, amount) = ++rounds == 1 ? ("still open", "100") : ("closed", spent);
+            await Store.Transact().Put(Key, state).Put(balance, amount).CommitAsync().ThrowIfNotApplied();
+            var account = failure == "keyspace" && rounds == 2 ? tx.In("nowhere") : tx.In(Store);
+            account.Increment(balance, -80, min: 0);
+            return await account.GetTextAsync(balance);
+        });
+
+        Assert.Equal(("closed", 2), (result, rounds));
     }
 
     [Theory]
