@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 using static OrleansStore.Client.Arguments;
 
@@ -70,7 +69,7 @@ public static class TransactionBuilderExtensions
 
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
     public static TransactionBuilder Put<T>(this TransactionBuilder builder, StoreKey key, T value, JsonTypeInfo<T> typeInfo, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo), timeToLive);
+        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo, NotNull(builder).Store), timeToLive);
 
     /// <summary>Adds a put of a value as JSON, written by reflection.</summary>
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
@@ -78,7 +77,7 @@ public static class TransactionBuilderExtensions
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static TransactionBuilder PutJson<T>(
         this TransactionBuilder builder, StoreKey key, T value, JsonSerializerOptions? options = null, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(builder).Store).Json), timeToLive);
+        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options, NotNull(builder).Store), timeToLive);
 
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
     public static TransactionBuilder Put<T>(
@@ -87,7 +86,7 @@ public static class TransactionBuilderExtensions
 
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
     public static TransactionBuilder Put<T>(this TransactionBuilder builder, string key, T value, JsonTypeInfo<T> typeInfo, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo), timeToLive);
+        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo, NotNull(builder).Store), timeToLive);
 
     /// <summary>Adds a put of a value as JSON, written by reflection.</summary>
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
@@ -95,7 +94,7 @@ public static class TransactionBuilderExtensions
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static TransactionBuilder PutJson<T>(
         this TransactionBuilder builder, string key, T value, JsonSerializerOptions? options = null, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(builder).Store).Json), timeToLive);
+        builder.Put(key, value, JsonValueSerializer<T>.ByReflection(options, NotNull(builder).Store), timeToLive);
 
     /// <inheritdoc cref="TransactionBuilder.CommitAsync"/>
     public static ValueTask<WriteOutcome> CommitAsync(this TransactionBuilder builder, CancellationToken cancellationToken) =>

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 using static OrleansStore.Client.Arguments;
 
@@ -16,13 +15,13 @@ public static class TypedViewExtensions
 
     /// <summary>Returns a view of the round with values read as JSON, with type information from a source-generated context.</summary>
     public static StoreTransaction<T> As<T>(this StoreTransaction transaction, JsonTypeInfo<T> typeInfo) =>
-        transaction.As(new JsonValueSerializer<T>(typeInfo));
+        transaction.As(new JsonValueSerializer<T>(typeInfo, NotNull(transaction).Store));
 
     /// <summary>Returns a view of the round with values read as JSON, by reflection.</summary>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static StoreTransaction<T> AsJson<T>(this StoreTransaction transaction, JsonSerializerOptions? options = null) =>
-        transaction.As(JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(transaction).Store).Json));
+        transaction.As(JsonValueSerializer<T>.ByReflection(options, NotNull(transaction).Store));
 
     /// <summary>Puts a value as JSON when the round has ended, by reflection.</summary>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
@@ -43,13 +42,13 @@ public static class TypedViewExtensions
 
     /// <summary>Returns a view of the cache with values read as JSON, with type information from a source-generated context.</summary>
     public static NearCache<T> As<T>(this NearCache cache, JsonTypeInfo<T> typeInfo) =>
-        cache.As(new JsonValueSerializer<T>(typeInfo));
+        cache.As(new JsonValueSerializer<T>(typeInfo, NotNull(cache).Store));
 
     /// <summary>Returns a view of the cache with values read as JSON, by reflection.</summary>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static NearCache<T> AsJson<T>(this NearCache cache, JsonSerializerOptions? options = null) =>
-        cache.As(JsonValueSerializer<T>.ByReflection(options ?? ClientSettings.Of(NotNull(cache).Store).Json));
+        cache.As(JsonValueSerializer<T>.ByReflection(options, NotNull(cache).Store));
 
     /// <summary>Returns the record with its value of one type.</summary>
     public static StoreItem<T> As<T>(this StoreItem item, IValueSerializer<T> serializer) => NotNull(serializer).Read(NotNull(item));

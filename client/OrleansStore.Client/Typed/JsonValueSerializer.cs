@@ -1,48 +1,88 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Client.Typed;
 
 /// <summary>Writes values as JSON, and reads them without regard to the case of property names.</summary>
 /// <typeparam name="T">The type of the values.</typeparam>
-internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
+/// <param name="typeInfo">The contract.</param>
+/// <param name="store">The store whose client logs the warnings; null if there is none.</param>
+internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo, IStore? store = null) : IValueSerializer<T>
 {
-    private readonly JsonTypeInfo<T> _writing;
-    private readonly Lazy<JsonTypeInfo<T>> _reading;
-
-    public JsonValueSerializer(JsonTypeInfo<T> typeInfo)
-    {
-        ArgumentNullException.ThrowIfNull(typeInfo);
-        var contracts = JsonContracts.Of(typeInfo);
-        _writing = (JsonTypeInfo<T>?)contracts?.ForWriting(typeof(T)) ?? typeInfo;
-        _reading = new Lazy<JsonTypeInfo<T>>(() => (JsonTypeInfo<T>?)contracts?.ForReading(typeof(T)) ?? typeInfo);
-    }
+    // The JSON from which each object was read, if the read may have dropped a member. A put of that object is an update too.
+    private static readonly ConditionalWeakTable<object, byte[]> Origins = [];
 
     public string ContentType => "application/json";
 
+    public JsonCodec Codec { get; init; } = JsonCodec.Of(typeInfo ?? throw new ArgumentNullException(nameof(typeInfo)));
+
+    private JsonSerializerOptions? Fallback { get; init; }
+
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
-    public static JsonValueSerializer<T> ByReflection(JsonSerializerOptions? options)
+    public static JsonValueSerializer<T> ByReflection(JsonSerializerOptions? options, IStore? store = null)
     {
-        options ??= DefaultJson.Options;
+        options ??= ClientSettings.Of(store).Json ?? DefaultJson.Options;
         options.MakeReadOnly(populateMissingResolver: true);
-        return new JsonValueSerializer<T>((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        return new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)), store) { Fallback = options == DefaultJson.Options ? DefaultJson.Lenient : null };
     }
 
-    public void Serialize(T value, IBufferWriter<byte> destination) => destination.Write(JsonSerializer.SerializeToUtf8Bytes(value, _writing));
+    public void Serialize(T value, IBufferWriter<byte> destination) =>
+        destination.Write(Update(value, !typeof(T).IsValueType && value is not null && Origins.TryGetValue(value, out var origin) ? origin : default).Span);
+
+    /// <summary>Returns the JSON of a value that replaces the one which was read from <paramref name="stored"/>, if that is not empty.</summary>
+    public ReadOnlyMemory<byte> Update(T value, ReadOnlyMemory<byte> stored)
+    {
+        byte[] json;
+        try
+        {
+            json = Codec.Write(value);
+        }
+        catch (Exception) when (Fallback is not null)
+        {
+            // A fault that is not in a public field is thrown again here.
+            Fallback.MakeReadOnly();
+            json = JsonCodec.Of(Fallback.GetTypeInfo(typeof(T))).Write(value);
+        }
+
+        try
+        {
+            return stored.IsEmpty || !Codec.MayDrop ? json : Codec.KeepUnread(WithoutByteOrderMark(stored.Span), json);
+        }
+        catch (JsonException)
+        {
+            // A transaction may replace a value of another type, which has no members of this one.
+            return json;
+        }
+        finally
+        {
+            SkippedMembers.Report(ClientSettings.Of(store).Logger);
+        }
+    }
 
     public T Deserialize(ReadOnlySpan<byte> bytes)
     {
         try
         {
             // The JSON text null is a value if T allows it and the caller has put it.
-            return JsonSerializer.Deserialize(bytes is [0xEF, 0xBB, 0xBF, .. var afterByteOrderMark] ? afterByteOrderMark : bytes, _reading.Value)!;
+            var value = Codec.Read(WithoutByteOrderMark(bytes));
+            if (Codec.MayDrop && !typeof(T).IsValueType && value is not null)
+            {
+                Origins.AddOrUpdate(value, bytes.ToArray());
+            }
+
+            SkippedMembers.Report(ClientSettings.Of(store).Logger);
+            return (T)value!;
         }
         catch (JsonException e)
         {
             throw new FormatException($"The value is not valid JSON for the type {typeof(T).Name}. {e.Message}", e);
         }
     }
+
+    private static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> bytes) => bytes is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : bytes;
 }

@@ -23,14 +23,15 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
         for (var round = 0; round < UpdateOutcome<T>.MaxRounds; round++)
         {
             // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
-            var item = await store.GetAsync(key, ReadOptionsOfRound(), cancellationToken).ConfigureAwait(true);
+            var stored = await store.Store.GetAsync(key, ReadOptionsOfRound(), cancellationToken).ConfigureAwait(true);
+            var item = serializer.Read(stored);
             var wanted = change(item);
             if (wanted.Kind == default || (wanted.Kind == OperationKind.Delete && item is null))
             {
                 return new UpdateOutcome<T>.Unchanged(item);
             }
 
-            if (await TryWriteAsync(item, wanted, cancellationToken).ConfigureAwait(true) is { } outcome)
+            if (await TryWriteAsync(stored, item, wanted, cancellationToken).ConfigureAwait(true) is { } outcome)
             {
                 return outcome;
             }
@@ -53,10 +54,12 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
     private ReadOptions ReadOptionsOfRound() => new() { Consistency = ReadConsistency.Linearizable, Timeout = _deadline.Remaining(), Seen = options?.Seen };
 
     /// <summary>Returns the outcome of the update, or null if this round has changed nothing and never will.</summary>
-    private async ValueTask<UpdateOutcome<T>?> TryWriteAsync(StoreItem<T>? item, Change<T> wanted, CancellationToken cancellationToken)
+    private async ValueTask<UpdateOutcome<T>?> TryWriteAsync(StoreItem? stored, StoreItem<T>? item, Change<T> wanted, CancellationToken cancellationToken)
     {
         var metadata = wanted.MetadataFor(item);
-        var operation = wanted.Kind == OperationKind.Put ? metadata.Put(key, serializer.ToBytes(wanted.Value), serializer.ContentType) : Operation.Delete(key);
+        var operation = wanted.Kind == OperationKind.Put
+            ? metadata.Put(key, serializer.ToBytes(wanted.Value, stored), serializer.ContentType)
+            : Operation.Delete(key);
         var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen };
         WriteOutcome outcome;
         try

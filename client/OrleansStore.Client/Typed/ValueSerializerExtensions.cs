@@ -14,6 +14,10 @@ internal static class ValueSerializerExtensions
         return buffer.WrittenMemory;
     }
 
+    /// <summary>Converts a value that is an update of a stored record, which may be missing.</summary>
+    public static ReadOnlyMemory<byte> ToBytes<T>(this IValueSerializer<T> serializer, T value, StoreItem? stored) =>
+        serializer is JsonValueSerializer<T> json && stored is not null ? json.Update(value, stored.Value) : serializer.ToBytes(value);
+
     [return: NotNullIfNotNull(nameof(item))]
     public static StoreItem<T>? Read<T>(this IValueSerializer<T> serializer, StoreItem? item) => item is null
         ? null

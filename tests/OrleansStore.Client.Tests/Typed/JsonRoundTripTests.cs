@@ -62,9 +62,8 @@ public sealed partial class JsonRoundTripTests
         hidden.Add(2);
 
         Assert.Contains("Hidden.Sum", Assert.Throws<NotSupportedException>(() => Write(new[] { hidden })).Message);
-        Assert.Contains("Cart.Lines", Assert.Throws<NotSupportedException>(() => Write<Entity>(new Cart())).Message);
-        var item = new StoreItem(StoreKey.FromText("carts/1"), Revision.None, """{"Paid":"much"}"""u8.ToArray(), 15, "application/json");
-        Assert.Matches("carts/1.*Cart.Paid", Assert.Throws<FormatException>(() => item.AsJson<Cart>()).Message);
+        var item = new StoreItem(StoreKey.FromText("carts/1"), Revision.None, """{"Name":[1234]}"""u8.ToArray(), 15, "application/json");
+        Assert.Matches(@"carts/1.*\$\.Name", Assert.Throws<FormatException>(() => item.AsJson<Computed>()).Message);
     }
 
     [Fact]
