@@ -4,7 +4,7 @@
 #   infra/check-install.sh [FEED]
 #
 # FEED is a folder that `dotnet pack` has filled. Without it, this script packs the clone first. It uses the ports 5101-5103, 5201-5203,
-# 5301-5303, 5401-5403, 11111 and 30000 on loopback, because the examples do. Exit code: 0 if everything works, else 1.
+# 5301-5303, 5401-5403, 11111 and 30000 on loopback, because the examples do. Native AOT needs clang or gcc. Exit code: 0 if everything works, else 1.
 set -euo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -109,6 +109,10 @@ build_example console OrleansStore.Orleans Microsoft.Orleans.Server
 expect 'visits: 1' dotnet OrleansStore.Orleans.Example/out/OrleansStore.Orleans.Example.dll
 build_example console OrleansStore.DistributedLock
 expect 'the lock is taken' dotnet OrleansStore.DistributedLock.Example/out/OrleansStore.DistributedLock.Example.dll
+build_example console OrleansStore.Documents
+expect 'found Ada' dotnet OrleansStore.Documents.Example/out/OrleansStore.Documents.Example.dll
+build_example console OrleansStore.Queues
+expect 'welcome, Ada' dotnet OrleansStore.Queues.Example/out/OrleansStore.Queues.Example.dll
 build_example console OrleansStore.Testing
 expect 'the session has expired' dotnet OrleansStore.Testing.Example/out/OrleansStore.Testing.Example.dll
 build_example web OrleansStore.Extensions
@@ -117,12 +121,21 @@ quietly ostore put config/billing "$settings"
 run_web_example dotnet OrleansStore.Extensions.Example/out/OrleansStore.Extensions.Example.dll
 
 echo '== .NET 8'
-for package in Client Client.Orleans Orleans DistributedLock Extensions; do publish_for_net8 OrleansStore.$package; done
+for package in Client Client.Orleans Orleans DistributedLock Documents Queues Extensions; do publish_for_net8 OrleansStore.$package; done
 quietly net8/OrleansStore.Client/OrleansStore.Client.Example
 expect hello net8/OrleansStore.Client.Orleans/OrleansStore.Client.Orleans.Example
 expect 'visits: 2' net8/OrleansStore.Orleans/OrleansStore.Orleans.Example
 expect 'the lock is taken' net8/OrleansStore.DistributedLock/OrleansStore.DistributedLock.Example
+expect 'found Ada' net8/OrleansStore.Documents/OrleansStore.Documents.Example
+expect 'welcome, Ada' net8/OrleansStore.Queues/OrleansStore.Queues.Example
 run_web_example net8/OrleansStore.Extensions/OrleansStore.Extensions.Example
+
+echo '== Native AOT'
+for package in Documents Queues; do
+  quietly dotnet publish "OrleansStore.$package.Example" --use-current-runtime -p:PublishAot=true -p:TreatWarningsAsErrors=true -o "aot/$package"
+done
+expect 'found Ada' aot/Documents/OrleansStore.Documents.Example
+expect 'welcome, Ada' aot/Queues/OrleansStore.Queues.Example
 stop
 
 echo '== Aspire'

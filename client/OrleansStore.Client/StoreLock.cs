@@ -47,6 +47,9 @@ public sealed class StoreLock : IAsyncDisposable
     /// <summary>Cancelled once this process may no longer hold the lock, or has released it: stop the work that needs it.</summary>
     public CancellationToken HandleLostToken => _keepAlive.Lost;
 
+    /// <summary>The same as <see cref="HandleLostToken"/>, under the name that a lease uses.</summary>
+    public CancellationToken Lost => _keepAlive.Lost;
+
     /// <summary>Whether the lock was lost, rather than released.</summary>
     internal bool IsLost => _keepAlive.Lost.IsCancellationRequested && !_keepAlive.IsEnded;
 

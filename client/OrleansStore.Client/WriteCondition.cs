@@ -49,6 +49,17 @@ public readonly struct WriteCondition
     /// <typeparam name="T">The type of the value.</typeparam>
     public static WriteCondition Unchanged<T>(StoreItem<T>? item) => item is null ? NotExists : RevisionIs(item.Revision);
 
+    /// <summary>Checks the condition against a record that a transaction has read.</summary>
+    /// <param name="item">The record with its value; null if it does not exist.</param>
+    public bool IsMetBy(StoreItem? item) => _kind switch
+    {
+        0 => true,
+        GuardKind.Exists => item is not null,
+        GuardKind.NotExists => item is null,
+        GuardKind.RevisionIn => item?.Revision == _revision,
+        _ => item is not null && item.Value.Span.SequenceEqual(_value.Span),
+    };
+
     /// <summary>The kind of the condition; 0 for none.</summary>
     internal GuardKind Kind => _kind;
 

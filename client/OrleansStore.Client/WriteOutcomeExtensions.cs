@@ -19,6 +19,15 @@ public static class WriteOutcomeExtensions
     public static async Task<WriteOutcome.Applied> ThrowIfNotApplied(this Task<WriteOutcome> write) =>
         (await NotNull(write).ConfigureAwait(false)).ThrowIfNotApplied();
 
+    /// <summary>Waits for a write, and returns true if it was applied, or false if its condition failed.</summary>
+    /// <param name="write">The write. Do not await it elsewhere.</param>
+    /// <exception cref="StoreException">With <see cref="ErrorCode.OutcomeUnknown"/>. Exceptions of the write itself are passed through.</exception>
+    public static async ValueTask<bool> ThrowIfUnknown(this ValueTask<WriteOutcome> write) => await write.ConfigureAwait(false) switch
+    {
+        WriteOutcome.Unknown unknown => throw unknown.ToException(),
+        var outcome => outcome is WriteOutcome.Applied,
+    };
+
     /// <summary>Waits for an update, and returns the record after it, or null if there is none.</summary>
     /// <exception cref="StoreException">With <see cref="ErrorCode.OutcomeUnknown"/>. Exceptions of the update itself are passed through.</exception>
     public static async ValueTask<StoreItem<T>?> ThrowIfUnknown<T>(this ValueTask<UpdateOutcome<T>> update) =>

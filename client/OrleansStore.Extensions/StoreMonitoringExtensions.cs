@@ -36,13 +36,13 @@ public static class StoreMonitoringExtensions
     public static TracerProviderBuilder AddOrleansStoreInstrumentation(this TracerProviderBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.AddSource(TelemetryName);
+        return builder.AddSource(TelemetryName, "OrleansStore.Queues");
     }
 
-    /// <summary>Collects the durations, retries and failovers of the calls of all clients, and the metrics of Orleans streams.</summary>
+    /// <summary>Collects the durations, retries and failovers of the calls of all clients, and the metrics of Orleans streams and of queues.</summary>
     public static MeterProviderBuilder AddOrleansStoreInstrumentation(this MeterProviderBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.AddMeter(TelemetryName, "OrleansStore.Orleans");
+        return builder.AddMeter(TelemetryName, "OrleansStore.Orleans", "OrleansStore.Queues");
     }
 }

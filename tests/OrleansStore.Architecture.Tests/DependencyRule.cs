@@ -39,6 +39,8 @@ internal static class DependencyRule
         ["Orleans"] = ["Abstractions", "Client", "Client.Orleans"],
         ["Extensions"] = ["Abstractions", "Client"],
         ["DistributedLock"] = ["Abstractions", "Client"],
+        ["Documents"] = ["Abstractions", "Client"],
+        ["Queues"] = ["Abstractions", "Client"],
         ["Testing"] = [.. UpToFiles, "Datacenters", "Http", "Client"],
         ["Aspire.Hosting"] = [],
 
@@ -50,7 +52,7 @@ internal static class DependencyRule
         ["Samples.QuickStart"] = ["Abstractions", "Client"],
         ["Samples.Coordination"] = ["Abstractions", "Client"],
         ["Samples.Counter"] = ["Abstractions", "Client"],
-        ["Samples.Orders"] = ["Abstractions", "Client", "Extensions", "Testing", "Http"],
+        ["Samples.Orders"] = ["Abstractions", "Client", "Documents", "Extensions", "Queues", "Testing", "Http"],
         ["Verification"] = ["Abstractions", "Client", "Contract"],
         ["Cli"] = ["Abstractions", "Client", "Contract", "Verification", "Storage", "Archive"],
     };

@@ -1,5 +1,6 @@
 using System.Net;
 using OrleansStore.Client;
+using OrleansStore.Queues;
 using OrleansStore.Samples.Orders;
 using Xunit.Abstractions;
 
@@ -23,7 +24,8 @@ public sealed class OrderSampleFailoverTests(ITestOutputHelper output)
         var answers = await Task.WhenAll(Enumerable.Range(0, 200).Select(BuyAsync));
 
         Assert.Equal((30, 170), (answers.Count(status => status == HttpStatusCode.OK), answers.Count(status => status == HttpStatusCode.Conflict)));
-        await Until.TrueAsync("the queue is empty", async () => (await store.CountAsync(Keys.Jobs)).Count == 0);
+        await Until.TrueAsync("the queue is empty", async () => await store.GetTextAsync(Keys.ShipmentCount) == "30"
+            && await store.Queue<ShippingJob>(Keys.Shipping).GetStatisticsAsync() is { Waiting: 0, Running: 0, Dead: 0 });
         Assert.Equal(("0", "30"), (await store.GetTextAsync(Keys.Stock("tea")), await store.GetTextAsync(Keys.ShipmentCount)));
         for (var id = 0; id < answers.Length; id++)
         {

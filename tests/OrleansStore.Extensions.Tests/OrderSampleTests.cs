@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Client;
+using OrleansStore.Queues;
 using OrleansStore.Samples.Orders;
 
 namespace OrleansStore.Extensions.Tests;
@@ -17,6 +17,8 @@ namespace OrleansStore.Extensions.Tests;
 public sealed class OrderSampleTests : StoreTest
 {
     private readonly FakeTimeProvider _clock = new();
+
+    private JobQueue<ShippingJob> Shipping => Client.Queue<ShippingJob>(Keys.Shipping, _clock);
 
     [Fact]
     public async Task Orders_AreSoldOnce_Listed_AndShipped()
@@ -39,8 +41,8 @@ public sealed class OrderSampleTests : StoreTest
         Assert.Equal("11 10 9 8 7 6 5 4 3 2", latest);
         Assert.Equal(("1 0", null), await ListAsync($"cursor={cursor}"));
         Assert.Equal(("10 5 0", null), await ListAsync("customer=ada"));
-        await Until.TrueAsync("the queue is empty", async () => (await ScanAsync(Keys.Jobs)).Count == 0);
-        Assert.Equal("12", await Client.GetTextAsync(Keys.ShipmentCount));
+        await Until.TrueAsync("all orders are shipped", async () => await Client.GetTextAsync(Keys.ShipmentCount) == "12");
+        Assert.Equal(new QueueStatistics(0, 0, 0, default), await Shipping.GetStatisticsAsync());
         Assert.Equal("parcel-3", (await http.GetFromJsonAsync<JsonElement>("/orders/3")).GetProperty("tracking").GetString());
 
         async Task<(string, string?)> ListAsync(string query)
@@ -67,33 +69,31 @@ public sealed class OrderSampleTests : StoreTest
     public async Task FailingJob_WaitsForEachRetry_AndBecomesADeadLetter()
     {
         var attempts = 0;
-        using var worker = NewWorker((_, _) => throw new IOException($"failure {++attempts}"));
+        Carrier carrier = (_, _) => throw new IOException($"failure {++attempts}");
         await PlaceAsync();
 
-        for (var failures = 1; failures <= ShippingWorker.MaxFailures; failures++)
+        for (var failures = 1; failures <= ShippingHandler.Options.MaxAttempts; failures++)
         {
-            await worker.RunDueJobsAsync(default);
-            await worker.RunDueJobsAsync(default);
+            await ShipAsync(carrier);
+            await ShipAsync(carrier);
             Assert.Equal(failures, attempts);
-            _clock.Advance(ShippingWorker.RetryDelay * failures);
+            _clock.Advance(ShippingHandler.Options.RetryDelay * failures);
         }
 
-        Assert.Empty(await ScanAsync(Keys.Jobs));
-        Assert.Equal("failure 3", Assert.Single(await ScanAsync(Keys.DeadJobs)).AsJson<ShippingJob>().Value.LastError);
+        Assert.Equal(new QueueStatistics(0, 0, 1, default), await Shipping.GetStatisticsAsync());
+        Assert.Equal("IOException: failure 3", Assert.Single((await Shipping.ListDeadLettersAsync()).Items).Error);
     }
 
     [Fact]
     public async Task ClaimedJob_IsLeftAlone_ByAnotherWorker()
     {
-        using var second = NewWorker((_, _) => Task.FromResult("second"));
-        using var first = NewWorker(async (_, token) =>
-        {
-            await second.RunDueJobsAsync(token);
-            return "first";
-        });
         await PlaceAsync();
 
-        await first.RunDueJobsAsync(default);
+        await ShipAsync(async (_, _) =>
+        {
+            await ShipAsync((_, _) => Task.FromResult("second"));
+            return "first";
+        });
 
         Assert.Equal(("first", "1"), (await Client.GetTextAsync(Keys.Shipment("1")), await Client.GetTextAsync(Keys.ShipmentCount)));
     }
@@ -104,12 +104,12 @@ public sealed class OrderSampleTests : StoreTest
         return response.StatusCode;
     }
 
-    private ShippingWorker NewWorker(Carrier carrier) => new(Client, carrier, _clock, NullLogger<ShippingWorker>.Instance);
+    private Task<int> ShipAsync(Carrier carrier) => Shipping.ProcessDueAsync(new ShippingHandler(carrier).HandleAsync, ShippingHandler.Options);
 
     private async Task PlaceAsync()
     {
         await PutAsync(Keys.Stock("tea"), "1");
-        Assert.NotNull(await new OrderBook(Client).PlaceAsync(new Order("1", "ada", "tea", 1, "Athens", _clock.GetUtcNow()), default));
+        Assert.NotNull(await new OrderBook(Client, Shipping).PlaceAsync(new Order("1", "ada", "tea", 1, "Athens", _clock.GetUtcNow()), default));
     }
 
     private async Task<WebApplication> StartAsync()

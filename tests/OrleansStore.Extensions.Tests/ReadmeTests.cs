@@ -8,6 +8,8 @@ public sealed class ReadmeTests : StoreTest
 {
     [Theory]
     [InlineData("OrleansStore.DistributedLock/README.md", "the lock is taken")]
+    [InlineData("OrleansStore.Documents/README.md", "found Ada")]
+    [InlineData("OrleansStore.Queues/README.md", "welcome, Ada")]
     [InlineData("OrleansStore.Testing/README.md", "the session has expired")]
     public async Task ConsoleProgram_PrintsItsResult(string page, string expected)
     {

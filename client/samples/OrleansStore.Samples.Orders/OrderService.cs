@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansStore.Client;
 using OrleansStore.Extensions;
+using OrleansStore.Queues;
 
 namespace OrleansStore.Samples.Orders;
 
@@ -17,7 +18,9 @@ internal static class OrderService
             json.SerializerOptions.RespectNullableAnnotations = json.SerializerOptions.RespectRequiredConstructorParameters = true);
         builder.Services.TryAddSingleton(TimeProvider.System);
         builder.Services.TryAddSingleton<Carrier>(SimulateCarrierAsync);
-        builder.Services.AddSingleton<OrderBook>().AddHostedService<ShippingWorker>();
+        builder.Services.AddSingleton<OrderBook>()
+            .AddSingleton(services => services.GetRequiredService<IStore>().Queue<ShippingJob>(Keys.Shipping, services.GetRequiredService<TimeProvider>()))
+            .AddQueueWorker<ShippingJob, ShippingHandler>(Keys.Shipping, ShippingHandler.Options);
 
         var app = builder.Build();
         var api = app.MapGroup("").AddEndpointFilter(ReportErrorsAsync);
@@ -28,8 +31,8 @@ internal static class OrderService
         api.MapPut("/orders/{id}/attachment", AttachAsync);
         api.MapGet("/orders/{id}/attachment", async (string id, IStore store, CancellationToken aborted) =>
             await store.Files.TryOpenReadAsync(Keys.Attachment(id), aborted) is { } file ? Results.Stream(file) : Results.NotFound());
-        api.MapGet("/dead-jobs", (string? cursor, IStore store, CancellationToken aborted) =>
-            store.AsJson<ShippingJob>().ScanPageAsync(Keys.DeadJobs, limit: 10, cursor, aborted));
+        api.MapGet("/dead-jobs", (string? cursor, JobQueue<ShippingJob> shipping, CancellationToken aborted) =>
+            shipping.ListDeadLettersAsync(limit: 10, cursor, aborted));
         return app;
     }
 
@@ -59,9 +62,9 @@ internal static class OrderService
             ? Results.Ok(new { Order = order, Tracking = await store.GetTextAsync(Keys.Shipment(id), aborted) })
             : Results.NotFound();
 
-    private static async Task<IResult> AttachAsync(string id, Stream body, IStore store, CancellationToken aborted)
+    private static async Task<IResult> AttachAsync(string id, Stream body, OrderBook orders, IStore store, CancellationToken aborted)
     {
-        if (!await store.ExistsAsync(Keys.Order(id), aborted))
+        if (await orders.FindAsync(id, aborted) is null)
         {
             return Results.NotFound();
         }

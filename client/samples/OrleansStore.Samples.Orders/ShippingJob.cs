@@ -1,4 +1,4 @@
 namespace OrleansStore.Samples.Orders;
 
 /// <summary>An order that waits for its shipment.</summary>
-internal sealed record ShippingJob(Order Order, int Failures = 0, string? LastError = null);
+internal sealed record ShippingJob(Order Order);

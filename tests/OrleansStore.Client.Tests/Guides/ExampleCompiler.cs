@@ -15,7 +15,9 @@ internal static class ExampleCompiler
         [assembly: ApplicationPart("OrleansStore.Grains.Abstractions")]
         """;
 
-    private static readonly string[] Libraries = ["OrleansStore.Abstractions.dll", "OrleansStore.Client.dll", "OrleansStore.Contract.dll"];
+    private static readonly string[] Libraries =
+        ["OrleansStore.Abstractions.dll", "OrleansStore.Client.dll", "OrleansStore.Contract.dll", "OrleansStore.Documents.dll", "OrleansStore.Queues.dll"];
+
     private static readonly string[] ImplicitUsings = ["System", "System.Collections.Generic", "System.Linq", "System.Threading", "System.Threading.Tasks"];
 
     /// <summary>Returns the path of the program.</summary>
@@ -50,7 +52,8 @@ internal static class ExampleCompiler
             File.Copy(Path.Combine(AppContext.BaseDirectory, library!), Path.Combine(folder, library!));
         }
 
-        return [typeof(Microsoft.Extensions.Logging.ILogger).Assembly.Location, .. Libraries];
+        var framework = Path.GetDirectoryName(typeof(Microsoft.AspNetCore.Builder.WebApplication).Assembly.Location)!;
+        return [.. Directory.GetFiles(framework, "Microsoft.Extensions.*.dll"), .. Libraries];
     }
 
     /// <summary>Copies the libraries of the sample that uses <c>Microsoft.Orleans.Client</c>, and returns them as references.</summary>

@@ -11,6 +11,8 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
     [InlineData("infra/docs/guides/records.md")]
     [InlineData("infra/docs/guides/transactions.md")]
     [InlineData("infra/docs/guides/files.md")]
+    [InlineData("infra/docs/guides/documents.md")]
+    [InlineData("infra/docs/guides/queues.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
     public async Task Examples_PrintWhatThePageSays_OnASharedStore(string page)
     {

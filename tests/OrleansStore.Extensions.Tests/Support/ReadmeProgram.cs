@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 using System.Text.RegularExpressions;
 
 namespace OrleansStore.Extensions.Tests.Support;
@@ -6,7 +7,7 @@ namespace OrleansStore.Extensions.Tests.Support;
 /// <summary>The first C# block of a package's page, compiled as a program. It is written beside the tests, where its dependencies are.</summary>
 internal sealed partial class ReadmeProgram : IDisposable
 {
-    private static readonly string[] ConsoleUsings = ["System", "System.Linq", "System.Threading.Tasks"];
+    private static readonly string[] ConsoleUsings = ["System", "System.Linq", "System.Threading", "System.Threading.Tasks"];
 
     private readonly TestFolder _folder = new();
     private Process? _process;
@@ -25,7 +26,7 @@ internal sealed partial class ReadmeProgram : IDisposable
         var references = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Where(path => Referenced().IsMatch(path));
         await File.WriteAllLinesAsync(_folder.Child("references"), references.Select(path => $"-reference:\"{path}\""));
         string[] options = ["-nologo", "-noconfig", "-nullable:enable", "-warnaserror", "-nowarn:1701", $"-out:{AssemblyPath}", "@references"];
-        await BuiltFiles.RunAsync(_folder.Path, [BuiltFiles.Compiler, .. options, "Program.cs", "Generated.cs"]);
+        await BuiltFiles.RunAsync(_folder.Path, [BuiltFiles.Compiler, .. options, $"-analyzer:{FindJsonGenerator()}", "Program.cs", "Generated.cs"]);
     }
 
     /// <summary>Runs the program to its end and returns its output.</summary>
@@ -46,6 +47,10 @@ internal sealed partial class ReadmeProgram : IDisposable
         _folder.Dispose();
         File.Delete(AssemblyPath);
     }
+
+    private static string FindJsonGenerator() => Directory
+        .GetFiles(typeof(ReadmeProgram).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(each => each.Key == "TargetingPack").Value!,
+            "System.Text.Json.SourceGeneration.dll", SearchOption.AllDirectories).Single();
 
     [GeneratedRegex("^```csharp\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex FirstBlock();

@@ -1,0 +1,11 @@
+namespace OrleansStore.Documents;
+
+/// <summary>A document that does not agree with an index.</summary>
+/// <param name="Index">The name of the index.</param>
+/// <param name="DocumentId">The id of the document.</param>
+/// <param name="Message">What is wrong. It contains no values of the document.</param>
+public sealed record IndexProblem(string Index, string DocumentId, string Message)
+{
+    /// <inheritdoc/>
+    public override string ToString() => $"The document '{DocumentId}' does not fit the index '{Index}'. {Message}";
+}

@@ -1,0 +1,258 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace OrleansStore.Layers.Tests.Collections;
+
+[Trait("Category", "Quick")]
+public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<LayerStore>
+{
+    private readonly IStore _store = fixture.NewView();
+
+    public enum Size
+    {
+        Small,
+        Large,
+    }
+
+    [Fact]
+    public async Task Records_KeepTheirStoredLayout()
+    {
+        var users = await _store.OpenUsersAsync();
+
+        await users.PutAsync("a {1}", new User("Ada@x", "blue team", -5, ["{t}"]));
+
+        Assert.Equal(
+            [
+                "users/@doc/a%20|7B1|7D", "users/@index/email/1/ada@x#", "users/@index/tag/1/|7Bt|7D#a%20|7B1|7D",
+                "users/@index/team/1/blue%20team#n499.4~#a%20|7B1|7D", "users/@schema",
+            ],
+            (await _store.DumpAsync()).Select(line => line.Split(' ')[0]));
+        Assert.EndsWith(
+            """{"name":"tag","members":[{"path":["Tags","[]"],"kind":"Text"}],"""
+            + """ "isUnique":false,"ignoresCase":false,"state":"Ready","generation":1,"problems":[]}]}""".TrimStart(),
+            await _store.GetTextAsync("users/@schema"));
+    }
+
+    [Fact]
+    public async Task Queries_SelectRangesAndPrefixes_InBothDirections()
+    {
+        var users = await _store.OpenUsersAsync();
+        User[] all = [new("ab@x", "blue", 10), new("a@x", "blue", -1), new(null, "blue"), new(null, "blue2", 2), new("b@x", "blue", 2), new("", null, 1)];
+        await Task.WhenAll(all.Select((user, i) => users.PutAsync($"{i}", user).AsTask()));
+        var blue = users.By("team").Equal("blue");
+
+        Assert.Equal("2 1 4 0", await blue.IdsAsync());
+        Assert.Equal("0 4 1 2", await blue.Descending().IdsAsync());
+        Assert.Equal(("1", "1 4"), (await blue.LessThan(2).IdsAsync(), await blue.AtMost(2L).IdsAsync()));
+        Assert.Equal(("0", "4 0"), (await blue.GreaterThan(2m).IdsAsync(), await blue.AtLeast(1.5).IdsAsync()));
+        Assert.Equal(("", 0), (await blue.AtLeast(5).AtMost(3).IdsAsync(), await blue.AtLeast(5).AtMost(3).CountAsync()));
+        Assert.Equal(("2", "5"), (await users.By("team").Equal("blue", null).IdsAsync(), await users.By("team").Equal(null).IdsAsync()));
+        Assert.Equal(("1 0", "5 1 0 4"), (await users.By("email").StartsWith("A").IdsAsync(), await users.By("email").StartsWith("").IdsAsync()));
+        Assert.Equal(("2 3", "5"), (await users.By("email").Equal(null).IdsAsync(), await users.By("email").Equal("").IdsAsync()));
+        Assert.Equal((4, 1, 6), (await blue.CountAsync(), await users.By("email").Equal("B@X").CountAsync(), await users.CountAsync()));
+    }
+
+    [Fact]
+    public async Task Pages_ShowAnUnchangedDocumentOnce_EvenWithAnArray()
+    {
+        var users = await _store.OpenUsersAsync();
+        await Task.WhenAll(Enumerable.Range(0, 7).Select(i => users.PutAsync($"{i}", new User(null, Tags: [$"a{i}", $"b{i}", $"b{i}"])).AsTask()));
+        var query = users.By("tag").AtLeast("a").Descending();
+
+        var first = await query.PageAsync(3);
+        await users.DeleteAsync("4");
+        await users.DeleteAsync("3");
+        var second = await query.PageAsync(3, first.NextCursor);
+
+        Assert.Equal("6 5 4 2 1 0", string.Join(' ', first.Items.Concat(second.Items).Select(item => item.Key.GetText())));
+        Assert.Equal((null, 5), (second.NextCursor, await query.CountAsync()));
+    }
+
+    [Fact]
+    public async Task UniqueValue_HasOneOwner_AmongManyCallers_AndWithinOneTransaction()
+    {
+        var users = await _store.OpenUsersAsync();
+
+        var errors = await Task.WhenAll(Enumerable.Range(0, 12).Select(i => Record.ExceptionAsync(() => users.PutAsync($"{i}", new User("a@x")).AsTask())));
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await _store.TransactAsync(async tx =>
+            await Task.WhenAll(users.In(tx).PutAsync("x", new User("b@x")).AsTask(), users.In(tx).PutAsync("y", new User("B@x")).AsTask())));
+
+        var owner = $"{Array.IndexOf(errors, null)}";
+        Assert.Equal(11, errors.Count(error => error is UniqueIndexException { Index: "email" } unique && unique.OwnerId == owner));
+        Assert.Equal(1, await users.CountAsync());
+    }
+
+    [Fact]
+    public async Task UniqueValue_CanChangeItsOwner_InOneTransaction()
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutAsync("1", new User("a@x"));
+
+        await fixture.Client.TransactAsync(async tx =>
+        {
+            await users.In(tx).DeleteAsync((await users.In(tx).GetByAsync("email", "A@x"))!.Key.GetText());
+            await users.In(tx).PutAsync("2", new User("a@x"));
+        });
+
+        Assert.Equal("2", await users.By("email").IdsAsync());
+        Assert.True((await users.VerifyAsync()).IsConsistent);
+    }
+
+    [Fact]
+    public async Task BadInput_GetsAClearError_AndWritesNothing()
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutAsync("1", new User("a@x", "blue"));
+        await users.PutAsync("2", new User("b@x", "blue"));
+        var cursor = (await users.By("team").Equal("blue").PageAsync(1)).NextCursor;
+        var (raw, before) = (await _store.OpenCollectionAsync<object>("users"), await _store.DumpAsync());
+
+        await RefusedAsync("No index 'name'", () => users.By("name").ToListAsync().AsTask());
+        await RefusedAsync("no index 'name'", () => users.DropIndexAsync("name"));
+        await RefusedAsync("kind Text", () => users.By("email").Equal(7).ToListAsync().AsTask());
+        await RefusedAsync("kind Number", () => users.By("team").Equal("blue").AtLeast("7").ToListAsync().AsTask());
+        await RefusedAsync("no member for another", () => users.By("email").Equal("a", "b").ToListAsync().AsTask());
+        await RefusedAsync("must come before", () => users.By("team").AtLeast("a").Equal(1).ToListAsync().AsTask());
+        await RefusedAsync("at most 400", () => users.By("email").Equal(new string('a', 401)).ToListAsync().AsTask());
+        await RefusedAsync("not from this query", () => users.By("team").Equal("red").PageAsync(1, cursor).AsTask());
+        await RefusedAsync("not from this query", () => users.By("team").Equal("blue").Descending().PageAsync(1, cursor).AsTask());
+        await RefusedAsync("not from this query", () => users.By("team").PageAsync(1, "%%").AsTask());
+        await RefusedAsync("not from a scan", () => users.PageAsync(1, cursor).AsTask());
+        await RefusedAsync("limit is 400", () => users.PutAsync("1", new User(new string('a', 401))).AsTask());
+        await RefusedAsync("more than 50", () => users.PutAsync("1", new User("a", Tags: [.. Enumerable.Range(0, 49).Select(i => $"{i}")])).AsTask());
+        await RefusedAsync("at most 256", () => users.PutAsync(new string('{', 86), new User("c")).AsTask());
+        await RefusedAsync("translate", () => users.PutAsync("\uD800", new User("c")).AsTask());
+        await RefusedAsync("not a JSON object", () => raw.PutAsync("3", "text").AsTask());
+        await RefusedAsync("Score must be of the kind Number", () => raw.PutAsync("3", new { Score = "high" }).AsTask());
+        await RefusedAsync("cannot be indexed", () => _store.OpenCollectionAsync<User>("other", indexes => indexes.Index("n", user => user.Email!.Length)));
+        await RefusedAsync("contains no '/@'", () => _store.OpenCollectionAsync<User>("users/@doc"));
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => _store.OpenCollectionAsync<User>("users", indexes => indexes.Index("email", user => user.Email)));
+        var failed = await Assert.ThrowsAsync<StoreException>(async () => await users.PutAsync("1", new User("c"), WriteCondition.NotExists));
+
+        Assert.Equal(ErrorCode.PreconditionFailed, failed.Code);
+        Assert.Equal(before, await _store.DumpAsync());
+
+        static async Task RefusedAsync(string message, Func<Task> call) =>
+            Assert.Contains(message, (await Assert.ThrowsAnyAsync<ArgumentException>(call)).Message);
+    }
+
+    [Fact]
+    public async Task FullTransaction_CommitsNoHalfOfADocument_EvenIfTheErrorIsCaught()
+    {
+        var users = await _store.OpenUsersAsync();
+
+        await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(async tx =>
+        {
+            Enumerable.Range(1, StoreLimits.MaxOperations - 1).ToList().ForEach(i => tx.Put($"k{i}", "v"));
+            await Assert.ThrowsAsync<ArgumentException>(async () => await users.In(tx).PutAsync("1", new User("a@x")));
+        }));
+
+        Assert.Equal(0, await users.CountAsync());
+    }
+
+    [Theory]
+    [InlineData("..")]
+    [InlineData("a//../b/")]
+    [InlineData("{x} %41#?\0😀")]
+    public async Task Id_StaysText(string id)
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutAsync(id, new User(id));
+        await using var watch = users.WatchAsync(initial: true).SelectMany(received => received.Changes).GetAsyncEnumerator();
+
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Equal((id, id), (watch.Current.Key.GetText(), watch.Current.GetItem()!.Value.Email));
+        Assert.Equal((id, id), (await users.By("email").Equal(id).IdsAsync(), (await users.PageAsync(1)).Items[0].Key.GetText()));
+        Assert.Equal((true, false), (await users.DeleteAsync(id), await users.DeleteAsync(id)));
+        Assert.Single(await _store.DumpAsync());
+    }
+
+    [Fact]
+    public async Task Update_KeepsTheMembersThatItsTypeLacks()
+    {
+        var raw = await _store.OpenCollectionAsync<object>("carts");
+        await raw.PutAsync("1", JsonElement.Parse("""{"owner":"a","extra":[1.50],"lines":[{"item":"x","n":1},{"item":"y","n":2},{"item":"z","n":3}]}"""));
+        var carts = await _store.OpenCollectionAsync<Cart>("carts");
+
+        await carts.UpdateAsync("1", cart => cart with { Lines = [cart.Lines[2], cart.Lines[1]] });
+        await carts.UpdateAsync("1", cart => new Cart(null, [cart.Lines[0], new Line("w")]));
+
+        Assert.Equal("""{"Owner":null,"Lines":[{"Item":"z","n":3},{"Item":"w","n":2}],"extra":[1.50]}""", await _store.GetTextAsync("carts/@doc/1"));
+        Assert.Null(await carts.UpdateAsync("2", cart => cart));
+    }
+
+    [Fact]
+    public async Task Paths_FollowTheJsonContract()
+    {
+        var parcels = await _store.OpenCollectionAsync("parcels", WebJson.Default.Parcel, indexes => indexes
+            .Index("size", parcel => parcel.Size, parcel => parcel.Day, parcel => parcel.Sent)
+            .Unique("key", parcel => parcel.Key)
+            .Index("item", parcel => parcel.Cart!.Lines.Select(line => line.Item)));
+        var (key, noon) = (Guid.NewGuid(), new DateTimeOffset(2027, 1, 1, 12, 0, 0, TimeSpan.FromHours(2)));
+
+        await parcels.PutAsync("1", new Parcel(Size.Large, DayOfWeek.Monday, noon, key, new Cart("a", [new("x"), new("y")])));
+        await parcels.PutAsync("2", new Parcel(Size.Small, null, noon, Guid.Empty, null));
+
+        Assert.Equal("1", await parcels.By("size").Equal(Size.Large, DayOfWeek.Monday, noon.UtcDateTime).IdsAsync());
+        Assert.Equal(("1", "1"), (await parcels.By("key").Equal(key).IdsAsync(), await parcels.By("item").Equal("y").IdsAsync()));
+        Assert.Equal("2", await parcels.By("item").Equal(null).IdsAsync());
+        Assert.Contains("parcels/@index/size/1/Large#p500.1#2027-01-01T10:00:00.0000000Z#1", (await _store.DumpAsync()).Select(line => line.Split(' ')[0]));
+    }
+
+    [Fact]
+    public async Task Verify_FindsAndRepairs_WhatBypassedTheCollection()
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutAsync("1", new User("a@x"));
+        await users.PutAsync("2", new User("b@x"));
+        await _store.PutTextAsync("users/@doc/1", """{"email":"c@x"}""").ThrowIfNotApplied();
+        await _store.PutTextAsync("users/@doc/2", "no JSON").ThrowIfNotApplied();
+
+        Assert.Equal("", await users.By("email").IdsAsync());
+        Assert.Contains("users/@doc/2", (await Assert.ThrowsAsync<FormatException>(async () => await users.GetAsync("2"))).Message);
+        await users.PutAsync("3", new User("b@x"));
+        Assert.True(await users.VerifyAsync() is { Documents: 3, MissingEntries: 1, StaleEntries: 3, UnusableDocuments: 1 });
+        await users.VerifyAsync(repair: true);
+        await users.DeleteAsync("2");
+
+        Assert.True((await users.VerifyAsync()).IsConsistent);
+        Assert.Equal("3 1", await users.By("email").IdsAsync());
+    }
+
+    [Fact]
+    public async Task Entries_ExpireWithTheirDocument_AndTheSchemaDoesNot()
+    {
+        await using var own = await LayerStore.StartAsync();
+        await ((IStore)own.Client).CreateKeyspaceAsync("brief", new() { Buckets = 2, Policy = new() { DefaultTimeToLive = TimeSpan.FromHours(1) } });
+        var store = own.Client.InKeyspace("brief");
+        var users = await store.OpenUsersAsync();
+        await users.PutAsync("default", new User("a@x"));
+        await users.UpdateAsync("default", user => user with { Team = "blue" });
+        await own.Client.TransactAsync(async tx =>
+        {
+            await users.In(tx).PutAsync("longer", new User("b@x"), timeToLive: TimeSpan.FromHours(3));
+            await users.In(tx).UpdateAsync("longer", user => user with { Team = "red" });
+        });
+
+        await own.Server.AdvanceClockAsync(TimeSpan.FromHours(2));
+        await Until.TrueAsync("one document is left", async () => (await store.DumpAsync()).Count == 5);
+        Assert.Equal("longer", await users.By("team").IdsAsync());
+        await own.Server.AdvanceClockAsync(TimeSpan.FromHours(2));
+
+        await Until.TrueAsync("only the schema is left", async () => (await store.DumpAsync()).Count == 1);
+        await users.PutAsync("next", new User("a@x"));
+    }
+
+    public sealed record Line(string Item);
+
+    public sealed record Cart(string? Owner, List<Line> Lines);
+
+    public sealed record Parcel(
+        [property: JsonConverter(typeof(JsonStringEnumConverter<Size>))] Size Size, DayOfWeek? Day, [property: JsonPropertyName("at")] DateTimeOffset Sent,
+        Guid Key, Cart? Cart);
+
+    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+    [JsonSerializable(typeof(Parcel))]
+    private sealed partial class WebJson : JsonSerializerContext;
+}
