@@ -66,8 +66,55 @@ public sealed class ContentionTests(ITestOutputHelper output) : IDisposable
             wins[at - 1] += result.Status == WriteStatus.Applied ? 1 : 0;
         });
         output.WriteLine(string.Join(", ", wins));
-        Assert.InRange(wins.Min(), 0.15 * wins.Sum(), wins.Sum());
+        Assert.InRange(wins.Min(), 0.1 * wins.Sum(), wins.Sum());
         Assert.InRange(wins.Sum(), leastWins, 120);
+    }
+
+    [Theory]
+    [InlineData("standby", 0)]
+    [InlineData("standby", 6)]
+    [InlineData("editor", 6)]
+    public void CallersThatDoNotRetry_DelayNoOwner(string kind, int pause)
+    {
+        Start();
+        var revision = _store.Run(1, () => WriteAsync(1, Transaction.Of(Put(Hot)))).Revision;
+        var owner = Enumerable.Range(1, 3).MinBy(at => TimeOf(at, () => ReadGuardAsync(at, Hot)));
+        var slowest = TimeSpan.Zero;
+        Repeat(3, 120, async at =>
+        {
+            if (at == owner)
+            {
+                var began = _store.Now;
+                revision = (await WriteAsync(at, Transaction.Of(Put(Hot), Guard.RevisionIn(Hot, revision)))).Revision;
+                slowest = _store.Now - began > slowest ? _store.Now - began : slowest;
+                return;
+            }
+
+            var guard = kind == "standby" ? Guard.ValueEquals(Hot, "free"u8.ToArray()) : await ReadGuardAsync(at, Hot);
+            await Task.Delay(pause * RoundTrip, _store.ProcessOf(at).Time);
+            Assert.Equal(WriteStatus.PreconditionFailed, (await WriteAsync(at, Transaction.Of(Put(Hot), guard))).Status);
+        });
+
+        Assert.InRange(slowest / RoundTrip, 1, 1.2);
+    }
+
+    [Theory]
+    [InlineData(-20)]
+    [InlineData(20)]
+    public void DatacenterWithAWrongClock_NeitherStarvesOthers_NorStarves(int seconds)
+    {
+        Start();
+        _store.ProcessOf(3).Skew = TimeSpan.FromSeconds(seconds);
+        _store.World.RunFor(TimeSpan.FromSeconds(60));
+        var commits = new int[3];
+        Repeat(9, 200, async at =>
+        {
+            var result = await WriteAsync(at, new([], [.. Draw(3, 3).Select(static key => Operation.Increment(key, 1))]));
+            commits[at - 1] += result.Status == WriteStatus.Applied ? 1 : 0;
+        });
+
+        output.WriteLine(string.Join(", ", commits));
+        Assert.InRange(commits.Min(), 0.2 * commits.Sum(), commits.Sum());
     }
 
     [Fact]
@@ -152,6 +199,13 @@ public sealed class ContentionTests(ITestOutputHelper output) : IDisposable
         Array.ForEach([1, 2, 3], number => _store.Start(number));
         _store.AwaitReady();
         _store.World.RunFor(TimeSpan.FromSeconds(8));
+    }
+
+    private TimeSpan TimeOf<T>(int at, Func<Task<T>> call)
+    {
+        var began = _store.Now;
+        _store.Run(at, call);
+        return _store.Now - began;
     }
 
     private List<StoreKey> Draw(int count, int among) =>

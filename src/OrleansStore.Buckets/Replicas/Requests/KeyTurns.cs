@@ -4,8 +4,9 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Lets distant silos take turns at a key that their callers read, change and conditionally write back.</summary>
 /// <remarks>
-/// A caller beside the leader would otherwise always write before the read of a distant one has become a write. A silo gets a turn when it loses again after
-/// another write has won, so a single failed condition delays nothing. Turns only delay requests, and a new leader starts without them.
+/// A caller beside the leader would otherwise always write before the read of a distant one has become a write. A silo gets a turn only if its callers
+/// evidently read and retry: they lose several times in quick succession, and expect another state of the key each time. A standby that repeats one
+/// condition, or an editor that gives up, therefore delays nothing. Turns only delay requests, and a new leader starts without them.
 /// </remarks>
 internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
 {
@@ -14,13 +15,18 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
     // The outdated write of the silo is rejected, its caller reads again, and the next write is replicated. That takes three or four round trips.
     private const int TurnRoundTrips = 5;
 
+    // The losses that earn a silo its first turn, and a further one after it has used a turn. Each unused turn doubles the number, up to the limit.
+    private const int FirstLosses = 4;
+    private const int FurtherLosses = 2;
+    private const int MaxLosses = 256;
+
     private Dictionary<StoreKey, Contest>? _contests;
 
     private TimeSpan TurnTime => TurnRoundTrips * conditions.Distance;
 
     /// <summary>Whether another silo has the turn at a key of a write. A write never waits so long that it would miss its deadline.</summary>
     public bool MustWait(BucketRequest write, Transaction transaction) => _contests is not null && write.Deadline - clock.Now > 3 * conditions.Distance
-        && ListSwappedKeys(transaction).Any(key => Find(key) is { Queue: [var first, ..] } && first != write.Sender);
+        && ListSwaps(transaction).Any(swap => Find(swap.Key) is { Queue: [var first, ..] } && first != write.Sender);
 
     /// <summary>Records the result of a write, and returns whether it has ended a turn.</summary>
     public bool Observe(BucketRequest write, Transaction transaction, WriteResult result)
@@ -31,7 +37,7 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
         }
 
         var hasEnded = false;
-        foreach (var key in ListSwappedKeys(transaction))
+        foreach (var (key, expected) in ListSwaps(transaction))
         {
             if (result is { Status: WriteStatus.Applied, Succeeded: true, Ordered: null or { HasChanged: true } })
             {
@@ -40,22 +46,28 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
             else if (result is { Status: WriteStatus.Applied } or { Ordered: not null }
                 || (result.FailedGuard is { } failed && transaction.Guards.ElementAtOrDefault(failed)?.Key == key))
             {
-                (Find(key) ?? TryAdd(key))?.RecordLoss(write.Sender, clock.Now);
+                (Find(key) ?? TryAdd(key))?.RecordLoss(write.Sender, expected, clock.Now, TurnTime);
             }
         }
 
         return hasEnded;
     }
 
-    private static IEnumerable<StoreKey> ListSwappedKeys(Transaction transaction) => transaction.AllOperations
-        .Where(step => !step.IsRead && step.Key.Namespace != NamespaceId.System && IsCompared(transaction, step.Key)).Select(static step => step.Key);
+    /// <summary>Lists the keys that a write both compares and changes, each with a digest of the state that it expects.</summary>
+    private static IEnumerable<(StoreKey Key, ulong Expected)> ListSwaps(Transaction transaction) =>
+        from step in transaction.AllOperations
+        where !step.IsRead && step.Key.Namespace != NamespaceId.System
+        from expected in ListExpectations(transaction, step.Key).Take(1)
+        select (step.Key, expected);
 
     // A write that requires a missing key waits for a deletion, and a turn would only delay that.
-    private static bool IsCompared(Transaction transaction, StoreKey key) => transaction.Ordered is { } ordered
-        ? ordered.AllSteps.SelectMany(static step => step.Requires.Concat(step.Conditions)).Any(condition =>
-            condition is { Field: ConditionField.ModifyRevision or ConditionField.Version, Number: > 0 } or { Field: ConditionField.Value }
-            && condition.Range.Contains(key))
-        : transaction.Guards.Any(guard => guard.Kind is GuardKind.RevisionIn or GuardKind.ValueEquals or GuardKind.Compare && guard.Key == key);
+    private static IEnumerable<ulong> ListExpectations(Transaction transaction, StoreKey key) => transaction.Ordered is { } ordered
+        ? ordered.AllSteps.SelectMany(static step => step.Requires.Concat(step.Conditions))
+            .Where(each => each is { Field: ConditionField.ModifyRevision or ConditionField.Version, Number: > 0 } or { Field: ConditionField.Value }
+                && each.Range.Contains(key))
+            .Select(static each => (ulong)each.Number ^ Castagnoli.Append(0, each.Bytes.Span))
+        : transaction.Guards.Where(guard => guard.Kind is GuardKind.RevisionIn or GuardKind.ValueEquals or GuardKind.Compare && guard.Key == key)
+            .Select(static guard => guard.Kind == GuardKind.RevisionIn ? guard.Revisions[0].Value : guard.Number ^ Castagnoli.Append(0, guard.Value.Span));
 
     private Contest? Find(StoreKey key)
     {
@@ -64,12 +76,7 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
             return null;
         }
 
-        while (contest.Queue.Count > 0 && clock.Now - contest.TurnBegan >= TurnTime)
-        {
-            contest.Queue.RemoveAt(0);
-            contest.TurnBegan += TurnTime;
-        }
-
+        contest.EndUnusedTurns(clock.Now, TurnTime);
         return contest;
     }
 
@@ -91,37 +98,63 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
 
     private sealed class Contest
     {
-        private readonly Dictionary<DatacenterId, long> _rivalWinsSinceLoss = [];
+        private readonly Dictionary<DatacenterId, Streak> _streaks = [];
+        private MonotonicTime _turnBegan;
 
         /// <summary>The silos that wait for a turn. The first one has it.</summary>
         public List<DatacenterId> Queue { get; } = [];
 
-        public MonotonicTime TurnBegan { get; set; }
-
         public MonotonicTime LastLoss { get; private set; }
+
+        public void EndUnusedTurns(MonotonicTime now, TimeSpan turnTime)
+        {
+            for (; Queue is [var first, ..] && now - _turnBegan >= turnTime; _turnBegan += turnTime)
+            {
+                _streaks[first].Needed = Math.Min(2 * _streaks[first].Needed, MaxLosses);
+                Queue.RemoveAt(0);
+            }
+        }
 
         public bool RecordWin(DatacenterId silo, MonotonicTime now)
         {
-            foreach (var loser in _rivalWinsSinceLoss.Keys.ToList())
-            {
-                _rivalWinsSinceLoss[loser] = loser == silo ? 0 : _rivalWinsSinceLoss[loser] + 1;
-            }
-
             var hadTurn = Queue.IndexOf(silo) == 0;
             Queue.Remove(silo);
-            TurnBegan = hadTurn ? now : TurnBegan;
+            _streaks.GetValueOrDefault(silo)?.Expected.Clear();
+            if (hadTurn)
+            {
+                (_streaks[silo].Needed, _turnBegan) = (FurtherLosses, now);
+            }
+
             return hadTurn;
         }
 
-        public void RecordLoss(DatacenterId silo, MonotonicTime now)
+        public void RecordLoss(DatacenterId silo, ulong expected, MonotonicTime now, TimeSpan turnTime)
         {
-            if (_rivalWinsSinceLoss.GetValueOrDefault(silo) > 0 && !Queue.Contains(silo))
+            var streak = _streaks.GetValueOrDefault(silo) ?? (_streaks[silo] = new Streak());
+
+            // A caller that does not return within the time of a turn could not use one. The turns of other silos have held it back, so they do not count.
+            if (now - streak.LastLoss > turnTime && now - _turnBegan > turnTime)
             {
-                TurnBegan = Queue.Count == 0 ? now : TurnBegan;
-                Queue.Add(silo);
+                streak.Expected.Clear();
             }
 
-            (_rivalWinsSinceLoss[silo], LastLoss) = (0, now);
+            streak.LastLoss = LastLoss = now;
+            if (!Queue.Contains(silo) && streak.Expected.Add(expected) && streak.Expected.Count >= streak.Needed)
+            {
+                _turnBegan = Queue.Count == 0 ? now : _turnBegan;
+                streak.Expected.Clear();
+                Queue.Add(silo);
+            }
         }
+    }
+
+    /// <summary>The consecutive losses of one silo.</summary>
+    private sealed class Streak
+    {
+        public HashSet<ulong> Expected { get; } = [];
+
+        public MonotonicTime LastLoss { get; set; }
+
+        public int Needed { get; set; } = FirstLosses;
     }
 }

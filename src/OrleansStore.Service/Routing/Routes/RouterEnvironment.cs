@@ -54,6 +54,8 @@ internal sealed class RouterEnvironment : IDisposable
 
     public FairGate Admission { get; }
 
+    public AgeClock Ages { get; } = new();
+
     /// <summary>The access control of this process. It reads its records through a router, so it is attached once the routers exist.</summary>
     public AccessControl Access
     {
@@ -87,7 +89,7 @@ internal sealed class RouterEnvironment : IDisposable
     public RequestId CreateRequestKey() => RequestId.ForKey($"{CreateTimestamp():x16}{Random.NextUInt64():x16}");
 
     /// <summary>Returns 48 bits of wall-clock time, followed by 16 random bits that break ties.</summary>
-    public ulong CreateTimestamp() => ((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64();
+    private ulong CreateTimestamp() => ((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64();
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
 

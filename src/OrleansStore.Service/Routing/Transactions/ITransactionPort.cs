@@ -34,9 +34,6 @@ internal interface ITransactionPort
     /// <returns>The failure; null if another attempt may succeed.</returns>
     ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share);
 
-    /// <summary>Waits, without taking locks, for the transactions that are now changing the records of a share.</summary>
-    Task AwaitHoldersAsync(TransactionShare share);
-
     /// <summary>Waits before the next attempt.</summary>
     /// <returns>False if no time is left for it, or the plan is outdated.</returns>
     ValueTask<bool> PauseAsync(int attempt);

@@ -80,7 +80,7 @@ internal sealed class TransactionCoordinator(
     private sealed class Port(
         RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, RequestContext context, RequestClock clock) : ITransactionPort
     {
-        private readonly ulong _age = environment.CreateTimestamp();
+        private readonly ulong _age = environment.Ages.Create(environment.Wall, environment.Random);
 
         /// <summary>Whether a participant has refused its share as outdated.</summary>
         public bool HasSplit { get; private set; }
@@ -102,7 +102,13 @@ internal sealed class TransactionCoordinator(
             var tracker = participants.Track(command, waits);
             try
             {
-                return await participants.AskAsync(share, tracker, context, clock);
+                var vote = await participants.AskAsync(share, tracker, context, clock);
+                if (vote is { Status: VoteStatus.Yes } or { Result.Status: WriteStatus.RequestExpired } && vote.Time > WallTime.Zero)
+                {
+                    environment.Ages.Observe(vote.Time - environment.Wall);
+                }
+
+                return vote;
             }
             catch (BucketSplitException)
             {
@@ -117,30 +123,11 @@ internal sealed class TransactionCoordinator(
 
         public ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share) => participants.OpenLeasesAsync(share, context, clock);
 
-        public async Task AwaitHoldersAsync(TransactionShare share)
-        {
-            var keys = share.Transaction.AllOperations.Where(static step => step.Kind is not (OperationKind.GetRange or OperationKind.DeleteRange))
-                .Select(static step => step.Key).Where(static key => key.Namespace == NamespaceId.Default).Distinct().Take(StoreLimits.MaxGuards).ToList();
-            if (keys.Count == 0)
-            {
-                return;
-            }
-
-            try
-            {
-                // Only the wait of this read matters. The next attempt meets any failure again.
-                await participants.QueryAsync(share with { Transaction = new([.. keys.Select(static key => Guard.Exists(key))], []) }, null, context, clock);
-            }
-            catch (BucketSplitException)
-            {
-                HasSplit = true;
-            }
-        }
-
         public async ValueTask<bool> PauseAsync(int attempt)
         {
-            // A random backoff lets conflicting transactions finish before this one retries.
-            var longest = environment.Options.FirstRetryDelay * Math.Min(1 << Math.Min(attempt, 5), 20);
+            // A random backoff lets conflicting transactions finish before this one retries. Every attempt writes to the logs of all its buckets, so
+            // the backoff grows further if the conflicts go on.
+            var longest = environment.Options.FirstRetryDelay * Math.Min(1 << Math.Min(attempt, 5), 20) * Math.Clamp(attempt - 6, 1, 10);
             var pause = longest * ((1 + environment.Random.Next(1024)) / 1024.0);
             if (HasSplit || pause >= clock.LastAttempt - environment.Now)
             {

@@ -17,9 +17,6 @@ namespace OrleansStore.Service.Routing.Transactions;
 /// <param name="port">Reaches the buckets.</param>
 internal sealed class TransactionRun(SplitTransaction split, RequestIdentity identity, ITransactionPort port)
 {
-    // From this many conflicts on, a transaction waits for the holder before it tries again, because every attempt writes to the logs of all its buckets.
-    private const int ConflictsBeforeWaiting = 8;
-
     // How long the leaders of prepared buckets leave the decision to this router. The votes take one round trip, unless a prepare request is found waiting.
     private static readonly TimeSpan ResolveAfter = TimeSpan.FromMilliseconds(750);
 
@@ -31,9 +28,6 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     // 1 once the abort of the current attempt has been sent.
     private int _isAborted;
-
-    // The share whose conflict has ended the current attempt.
-    private TransactionShare? _contested;
 
     /// <inheritdoc cref="RequestContext.OmitsRevision"/>
     public bool OmitsRevision { get; init; }
@@ -63,7 +57,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 return new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
             }
 
-            Abort(ids, contested: null);
+            Abort(ids);
             var isCorrected = _branch.TryCorrect(votes);
             if ((FindFinalResult(votes) ?? await ExplainAsync(votes, opensLeases: !isCorrected)) is { } result)
             {
@@ -79,11 +73,6 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             // have failed only while buckets were waking.
             conflicts += isCorrected ? 0 : 1;
             isInTurn = !port.WaitsByAge && conflicts > 1 && !Array.Exists(votes, IsDone);
-            if (conflicts >= ConflictsBeforeWaiting && _contested is { } contested)
-            {
-                await port.AwaitHoldersAsync(contested);
-            }
-
             if (!await port.PauseAsync(isCorrected ? 0 : conflicts - 1))
             {
                 return Array.Exists(votes, IsDone) ? new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) : port.Throttled;
@@ -103,7 +92,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     private PartId[] BeginAttempt()
     {
-        (_isAborted, _contested) = (0, null);
+        _isAborted = 0;
         var attempt = port.CreateAttempt();
         return [.. split.Shares.Select(share => new PartId(port.TimeOf(share.Bucket), attempt))];
     }
@@ -140,17 +129,16 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         if (waits && (HasGivenWay(vote) || vote is { Status: VoteStatus.No, IsObjection: false, Result.Status: WriteStatus.Throttled }))
         {
             // The other votes may be waiting for a transaction that needs the keys of this one. A final failure lets them finish, so that it is ranked.
-            Abort(ids, split.Shares[share]);
+            Abort(ids);
         }
 
         return vote;
     }
 
-    private void Abort(PartId[] ids, TransactionShare? contested)
+    private void Abort(PartId[] ids)
     {
         if (Interlocked.Exchange(ref _isAborted, 1) == 0)
         {
-            _contested = contested;
             port.SendDecision(split, ids, PartVerdict.Abort);
         }
     }
