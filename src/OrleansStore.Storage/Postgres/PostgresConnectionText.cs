@@ -39,6 +39,10 @@ public static class PostgresConnectionText
                 : MayHoldPassword(settings) ? ExpectedForm(text)
                 : null;
         }
+        catch (NotSupportedException refusal)
+        {
+            return $"{refusal.Message} in a postgresql:// URL";
+        }
         catch (Exception exception) when (exception is ArgumentException or FormatException or OverflowException or KeyNotFoundException)
         {
             // The message of Npgsql repeats the unknown keyword. After an unquoted semicolon, that is a part of the password.
@@ -97,7 +101,7 @@ public static class PostgresConnectionText
         // On a timeout, close the connection and look up the outcome afterwards. Waiting for a cancellation is unsafe: if a commit is waiting for a standby,
         // the server reports it as successful when it is canceled.
         settings.CancellationTimeout = -1;
-        settings.Timeout = poolSize > 0 && Sets(text, "Timeout") ? Math.Clamp(settings.Timeout, ConnectSeconds, MaxConnectSeconds) : ConnectSeconds;
+        settings.Timeout = Sets(text, "Timeout") ? Math.Max(settings.Timeout, ConnectSeconds) : ConnectSeconds;
 
         // A dedicated connection must fail only during a call, where the caller can handle it.
         settings.KeepAlive = poolSize > 0 ? settings.KeepAlive : 0;
@@ -138,14 +142,15 @@ public static class PostgresConnectionText
         var settings = Parse(text);
         if (HostsOf(settings).Length > 1)
         {
-            // Npgsql tries the hosts in order, and waits the whole timeout for each one that is silent.
-            (settings.TargetSessionAttributes, settings.Timeout) = ("primary", Sets(text, "Timeout") ? settings.Timeout : MaxConnectSeconds);
+            // Npgsql tries the hosts in order, and waits the whole timeout for each one that is silent. Its "primary" also matches a read-only server.
+            (settings.TargetSessionAttributes, settings.Timeout) = ("read-write", Sets(text, "Timeout") ? settings.Timeout : MaxConnectSeconds);
         }
 
         return settings;
     }
 
-    private static string KeywordsOf(string text) => PostgresUrl.IsUrl(text.Trim()) ? PostgresUrl.ToKeywords(text.Trim()) : text;
+    private static string KeywordsOf(string text) =>
+        PostgresUrl.IsUrl(text.Trim()) ? PostgresUrl.ToKeywords(text.Trim(), Environment.GetEnvironmentVariable) : text;
 
     // Npgsql writes the canonical name of each keyword that was set, whichever synonym the text has.
     private static bool Sets(string text, string keyword) =>

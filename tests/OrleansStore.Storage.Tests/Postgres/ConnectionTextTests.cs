@@ -45,6 +45,49 @@ public sealed class ConnectionTextTests
     }
 
     [Theory]
+    [InlineData("u@:6000/d?host=/sockets", "", "/sockets:6000", SslMode.Prefer)]
+    [InlineData("%2Fsockets:6000/d", "PGSSLMODE=require", "/sockets:6000", SslMode.Prefer)]
+    [InlineData("a:1,b:2/d?port=7", "PGPORT=9", "a:7,b:7", SslMode.Prefer)]
+    [InlineData("a,b/d?port=1,2&ssl=true", "", "a:1,b:2", SslMode.Require)]
+    [InlineData("a:1/d?host=::1&user=name@domain", "", "[::1]:1", SslMode.Prefer)]
+    [InlineData("u:p?w@a/d", "PGPORT=9", "a:9", SslMode.Prefer)]
+    [InlineData("a,b:2/d", "PGPORT=9", "a:5432,b:2", SslMode.Prefer)]
+    [InlineData("/d", "PGHOST=a", "a:5432", SslMode.Prefer)]
+    [InlineData("a/d", "PGSSLMODE=verify-full", "a:5432", SslMode.VerifyFull)]
+    [InlineData("a/d?sslmode=disable", "PGSSLMODE=verify-full", "a:5432", SslMode.Disable)]
+    [InlineData("a/d?sslmode=require", "PGSSLROOTCERT=FOLDER/.postgresql/root.crt", "a:5432", SslMode.VerifyCA)]
+    [InlineData("a/d?sslmode=require", "HOME=FOLDER", "a:5432", SslMode.VerifyCA)]
+    [InlineData("a/d?sslmode=verify-ca", "", "a:5432", SslMode.VerifyFull)]
+    public void Url_LeadsWhereLibpqGoes_AndIsAsStrict(string url, string variable, string hosts, SslMode mode)
+    {
+        using var folder = new TestFolder();
+        File.WriteAllText(Path.Join(Directory.CreateDirectory(folder.Child(".postgresql")).FullName, "root.crt"), "");
+
+        var settings = new NpgsqlConnectionStringBuilder(PostgresUrl.ToKeywords($"postgresql://{url}", With(variable.Replace("FOLDER", folder.Path))));
+
+        Assert.Equal((hosts, mode), (string.Join(',', PostgresConnectionText.HostsOf(settings)), settings.SslMode));
+    }
+
+    [Theory]
+    [InlineData("hostaddr=127.0.0.1", "", "parameter hostaddr is not supported")]
+    [InlineData("password=a&keepalives_count=3", "", "parameter keepalives_count is not supported")]
+    [InlineData("tcp_user_timeout=1", "", "parameter tcp_user_timeout is not supported")]
+    [InlineData("ssl_min_protocol_version=TLSv1.3", "", "parameter ssl_min_protocol_version is not supported")]
+    [InlineData("pgbouncer=true", "", "parameter pgbouncer is not supported")]
+    [InlineData("connect_timeout=soon", "", "parameter connect_timeout has an invalid value")]
+    [InlineData("port=1,2", "", "parameter port must have")]
+    [InlineData("", "PGHOSTADDR=127.0.0.1", "variable PGHOSTADDR is not supported")]
+    [InlineData("", "PGSSLCRL=list", "variable PGSSLCRL is not supported")]
+    public void Url_NamesWhatItRefuses(string query, string variable, string message) => Assert.Contains(
+        message, Assert.Throws<NotSupportedException>(() => PostgresUrl.ToKeywords($"postgresql://a/d?{query}", With(variable))).Message);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4)]
+    public void ConnectTimeout_AppliesToEveryConnection(int poolSize) => Assert.Equal(30, new NpgsqlConnectionStringBuilder(
+        PostgresConnectionText.ForStore("postgresql://a/d?connect_timeout=30", new(new("a", 1), null, null), TimeSpan.FromSeconds(1), poolSize)).Timeout);
+
+    [Theory]
     [InlineData("--postgress=postgresql://store:secret@db/dc1", "<an argument with a password>")]
     [InlineData("Host=db;Password=secret", "<an argument with a password>")]
     [InlineData("http://127.0.0.1:5101", "http://127.0.0.1:5101")]
@@ -63,7 +106,7 @@ public sealed class ConnectionTextTests
         foreach (var text in (string[])[PostgresConnectionText.ForOrleans(url), PostgresConnectionText.ForSchema(url)])
         {
             var settings = new NpgsqlConnectionStringBuilder(text);
-            Assert.Equal(("primary", GssEncryptionMode.Disable), (settings.TargetSessionAttributes, settings.GssEncryptionMode));
+            Assert.Equal(("read-write", GssEncryptionMode.Disable), (settings.TargetSessionAttributes, settings.GssEncryptionMode));
         }
 
         Assert.Equal(GssEncryptionMode.Require, PostgresConnectionText.Parse(url + "&gssencmode=require").GssEncryptionMode);
@@ -79,4 +122,7 @@ public sealed class ConnectionTextTests
             Assert.True(budget is { Shared: >= 2, Reads: >= 1, Blocks: >= 1, Orleans: >= 1 }, budget.ToString());
         }
     }
+
+    private static Func<string, string?> With(string assignment) =>
+        name => assignment.Split('=') is [var set, var value] && set == name ? value : name == "HOME" ? "/nonexistent" : null;
 }
