@@ -21,6 +21,10 @@ internal sealed class HostDialer(TimeProvider time, Func<string, Task<IPAddress[
 
     private readonly Dictionary<string, Lookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>Returns the addresses of a name in one family. The asynchronous method of the system would queue behind the lookup of both.</summary>
+    public Func<string, AddressFamily, Task<IPAddress[]>>? LookUpFamily { get; init; } = lookUp is not null ? null : static (host, family) =>
+        Task.Factory.StartNew(() => Dns.GetHostAddresses(host, family), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
     /// <summary>Returns the addresses of a host. If the name servers are slow or unreachable, it returns those of the previous lookup.</summary>
     /// <exception cref="SocketException">The name does not resolve.</exception>
     public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
@@ -31,10 +35,10 @@ internal sealed class HostDialer(TimeProvider time, Func<string, Task<IPAddress[
             return await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false);
         }
 
-        var (running, began, previous) = BeginLookup(host);
+        var (running, began, previous, first) = BeginLookup(host);
         if (previous is null)
         {
-            return await running.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await first.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         var left = HeadStart - time.GetElapsedTime(began);
@@ -133,8 +137,31 @@ internal sealed class HostDialer(TimeProvider time, Func<string, Task<IPAddress[
             }
 
             var previous = last is null ? null : !IsAnswered(last.Running) ? last.Previous : last.Running.IsFaulted ? null : last.Running.Result;
-            return _lookups[host] = new Lookup(lookUp is null ? Dns.GetHostAddressesAsync(host) : lookUp(host), time.GetTimestamp(), previous);
+            var running = lookUp is null ? Dns.GetHostAddressesAsync(host) : lookUp(host);
+            return _lookups[host] = new Lookup(running, time.GetTimestamp(), previous, new(() => TakeFirstAnswerAsync(host, running)));
         }
+    }
+
+    /// <summary>The resolver waits for both families, and some firewalls drop the queries of one. A slow lookup is therefore repeated for each.</summary>
+    private async Task<IPAddress[]> TakeFirstAnswerAsync(string host, Task<IPAddress[]> both)
+    {
+        List<Task<IPAddress[]>> lookups = [both];
+        var families = new Queue<AddressFamily>(LookUpFamily is null ? [] : [AddressFamily.InterNetwork, AddressFamily.InterNetworkV6]);
+        while (!both.IsCompleted)
+        {
+            Task[] events = families.Count > 0 ? [.. lookups, Task.Delay(HeadStart, time)] : [.. lookups];
+            var ended = await Task.WhenAny(events).ConfigureAwait(false);
+            if (ended is not Task<IPAddress[]> lookup || !lookups.Remove(lookup))
+            {
+                lookups.Add(LookUpFamily!(host, families.Dequeue()));
+            }
+            else if (lookup.Exception is null && await lookup.ConfigureAwait(false) is [_, ..] addresses)
+            {
+                return addresses;
+            }
+        }
+
+        return await both.ConfigureAwait(false);
     }
 
     private async Task<Socket> AttemptAsync(IPEndPoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
@@ -160,5 +187,5 @@ internal sealed class HostDialer(TimeProvider time, Func<string, Task<IPAddress[
         }
     }
 
-    private sealed record Lookup(Task<IPAddress[]> Running, long Began, IPAddress[]? Previous);
+    private sealed record Lookup(Task<IPAddress[]> Running, long Began, IPAddress[]? Previous, Lazy<Task<IPAddress[]>> First);
 }

@@ -44,6 +44,27 @@ public sealed class HostDialerTests : IDisposable
         Assert.Equal("v", await reading);
     }
 
+    [Theory]
+    [InlineData("127.0.0.1")]
+    [InlineData("::1")]
+    public async Task FirstAnswer_IsUsed_WhileTheQueriesOfTheOtherFamilyAreDropped(string answer)
+    {
+        var (address, silence) = (IPAddress.Parse(answer), new TaskCompletionSource<IPAddress[]>().Task);
+        var dialer = new HostDialer(_time, _ => silence)
+        {
+            LookUpFamily = (_, family) => family == address.AddressFamily ? Task.FromResult<IPAddress[]>([address]) : silence,
+        };
+
+        var resolving = dialer.ResolveAsync(Name, CancellationToken.None);
+        await Until.TrueAsync("the name is resolved", () =>
+        {
+            _time.Advance(HostDialer.HeadStart);
+            return resolving.IsCompleted;
+        });
+
+        Assert.Equal([address], await resolving);
+    }
+
     [Fact]
     public async Task Lookup_OutlivesItsCaller_AndServesWhileTheNameServersAreSlowOrAway()
     {
