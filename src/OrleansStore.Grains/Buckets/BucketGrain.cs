@@ -120,6 +120,15 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
         return default;
     }
 
+    /// <summary>Delivers and reports a batch whose call has ended without reaching <see cref="ServeAsync"/>. Does nothing for one that has.</summary>
+    public void Rescue(RequestBatch? batch, Exception? reason)
+    {
+        if (batch?.Inbox.Deliver(batch) == true)
+        {
+            grains.Replicas?.ReportFailedActorCall(reason ?? new InvalidOperationException("A call filter did not pass the call on."));
+        }
+    }
+
     public ValueTask<byte[]?> ExecuteAsync(byte[] request) =>
         _isInItsSilo && grains.Replicas is { } replicas ? replicas.ExecuteAsync(_bucket, request, _unloaded.Token) : default;
 
@@ -153,7 +162,7 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
     bool IRequestActor.TryAdopt(IRequestHost host) => (_host = grains.IsShared ? null : host) is not null;
 
     // A one-way call completes at once, unless a call filter of the application delays it.
-    void IRequestActor.Send(RequestBatch batch) => _ = grains.ObserveAsync(_self!.ServeAsync(new GatheredRequests(batch)), _bucket);
+    void IRequestActor.Send(RequestBatch batch) => _ = grains.ObserveAsync(SendAsync(batch), _bucket);
 
     /// <summary>Deactivates the grain if it has no replica. Callable from any thread.</summary>
     public void LeaveUnlessOwner()
@@ -180,6 +189,19 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
 
         GrainContext.Deactivate(Unloaded, CancellationToken.None);
         _unloaded.Cancel();
+    }
+
+    private async ValueTask SendAsync(RequestBatch batch)
+    {
+        try
+        {
+            await _self!.ServeAsync(new GatheredRequests(batch));
+        }
+        catch
+        {
+            batch.Inbox.Deliver(batch);
+            throw;
+        }
     }
 
     // Orleans activates the grain before the filter runs, and never collects it. A refused call must not leave an activation behind.

@@ -6,6 +6,7 @@ namespace OrleansStore.Grains.Buckets;
 [GenerateSerializer(IncludePrimaryConstructorParameters = false), Immutable, Alias("orleansstore.gathered-requests")]
 internal readonly struct GatheredRequests(RequestBatch batch)
 {
+    // Not public, because the call filters of an application may write the arguments of calls as JSON.
     [field: NonSerialized]
-    public RequestBatch? Batch { get; } = batch;
+    internal RequestBatch? Batch { get; } = batch;
 }

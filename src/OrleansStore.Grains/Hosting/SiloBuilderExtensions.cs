@@ -52,6 +52,7 @@ public static class SiloBuilderExtensions
         services.TryAddSingleton<GatewayStreams>();
         services.TryAddSingleton<StoreTopologyHint>();
         services.TryAddSingleton<BucketGrains>();
+        services.Insert(0, ServiceDescriptor.Singleton<IIncomingGrainCallFilter, RequestCallFilter>());
         services.TryAddSingleton<SiloServiceClient>();
         services.TryAddSingleton<DiskServiceClient>();
         services.TryAddSingleton<ISiloDialer>(static provider => provider.GetRequiredService<DiskServiceClient>());

@@ -102,6 +102,23 @@ public sealed class RequestPathTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Requests_DoNotWaitForTheMonitor_WhileAFilterThrows()
+    {
+        Assert.Equal("{}", System.Text.Json.JsonSerializer.Serialize<object>(new GatheredRequests(null!)));
+        Log.Throws = true;
+
+        await Until.TrueAsync(
+            "the readiness names the filter's exception, and not an overdue call",
+            async () =>
+            {
+                Assert.Equal("0", await _store.GetTextAsync("key-0"));
+                return Silo.GetRequiredService<StoreEngine>().Datacenter.Buckets.Readiness.Reasons
+                    .Any(static reason => reason.Text.Contains("The filter failed.", StringComparison.Ordinal));
+            },
+            seconds: 90);
+    }
+
+    [Fact]
     public async Task Requests_AreStillServed_AndTheReadinessWarns_WhileCallsAreDropped()
     {
         Log.Drops = true;
@@ -121,11 +138,15 @@ public sealed class RequestPathTests : IAsyncLifetime, IDisposable
     {
         public bool Drops { get; set; }
 
+        public bool Throws { get; set; }
+
         public async Task Invoke(IIncomingGrainCallContext context)
         {
             var carriesRequests = context.Grain is BucketGrain && context.Request.GetInterfaceType() == typeof(IBucketRequestGrain);
             var batch = carriesRequests ? ((GatheredRequests)context.Request.GetArgument(0)!).Batch : null;
-            await (carriesRequests && Drops ? Task.CompletedTask : context.Invoke());
+            await (carriesRequests && Throws ? throw new InvalidOperationException("The filter failed.")
+                : carriesRequests && Drops ? Task.CompletedTask
+                : context.Invoke());
             foreach (var request in Drops ? [] : batch?.Requests ?? [])
             {
                 Enqueue(request.Content);

@@ -69,19 +69,21 @@ internal sealed class RequestInbox(IRequestHost host, Mailbox mailbox, ActorCour
     }
 
     /// <inheritdoc cref="IRequestHost.Accept"/>
-    public void Deliver(RequestBatch batch)
+    /// <returns>False if the batch was posted before.</returns>
+    public bool Deliver(RequestBatch batch)
     {
         lock (_gate)
         {
             if (_open != batch)
             {
-                return;
+                return false;
             }
 
             PostOpen();
         }
 
         EndDelivery(batch);
+        return true;
     }
 
     /// <summary>Posts a batch that was already under way at the previous call of this method, and returns whether there was one.</summary>
