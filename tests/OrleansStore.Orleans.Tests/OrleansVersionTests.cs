@@ -5,6 +5,7 @@ using OrleansStore.Orleans.Clustering;
 using OrleansStore.Orleans.Directories;
 using OrleansStore.Orleans.Reminders;
 using OrleansStore.Orleans.State;
+using OrleansStore.Orleans.Streams;
 
 namespace OrleansStore.Orleans.Tests;
 
@@ -24,5 +25,18 @@ public sealed class OrleansVersionTests
 
         Assert.NotEmpty(cancellable);
         Assert.Empty(cancellable.Except(provider.GetInterfaceMap(contract).TargetMethods));
+    }
+
+    [Fact]
+    public void Streams_LogAnError_OnlyIfOrleansLacksAMember()
+    {
+        var (errors, delivery) = (new LogRecorder<StreamLifecycle>(), OrleansInternals.All.Single(static each => each.Method == OrleansInternals.Delivery));
+
+        StreamLifecycle.CheckOrleans(OrleansInternals.All, errors);
+        Assert.Empty(errors.Messages);
+
+        StreamLifecycle.CheckOrleans([delivery with { Method = "Renamed" }, delivery with { Arguments = [typeof(string)] }], errors);
+        Assert.Equal(2, errors.Messages.Count);
+        Assert.All(errors.Messages, static error => Assert.Matches(@"Orleans \d+\.\d+.*dead letters", error));
     }
 }

@@ -13,8 +13,18 @@ internal sealed partial class StreamLifecycle(string name, QueueSet queues, ILog
     /// <summary>Cancelled before the silo deactivates its grains.</summary>
     public CancellationToken Stopping { get; private set; }
 
+    /// <summary>Logs an error for each member that this version of Orleans lacks. The silo goes on, because events are still delivered.</summary>
+    public static void CheckOrleans(IEnumerable<OrleansInternals.Requirement> requirements, ILogger logger)
+    {
+        foreach (var missing in requirements.Where(static each => !each.IsMet))
+        {
+            LogUnfit(logger, OrleansInternals.Version, missing.Type, missing.Method, missing.Loss);
+        }
+    }
+
     public void Participate(ISiloLifecycle lifecycle)
     {
+        CheckOrleans(OrleansInternals.All, logger);
         Stopping = _stopping.Token;
         var observer = $"{nameof(StreamLifecycle)}-{name}";
         lifecycle.Subscribe(observer, ServiceLifecycleStage.RuntimeInitialize, token => queues.Store.IsInThisCluster ? Task.CompletedTask : CheckAsync(token));
@@ -26,6 +36,9 @@ internal sealed partial class StreamLifecycle(string name, QueueSet queues, ILog
 
     [LoggerMessage(21, LogLevel.Warning, "Stream provider '{Name}' could not compare its QueueCount with the store. Its receivers and senders do so later.")]
     private static partial void LogNotChecked(ILogger logger, Exception error, string name);
+
+    [LoggerMessage(22, LogLevel.Error, "Orleans {Version} lacks {Type}.{Method}, which streams need. {Loss}. Upgrade OrleansStore, or use a tested Orleans.")]
+    private static partial void LogUnfit(ILogger logger, string? version, string type, string method, string loss);
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {

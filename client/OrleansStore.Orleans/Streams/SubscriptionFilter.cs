@@ -10,7 +10,7 @@ internal sealed partial class SubscriptionFilter(IServiceProvider services, ILog
 {
     // Orleans has no hook for new subscriptions, and the grain interface is internal.
     public Task Invoke(IIncomingGrainCallContext context) =>
-        context is { MethodName: "RegisterConsumer", InterfaceName: "Orleans.Streams.IPubSubRendezvousGrain" } ? SubscribeAsync(context) : context.Invoke();
+        context is { MethodName: OrleansInternals.Subscription, InterfaceName: OrleansInternals.Rendezvous } ? SubscribeAsync(context) : context.Invoke();
 
     [LoggerMessage(20, LogLevel.Warning, "A subscription to stream {Stream} could not be announced. If it rewinds, it may wait for the stream's next event.")]
     private static partial void LogNotAnnounced(ILogger logger, Exception error, QualifiedStreamId stream);

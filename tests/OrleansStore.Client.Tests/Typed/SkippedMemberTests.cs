@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests.Typed;
@@ -13,7 +12,7 @@ public sealed class SkippedMemberTests
     public async Task EachType_GetsOneWarning()
     {
         await using var server = new ScriptedServer(static _ => ScriptedReply.Put(1));
-        var log = new Log();
+        var log = new LogRecorder<HttpStore>();
         using var store = new HttpStore(new StoreClientOptions { Endpoints = [server.Address], LearnsEndpoints = false }, logger: log);
 
         for (var i = 0; i < 2; i++)
@@ -22,7 +21,8 @@ public sealed class SkippedMemberTests
             await store.AsJson<Job>().PutAsync("a", new Job()).ThrowIfNotApplied();
         }
 
-        Assert.All((string[])["Order.Events", "Paid.Sum", "Job.Done"], member => Assert.Single(log, line => line.Contains(member, StringComparison.Ordinal)));
+        string[] skipped = ["Order.Events", "Paid.Sum", "Job.Done"];
+        Assert.All(skipped, member => Assert.Single(log.Messages, line => line.Contains(member, StringComparison.Ordinal)));
     }
 
     private sealed record Paid(int Sum) : IEvent;
@@ -35,16 +35,5 @@ public sealed class SkippedMemberTests
     private sealed class Job
     {
         public Task<int> Done = new TaskCompletionSource<int>().Task;
-    }
-
-    private sealed class Log : List<string>, ILogger<HttpStore>
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
-
-        void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Add(formatter(state, exception));
     }
 }

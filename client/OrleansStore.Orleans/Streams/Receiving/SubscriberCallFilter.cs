@@ -10,11 +10,11 @@ namespace OrleansStore.Orleans.Streams.Receiving;
 internal sealed partial class SubscriberCallFilter(ILogger<SubscriberCallFilter> logger) : IOutgoingGrainCallFilter
 {
     public Task Invoke(IOutgoingGrainCallContext context) =>
-        context.InterfaceName == "Orleans.Streams.IStreamConsumerExtension" && context.SourceContext?.GetComponent<EventCache>() is { } cache
+        context.InterfaceName == OrleansInternals.Consumer && context.SourceContext?.GetComponent<EventCache>() is { } cache
             ? context.MethodName switch
             {
-                "GetSequenceToken" => HandshakeAsync(context, cache),
-                "DeliverBatch" => DeliverAsync(context, cache),
+                OrleansInternals.Handshake => HandshakeAsync(context, cache),
+                OrleansInternals.Delivery => DeliverAsync(context, cache),
                 _ => context.Invoke(),
             }
             : context.Invoke();
@@ -83,7 +83,7 @@ internal sealed partial class SubscriberCallFilter(ILogger<SubscriberCallFilter>
     private void Resume(IOutgoingGrainCallContext context, EventCache cache, Guid subscription, EventCursor? previous)
     {
         // The type of the response is internal to Orleans, as is the bit that marks the id of an implicit subscription.
-        if (context.Result?.GetType().GetProperty("Token")?.GetValue(context.Result) is StreamSequenceToken token
+        if (context.Result?.GetType().GetProperty(OrleansInternals.HandshakeToken)?.GetValue(context.Result) is StreamSequenceToken token
             && !cache.TryResume(token, isImplicit: subscription.ToByteArray()[^1] >= 0x80, previous))
         {
             LogForeignToken(logger, context.TargetId, token);
