@@ -25,6 +25,7 @@ internal static partial class SourceRules
         ["tests/OrleansStore.Silo.Tests/MistakeTests.cs"] = "a datacenter name that is refused; nothing is opened",
         ["tests/OrleansStore.Integration/WebConsole/KeyTests.cs"] = "keys with dot segments; no path of a file",
         ["tests/OrleansStore.Http.Tests/KeyTests.cs"] = "keys with dot segments; no path of a file",
+        ["tests/OrleansStore.Layers.Tests/Collections/DocumentTests.cs"] = "ids with dot segments; no path of a file",
         ["tests/OrleansStore.Architecture.Tests/RulesCanFailTests.cs"] = "examples of what is refused; nothing is opened",
     };
 

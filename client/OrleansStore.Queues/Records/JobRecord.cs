@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansStore.Client;
+using OrleansStore.Documents.Names;
 
 namespace OrleansStore.Queues.Records;
 
@@ -24,9 +25,11 @@ internal sealed record JobRecord(
     {
         try
         {
-            return JsonSerializer.Deserialize(item.Value.Span, JobJson.Default.JobRecord);
+            var record = JsonSerializer.Deserialize(item.Value.Span, JobJson.Default.JobRecord);
+            _ = record is null ? null : LayerName.EncodeId(record.Id);
+            return record;
         }
-        catch (JsonException)
+        catch (Exception error) when (error is JsonException or ArgumentException)
         {
             return null;
         }

@@ -37,8 +37,9 @@ internal sealed class Claim(StoredQueue queue, JobRecord record, TimeSpan timeou
     {
         while (true)
         {
-            var wait = (timeout / 3) - queue.Clock.GetElapsedTime(_renewedAt);
-            await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, queue.Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // The second look at the clock covers a jump since the first.
+            var renewal = Task.Delay(TimeUntilRenewal(), queue.Clock, stop);
+            await (TimeUntilRenewal() > TimeSpan.Zero ? renewal : Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
             try
             {
@@ -122,6 +123,8 @@ internal sealed class Claim(StoredQueue queue, JobRecord record, TimeSpan timeou
 
     // The semaphore holds no resource, and a job that outlives its handler must still get the error above.
     public void Dispose() => _lost.Dispose();
+
+    private TimeSpan TimeUntilRenewal() => TimeSpan.FromTicks(Math.Max(0, ((timeout / 3) - queue.Clock.GetElapsedTime(_renewedAt)).Ticks));
 
     private async Task<bool> TryExtendAsync(ImmutableArray<Operation> writes, bool retries)
     {

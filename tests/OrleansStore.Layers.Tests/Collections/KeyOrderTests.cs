@@ -9,7 +9,8 @@ namespace OrleansStore.Layers.Tests.Collections;
 [Trait("Category", "Quick")]
 public sealed class KeyOrderTests
 {
-    private static readonly string[] Letters = ["\0", "\n", " ", "!", "#", "$", "%", "&", "/", "0", "7", "B", "a", "z", "{", "|", "}", "~", "é", "\uFFFD", "😀"];
+    private static readonly string[] Letters =
+        ["\0", "\n", " ", "!", "#", "$", "%", "&", "/", "0", "7", "B", "a", "z", "{", "|", "}", "~", "é", "\uFFFD", "😀"];
 
     public static TheoryData<int> Seeds => [1, 2, 3];
 

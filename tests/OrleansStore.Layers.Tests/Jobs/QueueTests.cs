@@ -93,13 +93,15 @@ public sealed class QueueTests : IClassFixture<LayerStore>
     {
         await _store.Queue<string>("jobs", _clock).EnqueueAsync("text");
         await _store.PutTextAsync("jobs/@queue/waiting/0", "no JSON").ThrowIfNotApplied();
+        const string WithoutId = """{"id":"","enqueuedAt":"2000-01-01","attempts":0,"value":7,"reserves":true}""";
+        await _store.PutTextAsync("jobs/@queue/waiting/1", WithoutId).ThrowIfNotApplied();
         await _queue.EnqueueAsync(1);
 
         Assert.Equal([1], await DrainAsync(new() { MaxAttempts = 1 }));
 
         var letters = (await _queue.ListDeadLettersAsync()).Items;
-        Assert.Equal(["no JSON", "\"text\""], letters.Select(letter => letter.Json));
-        Assert.StartsWith("FormatException", letters[1].Error);
+        Assert.Equal(["no JSON", WithoutId, "\"text\""], letters.Select(letter => letter.Json));
+        Assert.StartsWith("FormatException", letters[2].Error);
         Assert.All(await Task.WhenAll(letters.Select(letter => _queue.DeleteDeadLetterAsync(letter.Id).AsTask())), Assert.True);
         Assert.Empty(await _store.DumpAsync());
     }
