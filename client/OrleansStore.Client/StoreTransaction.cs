@@ -150,7 +150,9 @@ public sealed class StoreTransaction
     /// <exception cref="ArgumentException">The path is invalid, or the round reads too much.</exception>
     /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
     public async ValueTask<StoreFileInfo?> GetFileInfoAsync(string path, CancellationToken cancellationToken = default) =>
-        await FileRound.GetFileAsync(FileSteps.KeyOf(QualifyPath(path)), cancellationToken).ConfigureAwait(false) is { } file ? file with { Path = path } : null;
+        await FileRound.GetFileAsync(FileSteps.KeyOf(QualifyPath(path)), cancellationToken).ConfigureAwait(false) is { } file
+            ? file with { Path = path }
+            : null;
 
     /// <summary>Commits an upload when the round has ended, with its time to live and lease. Its condition is added as by <see cref="When"/>.</summary>
     /// <param name="upload">An upload from the same view of the store. Write it before the transaction, because rounds may be repeated.</param>
@@ -167,7 +169,8 @@ public sealed class StoreTransaction
 
     /// <summary>Moves a file, which must exist, when the round has ended.</summary>
     /// <exception cref="ArgumentException">A path is invalid, or the round already changes one of the files or writes too many keys.</exception>
-    public void MoveFile(string source, string target) => FileRound.WriteFile(Qualify(FileSteps.Move(source, target)), QualifyPath(target), QualifyPath(source));
+    public void MoveFile(string source, string target) =>
+        FileRound.WriteFile(Qualify(FileSteps.Move(source, target)), QualifyPath(target), QualifyPath(source));
 
     /// <summary>Deletes a file when the round has ended. A missing file is not a failure.</summary>
     /// <exception cref="ArgumentException">The path is invalid, or the round already changes the file or writes too many keys.</exception>

@@ -9,8 +9,8 @@ internal static class NamespaceSteps
 
     public static Operation Qualify(this StoreNamespace space, Operation operation) => QualifyKey(space, operation).In(operation.Keyspace);
 
-    private static KeyRange Qualify(this StoreNamespace space, KeyRange range) =>
-        KeyRange.Of(range.Namespace, space.Prefix, space.StartAt(range.Start), range.End.IsEmpty ? default : space.Bound(range.End, StoreLimits.MaxKeyBytes + 1));
+    private static KeyRange Qualify(this StoreNamespace space, KeyRange range) => KeyRange.Of(
+        range.Namespace, space.Prefix, space.StartAt(range.Start), range.End.IsEmpty ? default : space.Bound(range.End, StoreLimits.MaxKeyBytes + 1));
 
     // A key equal to the prefix is outside the namespace, whose keys have at least one more byte.
     public static byte[] StartAt(this StoreNamespace space, ReadOnlyMemory<byte> start) =>
