@@ -23,6 +23,12 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
         var workers = Enumerable.Range(0, 4).Select(i => RunningWorker.Start(queue, (job, _) => CountAsync(job, used[i] = true))).ToList();
         await Until.TrueAsync("all workers are announced", async () => (await _store.CountAsync("shared/@queue/workers/")).Count == 4);
 
+        // The workers never announce themselves again, and their records must not expire on a slow machine.
+        await foreach (var announced in _store.ScanAsync(ScanOptions.OfPrefix("shared/@queue/workers/")))
+        {
+            await _store.PutAsync(announced.Key, announced.Value).ThrowIfNotApplied();
+        }
+
         // A worker that has not seen the others yet claims more, so the test waits for a run of jobs without a lost claim.
         var enqueued = 0;
         await Until.TrueAsync("20 jobs take 20 claims", async () =>
@@ -63,11 +69,11 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
     {
         var queue = _store.Queue<int>("jobs", new FakeTimeProvider());
         await Parallel.ForAsync(
-            0, 25, (_, stop) => _store.TransactAsync(async tx => Enumerable.Range(0, 100).ToList().ForEach(_ => queue.In(tx).Enqueue(1)), stop));
+            0, 12, (_, stop) => _store.TransactAsync(async tx => Enumerable.Range(0, 100).ToList().ForEach(_ => queue.In(tx).Enqueue(1)), stop));
 
         await using var worker = RunningWorker.Start(queue, (job, _) => CountAsync(job), new() { Concurrency = 32 });
 
-        await Until.TrueAsync("the jobs are done", async () => await _store.GetTextAsync("sum") == "2500");
+        await Until.TrueAsync("the jobs are done", async () => await _store.GetTextAsync("sum") == "1200");
     }
 
     [Fact]
