@@ -14,4 +14,7 @@ public sealed class CreateBackupOptions
 
     /// <summary>Whether the target was emptied or replaced on purpose. Otherwise a target that has lost its backups counts as not mounted.</summary>
     public bool NewTarget { get; init; }
+
+    /// <summary>Whether to write everything again, and use no object of an earlier backup.</summary>
+    public bool Full { get; init; }
 }

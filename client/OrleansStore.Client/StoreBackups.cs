@@ -72,6 +72,12 @@ public sealed class StoreBackups
         string? target = null, string? keep = null, bool isDryRun = false, CancellationToken cancellationToken = default) =>
         RunAsync(BackupCalls.Prune(target, keep, isDryRun), cancellationToken);
 
+    /// <summary>Prunes like <see cref="PruneAsync"/>, but also counts long gaps between backups towards their age. Make sure that the clock is right.</summary>
+    /// <inheritdoc cref="PruneAsync"/>
+    public ValueTask<StoreOperation> PruneTrustingClockAsync(
+        string? target = null, string? keep = null, bool isDryRun = false, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Prune(target, keep, isDryRun, trustsClock: true), cancellationToken);
+
     /// <summary>Starts a restore, or continues the same one if it was interrupted. The notes of the operation say what was restored and left out.</summary>
     /// <param name="id">The id of the backup, which may be that of another store.</param>
     /// <param name="options">The options; null restores all keyspaces, users and roles.</param>

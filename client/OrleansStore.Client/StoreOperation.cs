@@ -10,7 +10,7 @@ public sealed class StoreOperation
     /// <summary>The id under which the process that runs it knows it.</summary>
     public string Id => Answer.Id;
 
-    /// <summary><c>backup</c>, <c>verify</c>, <c>prune</c>, <c>delete</c>, <c>restore</c> or <c>rescue</c>.</summary>
+    /// <summary><c>backup</c>, <c>verify</c>, <c>prune</c>, <c>upkeep</c>, <c>delete</c>, <c>restore</c> or <c>rescue</c>.</summary>
     public string Kind => Answer.Kind;
 
     /// <summary>The id of the backup that it reads or writes; null if there is none yet.</summary>
@@ -24,6 +24,9 @@ public sealed class StoreOperation
 
     /// <summary>The step that it is in, such as <c>copying</c>, or in which it failed.</summary>
     public string? Step => Answer.Step;
+
+    /// <summary>The failure of a call to the backup target that it is repeating; null if there is none.</summary>
+    public string? Retrying => Answer.Retrying;
 
     /// <summary>The number of records that the step has processed.</summary>
     public long Records => Answer.Records;

@@ -14,14 +14,13 @@ namespace OrleansStore.Silo.Backups;
 /// <param name="bucket">The bucket, which must exist.</param>
 /// <param name="prefix">The prefix of all objects. It is empty or ends with a slash.</param>
 /// <param name="connect">Creates the client at the first use, and again after it has failed. The client lives as long as the process.</param>
-internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS3> connect) : IBackupTarget
+internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS3> connect) : IProgressTarget, IPagedTarget
 {
-    // The SDK's own timeout does not cover the body of a response. This one covers all its retries too.
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(5);
-
     private readonly Lazy<IAmazonS3> _client = new(connect, LazyThreadSafetyMode.PublicationOnly);
 
     public string Location => $"s3://{bucket}/{prefix}".TrimEnd('/');
+
+    public TimeSpan StallTimeout => TimeSpan.FromSeconds(3);
 
     /// <summary>Returns the settings of a client.</summary>
     /// <param name="endpoint">The address of a compatible service; null for Amazon S3, whose region the SDK finds by itself.</param>
@@ -34,6 +33,9 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             HttpClientFactory = new DialingClients(),
+
+            // TargetCalls repeats the calls. The SDK needs one retry of its own to correct a region or the clock.
+            MaxErrorRetry = 1,
         };
         if (endpoint is not null)
         {
@@ -43,32 +45,41 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         return config;
     }
 
-    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
-    {
-        // Only the wait is cancelled. After an upload was cancelled, a later request on the SDK's connections can stay unanswered until its timeout.
-        cancellationToken.ThrowIfCancellationRequested();
-        return CallAsync(PutAsync, CancellationToken.None).WaitAsync(cancellationToken);
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        WriteAsync(name, content, static () => { }, cancellationToken);
 
-        async Task<PutObjectResponse> PutAsync(IAmazonS3 client, CancellationToken timeout)
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, Action progress, CancellationToken cancellationToken) => CallAsync(
+        async client =>
         {
             var bytes = MemoryMarshal.TryGetArray(content, out var segment) ? segment : new ArraySegment<byte>(content.ToArray());
             using var stream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
             var request = new PutObjectRequest { BucketName = bucket, Key = prefix + name, InputStream = stream, UseChunkEncoding = false };
+            request.StreamTransferProgress += (_, _) => progress();
 #pragma warning disable CA5351 // A bucket with Object Lock requires a checksum, and Content-MD5 is the one that all services accept.
             request.MD5Digest = Convert.ToBase64String(MD5.HashData(content.Span));
 #pragma warning restore CA5351
-            return await client.PutObjectAsync(request, timeout);
-        }
-    }
+            return await client.PutObjectAsync(request, cancellationToken);
+        },
+        cancellationToken);
 
-    public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) => CallAsync<int?>(
-        async (client, token) =>
+    public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) =>
+        ReadAsync(name, buffer, static () => { }, cancellationToken);
+
+    public Task<int?> ReadAsync(string name, Memory<byte> buffer, Action progress, CancellationToken cancellationToken) => CallAsync<int?>(
+        async client =>
         {
             try
             {
                 var request = new GetObjectRequest { BucketName = bucket, Key = prefix + name, ByteRange = new ByteRange(0, buffer.Length - 1) };
-                using var response = await client.GetObjectAsync(request, token);
-                return await response.ResponseStream.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, token);
+                using var response = await client.GetObjectAsync(request, cancellationToken);
+                var length = 0;
+                while (length < buffer.Length && await response.ResponseStream.ReadAsync(buffer[length..], cancellationToken) is > 0 and var read)
+                {
+                    length += read;
+                    progress();
+                }
+
+                return length;
             }
             catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchKey" || failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
             {
@@ -79,49 +90,68 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         cancellationToken);
 
     public IAsyncEnumerable<string> ListAsync(string folder, CancellationToken cancellationToken) =>
-        ListPagesAsync($"{prefix}{folder}/", delimiter: null, cancellationToken).SelectMany(page => page.S3Objects ?? [])
-            .Select(entry => entry.Key[prefix.Length..]);
+        ListPagesAsync($"{prefix}{folder}/", delimiter: null, cancellationToken).SelectMany(NamesOf);
+
+    public async Task<(IReadOnlyList<string> Names, string? Next)> ListPageAsync(
+        string folder, string? after, string? token, CancellationToken cancellationToken)
+    {
+        var request = new ListObjectsV2Request { Prefix = $"{prefix}{folder}/", ContinuationToken = token };
+        request.StartAfter = after is null || token is not null ? null : prefix + after;
+        var (page, next) = await ReadPageAsync(request, cancellationToken);
+        return ([.. NamesOf(page)], next);
+    }
 
     public async Task<IReadOnlyList<string>> ListFoldersAsync(CancellationToken cancellationToken) =>
         await ListPagesAsync(prefix, "/", cancellationToken).SelectMany(page => page.CommonPrefixes ?? [])
             .Select(folder => folder[prefix.Length..^1]).ToListAsync(cancellationToken);
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        CallAsync((client, token) => client.DeleteObjectAsync(bucket, prefix + name, token), cancellationToken);
+        CallAsync(client => client.DeleteObjectAsync(bucket, prefix + name, cancellationToken), cancellationToken);
+
+    // Status 400 also stands for a body that broke off, and for a token that the SDK is about to renew. A request that was long on its way gets 403.
+    private static bool IsRefusal(Exception failure) => failure is AmazonServiceException
+    {
+        ErrorCode: not "RequestTimeTooSkewed",
+        StatusCode: HttpStatusCode.MovedPermanently or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound
+            or HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented,
+    };
+
+    private IEnumerable<string> NamesOf(ListObjectsV2Response page) => (page.S3Objects ?? []).Select(entry => entry.Key[prefix.Length..]);
 
     private async IAsyncEnumerable<ListObjectsV2Response> ListPagesAsync(
         string start, string? delimiter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var request = new ListObjectsV2Request { BucketName = bucket, Prefix = start, Delimiter = delimiter };
+        var request = new ListObjectsV2Request { Prefix = start, Delimiter = delimiter };
         do
         {
-            var page = await CallAsync((client, token) => client.ListObjectsV2Async(request, token), cancellationToken);
+            (var page, request.ContinuationToken) = await ReadPageAsync(request, cancellationToken);
             yield return page;
-
-            // Pruning deletes what a list does not show to be needed, so a list must never end early.
-            request.ContinuationToken = page.IsTruncated != true ? null
-                : page.NextContinuationToken is { Length: > 0 } next ? next
-                : throw new IOException("The service returned a part of a list without a continuation token.");
         }
         while (request.ContinuationToken is not null);
     }
 
-    private async Task<T> CallAsync<T>(Func<IAmazonS3, CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    private async Task<(ListObjectsV2Response Page, string? Next)> ReadPageAsync(ListObjectsV2Request request, CancellationToken cancellationToken)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(CallTimeout);
+        request.BucketName = bucket;
+        var page = await CallAsync(client => client.ListObjectsV2Async(request, cancellationToken), cancellationToken);
+
+        // Pruning deletes what a list does not show to be needed, so a list must never end early.
+        return page.IsTruncated != true ? (page, null)
+            : page.NextContinuationToken is { Length: > 0 } next ? (page, next)
+            : throw new IOException("The service returned a part of a list without a continuation token.");
+    }
+
+    private async Task<T> CallAsync<T>(Func<IAmazonS3, Task<T>> call, CancellationToken cancellationToken)
+    {
         try
         {
-            return await call(_client.Value, timeout.Token);
+            return await call(_client.Value);
         }
-        catch (Exception failure) when (failure is not OperationCanceledException)
+        catch (Exception failure)
         {
             // The SDK's sources of credentials and its parsers throw many types of exceptions.
-            throw new IOException(failure.Message, failure);
-        }
-        catch (OperationCanceledException failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new IOException("The service did not answer in time.", failure);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw IsRefusal(failure) ? new TargetRefusedException(failure.Message, failure) : new IOException(failure.Message, failure);
         }
     }
 
@@ -131,6 +161,9 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         private readonly HostDialer _dialer = new(TimeProvider.System);
 
         public override HttpClient CreateHttpClient(IClientConfig clientConfig) =>
-            new(new SocketsHttpHandler { AllowAutoRedirect = clientConfig.AllowAutoRedirect, ConnectCallback = _dialer.OpenAsync }) { Timeout = CallTimeout };
+            new(new SocketsHttpHandler { AllowAutoRedirect = clientConfig.AllowAutoRedirect, ConnectCallback = _dialer.OpenAsync })
+            {
+                Timeout = Timeout.InfiniteTimeSpan,
+            };
     }
 }

@@ -52,7 +52,15 @@ public readonly record struct WallTime(long UnixMilliseconds) : IComparable<Wall
     /// <returns>False if the text is not such a time, or if the time is before 1970.</returns>
     public static bool TryParse(string text, out WallTime time)
     {
-        var isTime = DateTimeOffset.TryParseExact(text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed)
+        // RFC 3339 allows the letters t and z, and any number of decimals. The formats take seven.
+        var usual = text?.ToUpperInvariant() ?? string.Empty;
+        if (usual.IndexOf('.', StringComparison.Ordinal) is >= 0 and var point
+            && usual.AsSpan(point + 1).IndexOfAnyExceptInRange('0', '9') is > 7 and var digits)
+        {
+            usual = usual.Remove(point + 8, digits - 7);
+        }
+
+        var isTime = DateTimeOffset.TryParseExact(usual, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed)
             && parsed >= DateTimeOffset.UnixEpoch;
         time = isTime ? new WallTime(parsed.ToUnixTimeMilliseconds()) : Zero;
         return isTime;

@@ -32,7 +32,8 @@ internal sealed class DatacenterBackups : IAsyncDisposable
         };
         var runner = new BackupRunner(router, silo, environment.Random, datacenter.Backup.FixedHold);
         router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
-            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects))
+            router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects,
+            () => router.Map.Topology))
         {
             Memory = environment.PlanMemory(datacenter.Buckets.MemoryLimitBytes),
         };
@@ -48,7 +49,8 @@ internal sealed class DatacenterBackups : IAsyncDisposable
     }
 
     /// <summary>Runs the schedules in this process, driven by a timer.</summary>
-    public void RunSchedules() => RunSchedules(new LocalSchedules(Service, _scheduler ?? new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler), default);
+    public void RunSchedules() =>
+        RunSchedules(new LocalSchedules(Service, _scheduler ?? new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler), TimeSpan.FromMilliseconds(1));
 
     /// <summary>Runs the schedules through a driver, from the time that the store serves.</summary>
     /// <param name="driver">Reaches the schedulers.</param>

@@ -30,7 +30,7 @@ internal static class BackupRoutes
             .Returns<BackupEntry>().Fails(PreconditionFailed, BackupDamaged);
         api.Post("/v1/backups", "createBackup", BackupHandler.CreateAsync, "Starts a backup of all keyspaces.")
             .With(Target, new("exclude", "At most 50 keyspaces to leave out, separated by commas."), AllowPlaintext)
-            .With(NewTarget)
+            .With(NewTarget, ApiParameter.Flag("full", "Writes everything again, and uses no object of an earlier backup."))
             .StartsOperation();
         api.Get("/v1/backups/{id}", "getBackup", BackupHandler.GetAsync, "Shows a backup and its keyspaces.")
             .With(Id, AnyTarget).Returns<BackupAnswer>().Fails(BackupDamaged);
@@ -45,6 +45,7 @@ internal static class BackupRoutes
         api.Post("/v1/backups/prune", "pruneBackups", BackupHandler.PruneAsync, "Starts to delete the backups that the retention does not keep.")
             .With(Target, new("keep", "The retention, such as `24h,14d,8w`. Default: that of the schedule."))
             .With(ApiParameter.Flag("dry-run", "Only reports what would be deleted."))
+            .With(ApiParameter.Flag("trust-clock", "Also counts the long gaps between backups towards their age."))
             .StartsOperation().Fails(BackupDamaged);
 
         var target = Target with { Description = "The name of the target.", In = ApiLocation.Path, IsRequired = true };

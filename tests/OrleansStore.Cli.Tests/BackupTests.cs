@@ -137,6 +137,29 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task FullBackup_WritesEverythingAgain_AndIsFoundByATimeWithNineDecimals()
+    {
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        await ostore.RunAsync("put", "a", "1");
+        (await ostore.RunAsync("backup", "create")).Ends(ExitCode.Ok);
+
+        var id = (await ostore.RunAsync("backup", "create", "--full")).Ends(ExitCode.Ok).Lines[0];
+
+        var backup = (await ostore.RunAsync("backup", "show", id, "-o", "json")).Json.GetProperty("backup");
+        Assert.Equal(backup.GetProperty("storedBytes").GetInt64(), backup.GetProperty("writtenBytes").GetInt64());
+        var time = backup.GetProperty("time").GetString()!.Replace("Z", "999999z", StringComparison.Ordinal);
+        Assert.Contains(id, (await ostore.RunAsync("backup", "export", "--at", time)).Ends(ExitCode.Ok).Errors, StringComparison.Ordinal);
+        (await ostore.RunAsync("backup", "prune", "--keep", "0h", "--trust-clock")).Ends(ExitCode.Ok);
+        var thin = (await ostore.RunAsync("backup", "schedule", "main", "--every", "5m", "--keep", "7d")).Ends(ExitCode.Ok);
+        Assert.Contains("only the last backup of each day", thin.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(30, "24h,7d", false), InlineData(86_400, "7d", false), InlineData(86_400, "8w", true), InlineData(30, "0h", false)]
+    public void Schedule_GetsAWarning_IfItKeepsFewerBackupsThanItSeems(int seconds, string keep, bool warns) =>
+        Assert.Equal(warns, BackupText.FindWarning(new BackupScheduleBody(TimeSpan.FromSeconds(seconds), keep)) is not null);
+
+    [Fact]
     public void List_ShowsAPeriodInOneRow()
     {
         var period = new BackupPeriodEntry("first", new WallTime(0), 2880, TimeSpan.FromSeconds(30), 3_000_000);

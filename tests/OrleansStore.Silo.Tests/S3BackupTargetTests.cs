@@ -1,6 +1,8 @@
+using System.Net;
 using System.Reflection;
 using Amazon.S3;
 using Amazon.S3.Model;
+using OrleansStore.Archive.Targets;
 using OrleansStore.Silo.Backups;
 
 namespace OrleansStore.Silo.Tests;
@@ -24,6 +26,15 @@ public sealed class S3BackupTargetTests
     [Fact]
     public Task AnyExceptionOfTheSdk_IsAFailureOfTheTarget() => Assert.ThrowsAsync<IOException>(
         () => new S3BackupTarget("backups", "", static () => throw new InvalidOperationException()).DeleteAsync("name", default));
+
+    [Theory]
+    [InlineData(HttpStatusCode.Forbidden, true), InlineData(HttpStatusCode.ServiceUnavailable, false), InlineData(HttpStatusCode.BadRequest, false)]
+    public async Task OnlyARefusal_IsFinal(HttpStatusCode status, bool isRefusal)
+    {
+        var target = new S3BackupTarget("backups", "", () => throw new AmazonS3Exception("No.") { StatusCode = status });
+
+        Assert.Equal(isRefusal, await Assert.ThrowsAnyAsync<IOException>(() => target.ReadAsync("name", new byte[1], default)) is TargetRefusedException);
+    }
 
     private sealed class RecordingClient() : AmazonS3Client("test", "test", S3BackupTarget.Configure(new Uri("http://127.0.0.1:1"), region: null))
     {

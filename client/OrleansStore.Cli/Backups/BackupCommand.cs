@@ -38,6 +38,8 @@ internal sealed class BackupCommand : CommandGroup
     private readonly Option<string?> _exclude = NewOption.Text("--exclude", "KEYSPACES", "Leave out these keyspaces, separated by commas.");
     private readonly Option<bool> _allowPlaintext = NewOption.Flag("--allow-plaintext", "Write without a key although the target has encrypted backups.");
     private readonly Option<bool> _newTarget = NewOption.Flag("--new-target", "Accept that the earlier backups have vanished from the target.");
+    private readonly Option<bool> _isFull = NewOption.Flag("--full", "Write everything again, and use no object of an earlier backup.");
+    private readonly Option<bool> _trustsClock = NewOption.Flag("--trust-clock", "Also count the long gaps between backups towards their age.");
     private readonly Option<bool> _isOff = NewOption.Flag("--off", "Turn the schedule off. The backups stay.");
     private readonly Option<TimeSpan?> _every = DurationOption.CreateOptional(
         "--every", "The time between two backups, from 10s to 30d.", TimeSpan.FromSeconds(10), TimeSpan.FromDays(30));
@@ -56,7 +58,7 @@ internal sealed class BackupCommand : CommandGroup
         Add(
             "create",
             "Backs up all keyspaces and files at one instant, and prints the id.\nIf some cannot be read, it saves the rest, names them, and exits with 1.",
-            [_target, _exclude, _allowPlaintext, _newTarget],
+            [_target, _exclude, _isFull, _allowPlaintext, _newTarget],
             CreateAsync,
             "ostore backup create",
             "ostore backup create --exclude cache,sessions");
@@ -96,7 +98,7 @@ internal sealed class BackupCommand : CommandGroup
         Add(
             "prune",
             "Deletes the backups that the schedule or --keep does not keep.\nThe newest backup, the newest verified one, and rescues are always kept.",
-            [_target, _keep, _isDryRun],
+            [_target, _keep, _isDryRun, _trustsClock],
             PruneAsync,
             "ostore backup prune --keep 24h,14d,8w --dry-run");
         Add("delete", "Deletes one backup, unless it is the newest.", [_id, _in], DeleteAsync, $"ostore backup delete {ExampleId}");
@@ -131,6 +133,7 @@ internal sealed class BackupCommand : CommandGroup
             Exclude = ExcludedOf(arguments) ?? [],
             AllowPlaintext = arguments.GetValue(_allowPlaintext),
             NewTarget = arguments.GetValue(_newTarget),
+            Full = arguments.GetValue(_isFull),
         };
         var started = await session.Connection.Backups.CreateWithOptionsAsync(options, cancellationToken);
         var done = await OperationProgress.FollowAsync(session, started, cancellationToken);
@@ -206,14 +209,19 @@ internal sealed class BackupCommand : CommandGroup
             _ => throw new UsageException("Give both --every and --keep, or only --off. `ostore backup list` shows the schedules."),
         };
         await backups.RunAsync(BackupCalls.Schedule(target, schedule), cancellationToken);
+        if (schedule is not null && BackupText.FindWarning(schedule) is { } warning)
+        {
+            session.Notify($"ostore: {warning}");
+        }
+
         var entry = (await new StoreSource(session, target).ListAsync(limit: 1, isFolded: false, cancellationToken)).Targets[0];
         return session.WriteResult(entry, ContractJson.TypeOf<BackupTargetEntry>(), BackupText.Describe(entry).Select(Rendering.TerminalText.Plain));
     }
 
     private async Task<ExitCode> PruneAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var started = await session.Connection.Backups.PruneAsync(
-            arguments.GetValue(_target), arguments.GetValue(_keep), arguments.GetValue(_isDryRun), cancellationToken);
+        var call = BackupCalls.Prune(arguments.GetValue(_target), arguments.GetValue(_keep), arguments.GetValue(_isDryRun), arguments.GetValue(_trustsClock));
+        var started = await session.Connection.Backups.RunAsync(call, cancellationToken);
         return OperationProgress.Write(session, await OperationProgress.FollowAsync(session, started, cancellationToken));
     }
 

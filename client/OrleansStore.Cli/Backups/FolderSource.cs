@@ -9,10 +9,12 @@ using OrleansStore.Storage.Encryption;
 namespace OrleansStore.Cli.Backups;
 
 /// <summary>Reads the backups in a folder without a store. It writes nothing, so the folder may be read-only.</summary>
-internal sealed class FolderSource(CliSession session, FolderBackupTarget target, MasterKeys? keys) : IBackupSource
+internal sealed class FolderSource(CliSession session, TargetCalls target, MasterKeys? keys) : IBackupSource
 {
     /// <summary>The name under which the folder is listed. No target of a store can have it.</summary>
     public const string TargetName = "(folder)";
+
+    private static readonly TimeSpan RetryTime = TimeSpan.FromMinutes(1);
 
     private BackupReader? _reader;
 
@@ -27,7 +29,8 @@ internal sealed class FolderSource(CliSession session, FolderBackupTarget target
 
         try
         {
-            return new FolderSource(session, new FolderBackupTarget(path), keyFile is null ? null : BackupKeyFile.Read(keyFile));
+            var calls = new TargetCalls(new FolderBackupTarget(path), session.Host.Time, RetryTime);
+            return new FolderSource(session, calls, keyFile is null ? null : BackupKeyFile.Read(keyFile));
         }
         catch (FormatException invalid)
         {
@@ -41,7 +44,7 @@ internal sealed class FolderSource(CliSession session, FolderBackupTarget target
             ? BackupCatalog.ListPeriodsAsync(target, limit, cancellationToken)
             : BackupCatalog.ListAsync(target, limit, cancellationToken));
         cancellationToken.ThrowIfCancellationRequested();
-        return new BackupsAnswer([new(TargetName, target.Location)], [.. backups.Select(EntryOf)], hasMore);
+        return new BackupsAnswer([new(TargetName, target.Target.Location)], [.. backups.Select(EntryOf)], hasMore);
     });
 
     public Task<BackupAnswer> ShowAsync(string id, CancellationToken cancellationToken) => ExplainAsync(async () =>

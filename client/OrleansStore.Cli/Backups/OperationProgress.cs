@@ -6,7 +6,7 @@ using OrleansStore.Contract;
 namespace OrleansStore.Cli.Backups;
 
 /// <summary>Waits for a long operation of the store, and shows its progress and its result.</summary>
-internal sealed class OperationProgress(StoreOperation first) : IProgress<StoreOperation>
+internal sealed class OperationProgress(CliSession session, StoreOperation first) : IProgress<StoreOperation>
 {
     private volatile StoreOperation _latest = first;
 
@@ -14,7 +14,7 @@ internal sealed class OperationProgress(StoreOperation first) : IProgress<StoreO
     /// <exception cref="FailureException">It failed.</exception>
     public static async Task<StoreOperation> FollowAsync(CliSession session, StoreOperation operation, CancellationToken cancellationToken)
     {
-        var progress = new OperationProgress(operation);
+        var progress = new OperationProgress(session, operation);
         try
         {
             var waiting = session.Connection.Backups.WaitAsync(operation, progress, cancellationToken).AsTask();
@@ -42,9 +42,19 @@ internal sealed class OperationProgress(StoreOperation first) : IProgress<StoreO
     public static ExitCode Write(CliSession session, StoreOperation operation, params IEnumerable<string> lines) =>
         session.WriteResult(operation.Answer, ContractJson.TypeOf<OperationAnswer>(), lines.Concat(operation.Notes).Select(TerminalText.Plain));
 
-    public void Report(StoreOperation value) => _latest = value;
+    public void Report(StoreOperation value)
+    {
+        if (value.Retrying is { } failure && _latest.Retrying is null)
+        {
+            session.Notify(TerminalText.Plain($"ostore: The store is trying again. {failure}"));
+        }
+
+        _latest = value;
+    }
+
+    private static string TitleOf(StoreOperation operation) => $"{operation.Step ?? operation.Kind}{(operation.Retrying is null ? null : ", trying again")}";
 
     private (string Title, double? Share) Describe() => _latest is var latest && latest.TotalRecords is > 0 and var total
-        ? ($"{latest.Step ?? latest.Kind}", (double)latest.Records / total)
-        : ($"{latest.Step ?? latest.Kind}: {latest.Records:N0} records", null);
+        ? (TitleOf(latest), (double)latest.Records / total)
+        : ($"{TitleOf(latest)}: {latest.Records:N0} records", null);
 }

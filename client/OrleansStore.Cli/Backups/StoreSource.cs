@@ -33,7 +33,7 @@ internal sealed class StoreSource(CliSession session, string? target) : IBackupS
     }
 
     public async Task<BackupAnswer> ShowAsync(string id, CancellationToken cancellationToken) =>
-        await session.Connection.Backups.RunAsync(BackupCalls.Show(id, target), cancellationToken);
+        await session.Connection.Backups.RunAsync(BackupCalls.Show(id, target), session.BulkTimeout, cancellationToken);
 
     public async Task<long> VerifyAsync(string id, CancellationToken cancellationToken)
     {
@@ -49,5 +49,5 @@ internal sealed class StoreSource(CliSession session, string? target) : IBackupS
 
     public async Task<BackupRecordsAnswer> ReadAsync(
         string id, string keyspace, ReadOnlyMemory<byte> prefix, int cursor, CancellationToken cancellationToken) =>
-        await session.Connection.Backups.RunAsync(BackupCalls.Read(id, target, keyspace, prefix.Span, cursor), cancellationToken);
+        await session.Connection.Backups.RunAsync(BackupCalls.Read(id, target, keyspace, prefix.Span, cursor), session.BulkTimeout, cancellationToken);
 }

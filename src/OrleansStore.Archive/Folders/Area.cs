@@ -10,12 +10,13 @@ internal static class Area
     public const string Blobs = "blobs";
 
     /// <summary>One marker for each run that has not finished. It contains the id of the backup whose objects the run reuses.</summary>
+    /// <remarks>A restore protects its backup with such a marker too. See <see cref="Archive.Manifests.BackupId.IsPin"/>.</remarks>
     public const string Runs = "runs";
 
     /// <summary>One marker for each backup that passed verification. It contains the time.</summary>
     public const string Verified = "verified";
 
-    /// <summary>One marker for each backup that failed verification. It contains the error message.</summary>
+    /// <summary>One marker for each backup that failed verification. See <see cref="DamageMarker"/>.</summary>
     public const string Damaged = "damaged";
 
     /// <summary>The schedule, which is a single object.</summary>

@@ -12,6 +12,9 @@ internal static class ManifestFiles
 {
     private const int UsualSummaryBytes = 4096;
 
+    // An archive class can make thousands of manifests unreadable at once.
+    private const int MaxSearched = 16;
+
     /// <summary>Whether an error concerns one backup, and not the target as a whole.</summary>
     public static bool IsUnreadable(StoreException failure) => failure.Code is ErrorCode.NotFound or ErrorCode.BackupDamaged or ErrorCode.BadRequest;
 
@@ -34,11 +37,11 @@ internal static class ManifestFiles
         }
     }
 
-    /// <summary>Returns the last summary that can be read among some backups, or null.</summary>
+    /// <summary>Returns the last summary that can be read among the latest of some backups, or null.</summary>
     public static async Task<BackupSummary?> FindNewestSummaryAsync(this StoreFolder folder, List<BackupId> backups, CancellationToken cancellationToken)
     {
         BackupSummary? summary = null;
-        for (var i = backups.Count - 1; i >= 0 && summary is null; i--)
+        for (var i = backups.Count - 1; i >= Math.Max(0, backups.Count - MaxSearched) && summary is null; i--)
         {
             summary = await folder.TryReadSummaryAsync(backups[i], cancellationToken);
         }
@@ -53,6 +56,11 @@ internal static class ManifestFiles
         var codec = ObjectCodec.ForReading(summary, folder.Keys);
         return await DecodeAsync(folder, id, storedBytes + 1, stored => ManifestFormat.Decode(stored, codec), cancellationToken);
     }
+
+    /// <summary>Reads a manifest that was just written. Its length is known, so one request suffices.</summary>
+    public static Task<BackupManifest> ReadBackAsync(
+        this StoreFolder folder, BackupId id, int storedBytes, ObjectCodec codec, CancellationToken cancellationToken) =>
+        DecodeAsync(folder, id, storedBytes + 1, stored => ManifestFormat.Decode(stored, codec), cancellationToken);
 
     private static async Task<(BackupSummary Summary, int StoredBytes, int JsonBytes)> ReadStartAsync(
         StoreFolder folder, BackupId id, CancellationToken cancellationToken)

@@ -11,7 +11,13 @@ internal readonly record struct BackupId(long UnixSeconds, uint StorePrefix, ulo
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string Rescue = "rescue";
 
+    // No fencing token is this high.
+    private const ulong FirstPin = 1UL << 63;
+
     public bool IsRescue => Sequence == 0;
+
+    /// <summary>Whether it names the marker of a restore. All releases take that for a later run, and keep the backup that it names.</summary>
+    public bool IsPin => Sequence >= FirstPin;
 
     public DateTimeOffset Time => DateTimeOffset.FromUnixTimeSeconds(UnixSeconds);
 
@@ -22,6 +28,8 @@ internal readonly record struct BackupId(long UnixSeconds, uint StorePrefix, ulo
     }
 
     public static BackupId ForRescue(StoreId store, DateTimeOffset now) => new(now.ToUnixTimeSeconds(), PrefixOf(store), 0);
+
+    public static BackupId ForPin(StoreId store, DateTimeOffset now, ulong random) => Create(store, now, random | FirstPin);
 
     public static uint PrefixOf(StoreId store) => (uint)(store.Value >> 96);
 

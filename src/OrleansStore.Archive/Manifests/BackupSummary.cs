@@ -34,6 +34,9 @@ internal sealed record BackupSummary
     /// <summary>The number of files, keyspaces and transactions that the run could not read; null unless the backup is partial.</summary>
     public int? Omissions { get; init; }
 
+    /// <summary>The keyspaces that have omissions. It is null unless the backup is partial, and in the backups of release 0.7 and earlier.</summary>
+    public IReadOnlyList<string>? PartialKeyspaces { get; init; }
+
     /// <summary>The keyspaces that were left out on request; null for none.</summary>
     public IReadOnlyList<string>? Excluded { get; init; }
 

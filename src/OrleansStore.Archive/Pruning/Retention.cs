@@ -44,28 +44,33 @@ internal sealed record Retention(int Hours, int Days, int Weeks)
     /// <param name="backups">The backups, oldest first.</param>
     /// <param name="damaged">Those that failed verification. They never stand for a day or a week.</param>
     /// <param name="now">The current time.</param>
-    public HashSet<BackupId> Select(IReadOnlyList<BackupId> backups, IReadOnlyCollection<BackupId> damaged, DateTimeOffset now)
-    {
-        if (backups.Count == 0)
-        {
-            return [];
-        }
-
+    public HashSet<BackupId> Select(IReadOnlyList<BackupId> backups, IReadOnlyCollection<BackupId> damaged, DateTimeOffset now) =>
         // Ages count from the newest backup, so that nothing expires while backups fail.
-        var end = Math.Min(now.ToUnixTimeSeconds(), backups[^1].UnixSeconds);
-        var intact = backups.Except(damaged).ToList();
-        return
-        [
-            .. backups.Where(backup => Hours > 0 && end - backup.UnixSeconds < Hours * 3600L),
-            .. LastOfEach(Days, seconds => seconds / DaySeconds),
-            .. LastOfEach(Weeks, seconds => ((seconds / DaySeconds) + DaysSinceMonday) / 7),
-        ];
+        backups.Count == 0 ? [] : SelectAt(backups, damaged, now < backups[^1].Time ? now : backups[^1].Time);
 
-        IEnumerable<BackupId> LastOfEach(int periods, Func<long, long> periodOf) => intact.GroupBy(backup => periodOf(backup.UnixSeconds))
-            .Where(period => periods > 0 && periodOf(end) - period.Key < periods).Select(period => period.Last());
+    /// <summary>Returns the backups to keep if all periods end at a given time.</summary>
+    public HashSet<BackupId> SelectAt(IReadOnlyList<BackupId> backups, IReadOnlyCollection<BackupId> damaged, DateTimeOffset end)
+    {
+        var intact = backups.Except(damaged).ToList();
+        return [.. backups.Where(backup => IsInHours(backup.Time, end)), .. LastOfEach(Days, DayOf), .. LastOfEach(Weeks, WeekOf)];
+
+        IEnumerable<BackupId> LastOfEach(int periods, Func<DateTimeOffset, long> periodOf) => intact.GroupBy(backup => periodOf(backup.Time))
+            .Select(period => period.Last()).Where(last => IsIn(periods, periodOf, last.Time, end));
     }
+
+    /// <summary>Returns whether a time lies in one of the periods, if they end at <paramref name="end"/>.</summary>
+    public bool Reaches(DateTimeOffset time, DateTimeOffset end) => IsInHours(time, end) || IsIn(Days, DayOf, time, end) || IsIn(Weeks, WeekOf, time, end);
 
     public override string ToString() => this is (0, 0, 0)
         ? "0h"
         : string.Join(',', new[] { (Hours, 'h'), (Days, 'd'), (Weeks, 'w') }.Where(part => part.Item1 > 0).Select(part => $"{part.Item1}{part.Item2}"));
+
+    private static long DayOf(DateTimeOffset time) => time.ToUnixTimeSeconds() / DaySeconds;
+
+    private static long WeekOf(DateTimeOffset time) => (DayOf(time) + DaysSinceMonday) / 7;
+
+    private static bool IsIn(int periods, Func<DateTimeOffset, long> periodOf, DateTimeOffset time, DateTimeOffset end) =>
+        periods > 0 && periodOf(end) - periodOf(time) < periods;
+
+    private bool IsInHours(DateTimeOffset time, DateTimeOffset end) => Hours > 0 && end - time < TimeSpan.FromHours(Hours);
 }

@@ -1,6 +1,5 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
-using OrleansStore.Archive.Writing;
 
 namespace OrleansStore.Archive.Pruning;
 
@@ -18,20 +17,16 @@ internal static class SharedDamage
         Dictionary<BackupId, List<BackupId>> affected = [];
         foreach (var damaged in await folder.ListIdsAsync(Area.Damaged, cancellationToken))
         {
-            var marker = await folder.ReadTextAsync($"{Area.Damaged}/{damaged}", cancellationToken) ?? string.Empty;
-
-            // Unless the next backup wrote the object again, later ones may need it until the next full backup.
-            var last = marker.EndsWith(ParentBackup.KnownDamage, StringComparison.Ordinal) ? damaged.Sequence : ulong.MaxValue;
-            affected[damaged] = FindRun(marker) is { IsRescue: false, Sequence: var first }
-                ? [.. backups.Where(each => each.Base.Sequence <= first && first <= each.Id.Sequence && each.Id.Sequence <= last).Select(each => each.Id)]
-                : [];
+            var marker = await DamageMarker.ReadAsync(folder, damaged, cancellationToken);
+            affected[damaged] = [.. backups.Where(each => marker is not null && Affects(marker, damaged, each)).Select(static each => each.Id)];
         }
 
         return affected;
     }
 
-    // A marker holds an error message. If a chunk or a blob is damaged, one word of it ends with the name of that object.
-    private static BackupId? FindRun(string marker) => marker.Split(' ')
-        .Select(static word => ObjectFiles.ParseName(string.Join('/', word.Split('/').TakeLast(3)))?.Run)
-        .FirstOrDefault(static run => run is not null);
+    /// <summary>Returns whether a backup may need the object that the marker of another one names.</summary>
+    /// <remarks>Unless the next backup wrote the object again, later ones may need it until the next full backup.</remarks>
+    public static bool Affects(DamageMarker marker, BackupId damaged, BackupSummary backup) =>
+        marker.Run is { IsRescue: false, Sequence: var first } && backup.Base.Sequence <= first && first <= backup.Id.Sequence
+        && (!marker.IsRewritten || backup.Id.Sequence <= damaged.Sequence);
 }

@@ -14,19 +14,19 @@ internal static class BackupCatalog
 
     /// <summary>Lists the newest backups of all stores, newest first. It needs no key.</summary>
     /// <returns>At most <paramref name="limit"/> backups, and whether there are more.</returns>
-    public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListAsync(IBackupTarget target, int limit, CancellationToken cancellationToken)
+    public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListAsync(TargetCalls calls, int limit, CancellationToken cancellationToken)
     {
-        var all = await ListIdsAsync(target, cancellationToken);
+        var all = await ListIdsAsync(calls, cancellationToken);
         List<ListedBackup> backups = [];
         await DescribeAsync(all.Take(limit), backups, cancellationToken);
         return (backups, all.Count > limit);
     }
 
     /// <summary>As <see cref="ListAsync"/>, but a period of frequent backups counts as one. If it is cancelled, it returns those that it has read.</summary>
-    public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListPeriodsAsync(IBackupTarget target, int limit, CancellationToken cancellationToken)
+    public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListPeriodsAsync(TargetCalls calls, int limit, CancellationToken cancellationToken)
     {
         // A long gap between two ids always begins a new row, so the ids alone show which backups are beyond the limit.
-        var (all, rows) = (await ListIdsAsync(target, cancellationToken), 1);
+        var (all, rows) = (await ListIdsAsync(calls, cancellationToken), 1);
         var wanted = all.TakeWhile((each, i) => i == 0 || all[i - 1].Id.Time - each.Id.Time <= BackupPeriods.MaxInterval || ++rows <= limit)
             .Take(MaxFolded).ToList();
         var hasMore = wanted.Count < all.Count;
@@ -58,10 +58,16 @@ internal static class BackupCatalog
     public static async Task<string?> VerifyAsync(
         StoreFolder folder, BackupId id, TimeProvider time, Action<long, long> progress, CancellationToken cancellationToken)
     {
+        string? current = null;
         try
         {
-            var reader = await BackupReader.OpenAsync(folder, id, cancellationToken);
-            await reader.VerifyAsync(done => progress(done, reader.Manifest.Summary.Records), cancellationToken);
+            var (reader, before) = (await BackupReader.OpenAsync(folder, id, cancellationToken), 0L);
+            foreach (var keyspace in reader.Manifest.Keyspaces)
+            {
+                current = keyspace.Name;
+                await reader.VerifyAsync([keyspace], done => progress(before + done, reader.Manifest.Summary.Records), cancellationToken);
+                before += keyspace.Buckets.Sum(static bucket => bucket.Records);
+            }
         }
         catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
         {
@@ -71,7 +77,7 @@ internal static class BackupCatalog
                 throw ManifestFiles.NotFound(id, folder.Location);
             }
 
-            await RecordDamageAsync(folder, id, damage, cancellationToken);
+            await RecordDamageAsync(folder, id, DamageMarker.Of(damage, current), cancellationToken);
             throw;
         }
 
@@ -89,17 +95,17 @@ internal static class BackupCatalog
 
     /// <summary>Marks a backup as damaged, which the metrics report.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.BackupDamaged"/>: the target failed. The message names both errors.</exception>
-    public static async Task RecordDamageAsync(StoreFolder folder, BackupId id, StoreException damage, CancellationToken cancellationToken)
+    public static async Task RecordDamageAsync(StoreFolder folder, BackupId id, DamageMarker damage, CancellationToken cancellationToken)
     {
         try
         {
-            await folder.WriteTextAsync($"{Area.Damaged}/{id}", damage.Message, cancellationToken);
+            await damage.WriteAsync(folder, id, cancellationToken);
             await folder.DeleteAsync($"{Area.Verified}/{id}", cancellationToken);
         }
         catch (StoreException failure)
         {
             // The damage matters more than the failure of the target.
-            throw new StoreException(ErrorCode.BackupDamaged, $"{damage.Message} This could not be recorded. {failure.Message}", innerException: damage);
+            throw new StoreException(ErrorCode.BackupDamaged, $"{damage.Message} This could not be recorded. {failure.Message}", innerException: failure);
         }
     }
 
@@ -118,10 +124,10 @@ internal static class BackupCatalog
         }
     }
 
-    private static async Task<List<(StoreFolder Folder, BackupId Id, bool HasMarker)>> ListIdsAsync(IBackupTarget target, CancellationToken cancellationToken)
+    private static async Task<List<(StoreFolder Folder, BackupId Id, bool HasMarker)>> ListIdsAsync(TargetCalls calls, CancellationToken cancellationToken)
     {
         List<(StoreFolder Folder, BackupId Id, bool HasMarker)> all = [];
-        foreach (var folder in await StoreFolder.ListAllAsync(target, keys: null, cancellationToken))
+        foreach (var folder in await StoreFolder.ListAllAsync(calls, keys: null, cancellationToken))
         {
             HashSet<BackupId> marked =
                 [.. await folder.ListIdsAsync(Area.Verified, cancellationToken), .. await folder.ListIdsAsync(Area.Damaged, cancellationToken)];
@@ -141,9 +147,19 @@ internal static class BackupCatalog
         }
     }
 
-    private static async Task<ListedBackup> AddMarkersAsync(StoreFolder folder, ListedBackup backup, CancellationToken cancellationToken) => backup with
+    private static async Task<ListedBackup> AddMarkersAsync(StoreFolder folder, ListedBackup backup, CancellationToken cancellationToken)
     {
-        Verified = WallTime.TryParse(await folder.ReadTextAsync($"{Area.Verified}/{backup.Id}", cancellationToken) ?? "", out var time) ? time : null,
-        Damage = await folder.ReadTextAsync($"{Area.Damaged}/{backup.Id}", cancellationToken),
-    };
+        var damage = await DamageMarker.ReadAsync(folder, backup.Id, cancellationToken);
+        backup = backup with { Damage = damage?.Message, DamagedKeyspaces = damage?.Keyspaces };
+        try
+        {
+            var verified = await folder.ReadTextAsync($"{Area.Verified}/{backup.Id}", cancellationToken);
+            return backup with { Verified = WallTime.TryParse(verified ?? "", out var time) ? time : null };
+        }
+        catch (StoreException unreadable) when (unreadable.Code == ErrorCode.BackupDamaged)
+        {
+            // Only the time of the verification is lost.
+            return backup;
+        }
+    }
 }

@@ -12,6 +12,9 @@ namespace OrleansStore.Archive.Reading;
 /// <remarks>Errors are those of <see cref="ManifestFiles"/>, and <see cref="ErrorCode.Unavailable"/> if the target fails.</remarks>
 internal sealed class BackupReader
 {
+    private const int MaxProbedChunks = 64;
+    private const int ConcurrentProbes = 8;
+
     private readonly ObjectFiles _objects;
     private readonly ChunkCache _cache;
 
@@ -27,9 +30,9 @@ internal sealed class BackupReader
     public BackupManifest Manifest { get; }
 
     /// <summary>Opens a backup of any store in a target.</summary>
-    public static async Task<BackupReader> OpenAsync(IBackupTarget target, BackupId id, MasterKeys? keys, CancellationToken cancellationToken) =>
+    public static async Task<BackupReader> OpenAsync(TargetCalls calls, BackupId id, MasterKeys? keys, CancellationToken cancellationToken) =>
         await OpenAsync(
-            await StoreFolder.FindAsync(target, id, keys, cancellationToken) ?? throw ManifestFiles.NotFound(id, target.Location), id, cancellationToken);
+            await StoreFolder.FindAsync(calls, id, keys, cancellationToken) ?? throw ManifestFiles.NotFound(id, calls.Target.Location), id, cancellationToken);
 
     public static async Task<BackupReader> OpenAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
         new(folder, await folder.ReadManifestAsync(id, cancellationToken));
@@ -38,6 +41,9 @@ internal sealed class BackupReader
     public static bool MayHave(BackupBucket bucket, int slice, NamespaceId namespaceId, ReadOnlySpan<byte> prefix) =>
         BucketSlices.Of(bucket).Starts is var starts && Compare(starts[slice], namespaceId, prefix) <= 0
         && (slice + 1 == starts.Count || Compare(starts[slice + 1], namespaceId, prefix) >= 0);
+
+    /// <summary>Returns a reader of the same backup that makes its calls through another instance of its folder.</summary>
+    public BackupReader Through(StoreFolder folder) => new(folder, Manifest);
 
     /// <summary>Returns the records of a bucket in ascending order, one slice at a time. Their memory stays valid.</summary>
     public async IAsyncEnumerable<IReadOnlyList<BackupRecord>> ReadAsync(BackupBucket bucket, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -85,10 +91,13 @@ internal sealed class BackupReader
     /// <summary>Reads every chunk and blob, and throws at the first damage.</summary>
     /// <param name="recordsDone">Receives the number of records that were checked so far.</param>
     /// <param name="cancellationToken">Cancels the verification.</param>
-    public async Task VerifyAsync(Action<long>? recordsDone, CancellationToken cancellationToken)
+    public Task VerifyAsync(Action<long>? recordsDone, CancellationToken cancellationToken) => VerifyAsync(Manifest.Keyspaces, recordsDone, cancellationToken);
+
+    /// <summary>Verifies some keyspaces of the backup.</summary>
+    public async Task VerifyAsync(IEnumerable<BackupKeyspace> keyspaces, Action<long>? recordsDone, CancellationToken cancellationToken)
     {
         var done = 0L;
-        foreach (var bucket in Manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets))
+        foreach (var bucket in keyspaces.SelectMany(keyspace => keyspace.Buckets))
         {
             // Hidden records and tombstones are checked, but do not count.
             var end = done + bucket.Records;
@@ -103,6 +112,29 @@ internal sealed class BackupReader
 
                 done = Math.Min(done + records.Count, end);
                 recordsDone?.Invoke(done);
+            }
+        }
+    }
+
+    /// <summary>Looks for the newest objects of a keyspace, or of all for null. A copy of a target that was made during backups lacks those.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.BackupDamaged"/>: one is missing.</exception>
+    public async Task ProbeAsync(string? keyspace, CancellationToken cancellationToken)
+    {
+        var chunks = Manifest.Keyspaces.Where(each => keyspace is null || each.Name == keyspace).SelectMany(static each => each.Buckets)
+            .SelectMany(static bucket => bucket.AllChunks).OrderByDescending(static chunk => (chunk.Object.Run.Sequence, chunk.Object.Number));
+        foreach (var batch in chunks.Take(MaxProbedChunks).Chunk(ConcurrentProbes))
+        {
+            await Task.WhenAll(batch.Select(ProbeChunkAsync));
+        }
+
+        async Task ProbeChunkAsync(ChunkReference chunk)
+        {
+            using var plain = new PooledBytes(chunk.Object.Bytes);
+            var blobs = (await _objects.ReadChunkAsync(chunk, plain.Memory, cancellationToken)).Select(static each => each.Blob?.Object);
+            if (blobs.OfType<ObjectReference>().MaxBy(static blob => (blob.Run.Sequence, blob.Number)) is { } newest
+                && ObjectFiles.NameOf(Area.Blobs, newest) is var name && !await Folder.ExistsAsync(name, cancellationToken))
+            {
+                throw Folder.Damage(name, "it is missing");
             }
         }
     }

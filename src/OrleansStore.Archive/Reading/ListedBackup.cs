@@ -10,6 +10,9 @@ namespace OrleansStore.Archive.Reading;
 /// <param name="Damage">The error of its manifest or of its last verification, if there is one.</param>
 internal sealed record ListedBackup(BackupId Id, StoreId Store, BackupSummary? Summary, WallTime? Verified, string? Damage)
 {
+    /// <inheritdoc cref="Folders.DamageMarker.Keyspaces"/>
+    public IReadOnlyList<string>? DamagedKeyspaces { get; init; }
+
     /// <summary>In a folded list, the period that ends with this backup.</summary>
     public BackupPeriod? Period { get; init; }
 

@@ -6,7 +6,7 @@ namespace OrleansStore.Archive.Targets;
 
 /// <summary>Stores backups in a folder, with one file for each object. Only the user of the process can read the files.</summary>
 /// <remarks>The folder must exist. It is never created again, because a volume that was unmounted must not be replaced by the disk below it.</remarks>
-public sealed class FolderBackupTarget : IBackupTarget
+public sealed class FolderBackupTarget : IBackupTarget, IProgressTarget
 {
     /// <summary>Marks a file that is still being written. A crash leaves it behind, and pruning deletes it.</summary>
     internal const string PartialSuffix = ".partial";
@@ -20,6 +20,7 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     private const int MaxMarkerBytes = 4096;
     private const int ListedEntriesPerCall = 1024;
+    private const int ReadBytesPerCall = 256 * 1024;
 
     // A frozen volume still serves reads, which must not count as progress of its writes.
     private readonly FolderThreads _reads;
@@ -35,11 +36,14 @@ public sealed class FolderBackupTarget : IBackupTarget
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        (_reads, _changes) = (new(_root, TimeProvider.System), new(_root, TimeProvider.System));
+        (_reads, _changes) = (new(_root), new(_root));
     }
 
     /// <inheritdoc/>
     public string Location => $"file:{_root}";
+
+    // A sync on a busy disk takes seconds, and shows no progress.
+    TimeSpan IProgressTarget.StallTimeout => TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
     public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
@@ -47,7 +51,24 @@ public sealed class FolderBackupTarget : IBackupTarget
 
     /// <inheritdoc/>
     public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        _reads.RunAsync(() => Read(PathOf(name), buffer.Span), cancellationToken);
+        _reads.RunAsync(() => Read(PathOf(name), buffer.Span, progress: null), cancellationToken);
+
+    async Task IProgressTarget.WriteAsync(string name, ReadOnlyMemory<byte> content, Action progress, CancellationToken cancellationToken)
+    {
+        // The writes share the bandwidth of the volume, so one may take long as long as others complete.
+        _changes.Completed += progress;
+        try
+        {
+            await WriteAsync(name, content, cancellationToken);
+        }
+        finally
+        {
+            _changes.Completed -= progress;
+        }
+    }
+
+    Task<int?> IProgressTarget.ReadAsync(string name, Memory<byte> buffer, Action progress, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => Read(PathOf(name), buffer.Span, progress), cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<string> ListAsync(string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -93,12 +114,19 @@ public sealed class FolderBackupTarget : IBackupTarget
         }
     }
 
-    private static int? Read(string path, Span<byte> buffer)
+    private static int? Read(string path, Span<byte> buffer, Action? progress)
     {
         try
         {
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-            return file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+            var length = 0;
+            while (length < buffer.Length && file.Read(buffer.Slice(length, Math.Min(ReadBytesPerCall, buffer.Length - length))) is > 0 and var read)
+            {
+                length += read;
+                progress?.Invoke();
+            }
+
+            return length;
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -138,7 +166,7 @@ public sealed class FolderBackupTarget : IBackupTarget
         finally
         {
             // An abandoned read may still block its thread, and disposing would wait for it. The finalizer then closes the folder.
-            if (!cancellationToken.IsCancellationRequested && !_reads.IsStalled)
+            if (!cancellationToken.IsCancellationRequested)
             {
                 batches.Dispose();
             }

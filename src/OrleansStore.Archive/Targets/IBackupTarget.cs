@@ -3,7 +3,8 @@ namespace OrleansStore.Archive.Targets;
 /// <summary>A place that stores the objects of backups, such as a folder or a bucket of an object store.</summary>
 /// <remarks>
 /// A name consists of segments that are separated by <c>/</c>, and has only ASCII letters, digits, <c>-</c> and <c>.</c> in them. A list must show every write
-/// and deletion that completed before it began. Methods throw <see cref="IOException"/> if the target fails. Implementations are safe for concurrent use.
+/// and deletion that completed before it began. Methods throw <see cref="IOException"/> if the target fails, and the store then repeats the call.
+/// Implementations are safe for concurrent use.
 /// </remarks>
 public interface IBackupTarget
 {

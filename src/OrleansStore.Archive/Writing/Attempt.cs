@@ -18,6 +18,9 @@ internal sealed record Attempt(DateTimeOffset Time, ulong Epoch, BackupKeyspace[
 
     public int OmissionCount { get; set; }
 
+    /// <inheritdoc cref="BackupSummary.PartialKeyspaces"/>
+    public SortedSet<string> PartialKeyspaces { get; } = new(StringComparer.Ordinal);
+
     /// <inheritdoc cref="BackupSummary.ShortHistory"/>
     public SortedSet<string> ShortHistory { get; } = new(StringComparer.Ordinal);
 

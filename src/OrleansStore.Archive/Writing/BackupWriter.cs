@@ -69,23 +69,23 @@ internal sealed class BackupWriter
     public static async Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, RunOptions options, CancellationToken cancellationToken)
     {
         var codec = ObjectCodec.ForWriting(folder.Keys);
-        var existing = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
+        var existing = options.Newest is { } known ? [known.Summary.Id] : await folder.ListIdsAsync(Area.Manifests, cancellationToken);
         RequireNewest(folder, id, existing);
-        if (existing.Contains(id) || await folder.ExistsAsync($"{Area.Runs}/{id}", cancellationToken))
+        if (existing.Contains(id) || (options.Newest is null && await folder.ExistsAsync($"{Area.Runs}/{id}", cancellationToken)))
         {
             throw new StoreException(ErrorCode.Unavailable, $"Another run has the id {id}. Try again in a second.", isTransient: true);
         }
 
-        var (parent, obstacle) = id.IsRescue || existing is [] or [.., { IsRescue: true }]
+        var (parent, obstacle) = id.IsRescue || options.IsFull || existing is [] or [.., { IsRescue: true }]
             ? default
-            : await ParentBackup.ChooseAsync(folder, existing[^1], codec, options.CheckedBytes, cancellationToken);
+            : await ParentBackup.ChooseAsync(folder, existing[^1], codec, options, cancellationToken);
         await folder.WriteTextAsync($"{Area.Runs}/{id}", parent?.Manifest.Summary.Id.ToString() ?? "full", cancellationToken);
         var unfinished = new UnfinishedRuns(folder, codec, options.MaxResumedObjects);
-        await unfinished.ReadAsync(existing.LastOrDefault().Sequence, id.Sequence, cancellationToken);
+        await (options.Newest is null ? unfinished.ReadAsync(existing.LastOrDefault().Sequence, id.Sequence, cancellationToken) : Task.CompletedTask);
         var writer = new BackupWriter(folder, id, options, codec, parent, unfinished);
         if (writer._lost.Count is > 0 and var lost)
         {
-            writer.AddNote($"Backup {existing[^1]} is damaged: {lost} of its objects are missing or altered. This backup does not depend on them.");
+            writer.AddNote($"Backup {existing[^1]} is damaged: {lost} of its objects are lost. This backup does not depend on them.");
         }
 
         if (obstacle is not null)
@@ -144,7 +144,9 @@ internal sealed class BackupWriter
     {
         var kept = LayerRules.CountKeptLayers(previous, changedKeys);
         var start = new BackupBucket(bucket.Number, position) { Chunks = previous.Chunks, Layers = kept > 0 ? [.. previous.Layers!.Take(kept)] : null };
-        return new LayerWriter(Open(bucket, start, ReadPreviousAsync), previous, ReadPreviousAsync);
+        var keyspace = Current.Keyspaces.First(each => each.Id == bucket.Keyspace.Value).Name;
+        ChunkReader read = (chunks, index, token) => ReadPreviousAsync(keyspace, chunks, index, token);
+        return new LayerWriter(Open(bucket, start, read), previous, read);
     }
 
     /// <summary>Adds a remark for the operator to the manifest. Remarks after the first thousand are dropped.</summary>
@@ -160,10 +162,11 @@ internal sealed class BackupWriter
     }
 
     /// <summary>Marks the backup of the current cut as partial. The manifest describes the first thousand omissions, and counts all.</summary>
-    public void AddOmission(string description)
+    public void AddOmission(string keyspace, string description)
     {
         lock (_gate)
         {
+            Current.PartialKeyspaces.Add(keyspace);
             if (++Current.OmissionCount <= MaxNotes)
             {
                 Current.Omissions.Add(description);
@@ -194,12 +197,13 @@ internal sealed class BackupWriter
         var name = $"{Area.Manifests}/{Id}";
         await RequireObjectsAsync(cancellationToken);
         _mayBePublished = true;
-        await _folder.WriteAsync(name, ManifestFormat.Encode(manifest, _uploader.Codec), cancellationToken);
+        var stored = ManifestFormat.Encode(manifest, _uploader.Codec);
+        await _folder.WriteAsync(name, stored, cancellationToken);
         try
         {
             // If a later run finished first, it may have pruned the objects of this one.
             await RequireObjectsAsync(cancellationToken);
-            await _folder.ReadManifestAsync(Id, cancellationToken);
+            manifest = await _folder.ReadBackAsync(Id, stored.Length, _uploader.Codec, cancellationToken);
         }
         catch (StoreException failure) when (failure.Code is ErrorCode.LockLost or ErrorCode.BackupDamaged)
         {
@@ -240,7 +244,7 @@ internal sealed class BackupWriter
         // A later run writes its marker before it looks for this one. So either it reuses nothing, or it is found here.
         await _folder.DeleteAsync($"{Area.Runs}/{Id}", cancellationToken);
         List<BackupId> others = [.. await _folder.ListIdsAsync(Area.Runs, cancellationToken), .. await _folder.ListIdsAsync(Area.Manifests, cancellationToken)];
-        if (!Id.IsRescue && others.Exists(other => other.Sequence > Id.Sequence))
+        if (!Id.IsRescue && others.Exists(other => other.Sequence > Id.Sequence && !other.IsPin))
         {
             return;
         }
@@ -268,8 +272,12 @@ internal sealed class BackupWriter
     /// <summary>Throws if objects of this run may have been pruned, or may be on a volume that is no longer mounted.</summary>
     private async Task RequireObjectsAsync(CancellationToken cancellationToken)
     {
-        var hasMarker = await _folder.ExistsAsync($"{Area.Runs}/{Id}", cancellationToken);
-        var existing = await _folder.ListIdsAsync(Area.Manifests, cancellationToken);
+        // An idle run has no objects of its own to lose.
+        var hasMarker = _mayBePublished || (Options.Newest is not null && WrittenBytes == 0)
+            || await _folder.ExistsAsync($"{Area.Runs}/{Id}", cancellationToken);
+        var existing = ResumedBytes == 0 && Options.HasLockAsync is { } hasLock && await hasLock(cancellationToken)
+            ? []
+            : await _folder.ListIdsAsync(Area.Manifests, cancellationToken);
         RequireNewest(_folder, Id, existing);
         if (ResumedBytes > 0 && existing.Exists(other => other != Id && other.Sequence >= _unfinished.Runs[0].Sequence))
         {
@@ -277,7 +285,7 @@ internal sealed class BackupWriter
         }
 
         // Pruning removes the marker only after it has seen the manifest. Other backups may be gone by then, so the manifest must stay.
-        if (!hasMarker && !_mayBePublished)
+        if (!hasMarker)
         {
             throw new StoreException(
                 ErrorCode.BackupDamaged, $"Backup {Id} was given up, because its objects have vanished from {_folder.Location}. Check that it is mounted.");
@@ -325,7 +333,8 @@ internal sealed class BackupWriter
     }
 
     // A layer builds on the previous chunks, so their damage fails this run. The marker makes the next one a full backup.
-    private async Task<List<BackupRecord>> ReadPreviousAsync(IReadOnlyList<ChunkReference> chunks, int index, CancellationToken cancellationToken)
+    private async Task<List<BackupRecord>> ReadPreviousAsync(
+        string keyspace, IReadOnlyList<ChunkReference> chunks, int index, CancellationToken cancellationToken)
     {
         try
         {
@@ -335,7 +344,7 @@ internal sealed class BackupWriter
         {
             if (await _folder.ExistsAsync($"{Area.Manifests}/{_parent.Id}", cancellationToken))
             {
-                await BackupCatalog.RecordDamageAsync(_folder, _parent.Id, damage, cancellationToken);
+                await BackupCatalog.RecordDamageAsync(_folder, _parent.Id, DamageMarker.Of(damage, keyspace), cancellationToken);
             }
 
             throw;
@@ -368,6 +377,7 @@ internal sealed class BackupWriter
                 StoredBytes = buckets.Sum(bucket => bucket.StoredBytes),
                 WrittenBytes = WrittenBytes,
                 Omissions = attempt.OmissionCount > 0 ? attempt.OmissionCount : null,
+                PartialKeyspaces = attempt.OmissionCount > 0 ? [.. attempt.PartialKeyspaces] : null,
                 Excluded = Excluded.Count > 0 ? Excluded : null,
                 ShortHistory = attempt.ShortHistory.Count > 0 ? [.. attempt.ShortHistory] : null,
             };

@@ -58,9 +58,11 @@ internal sealed class ObjectUploader(StoreFolder folder, BackupId run, ObjectCod
 
     private async Task UploadAsync(string area, ObjectReference reference, PooledBytes stored, CancellationToken cancellationToken)
     {
-        // After a failure the buffer is not returned to the pool, because a cancelled write may still read it.
-        await folder.WriteAsync(ObjectFiles.NameOf(area, reference), stored.Memory, cancellationToken);
-        stored.Dispose();
+        if (await folder.WriteAsync(ObjectFiles.NameOf(area, reference), stored.Memory, cancellationToken))
+        {
+            stored.Dispose();
+        }
+
         await Files.CheckAsync(area, reference, cancellationToken);
         Interlocked.Add(ref _writtenBytes, reference.StoredBytes);
     }

@@ -10,17 +10,14 @@ namespace OrleansStore.Archive.Writing;
 /// <param name="Check">Its objects that cannot be reused; null if it was not checked.</param>
 internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
 {
-    /// <summary>Ends the marker of a backup whose lost objects are all known. Such damage needs no full backup.</summary>
-    public const string KnownDamage = "The next backup writes them again.";
-
     /// <summary>Returns the backup to reuse, or else the reason for a full backup.</summary>
     public static async Task<(ParentBackup? Parent, string? Obstacle)> ChooseAsync(
-        StoreFolder folder, BackupId newest, ObjectCodec codec, long? checkedBytes, CancellationToken cancellationToken)
+        StoreFolder folder, BackupId newest, ObjectCodec codec, RunOptions options, CancellationToken cancellationToken)
     {
         BackupManifest parent;
         try
         {
-            parent = await folder.ReadManifestAsync(newest, cancellationToken);
+            parent = options.Newest ?? await folder.ReadManifestAsync(newest, cancellationToken);
         }
         catch (StoreException failure) when (ManifestFiles.IsUnreadable(failure))
         {
@@ -36,27 +33,28 @@ internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
         var marked = (await folder.ListIdsAsync(Area.Damaged, cancellationToken)).FindAll(id => id.Sequence >= parent.Summary.Base.Sequence);
         foreach (var damaged in marked)
         {
-            if ((await folder.ReadTextAsync($"{Area.Damaged}/{damaged}", cancellationToken))?.EndsWith(KnownDamage, StringComparison.Ordinal) == false)
+            if (await DamageMarker.ReadAsync(folder, damaged, cancellationToken) is { IsRewritten: false })
             {
                 return (null, "an earlier one failed verification.");
             }
         }
 
-        if (checkedBytes is null && !marked.Contains(newest))
+        var earlier = options.Finding?.Backup.Sequence >= parent.Summary.Base.Sequence ? options.Finding : null;
+        if (options.CheckedBytes is null && earlier is null && !marked.Contains(newest))
         {
             return (new ParentBackup(parent, Check: null), null);
         }
 
-        var check = await ParentCheck.RunAsync(folder, parent, codec, checkedBytes ?? RunOptions.MaxCheckedBytes, cancellationToken);
-        var finding = $"{check.Lost.Count} objects of backup {newest} are missing or altered. All backups since the run of {check.OldestLost} are affected.";
+        var check = await (earlier is not null && options.CheckedBytes is null
+            ? earlier.FollowAsync(parent, cancellationToken)
+            : ParentCheck.RunAsync(folder, parent, codec, options.CheckedBytes ?? RunOptions.MaxCheckedBytes, cancellationToken));
 
         // A runner that has lost its lock may find that the backup was pruned meanwhile.
         if (check.Lost.Count > 0 && await folder.ExistsAsync($"{Area.Manifests}/{newest}", cancellationToken))
         {
-            var damage = new StoreException(ErrorCode.BackupDamaged, check.MayHaveMissedDamage ? finding : $"{finding} {KnownDamage}");
-            await BackupCatalog.RecordDamageAsync(folder, newest, damage, cancellationToken);
+            await BackupCatalog.RecordDamageAsync(folder, newest, check.Describe(), cancellationToken);
         }
 
-        return check.MayHaveMissedDamage ? (null, finding) : (new ParentBackup(parent, check), null);
+        return check.MayHaveMissedDamage ? (null, (check.Lost.Count > 0 ? check : earlier!).Describe().Message) : (new ParentBackup(parent, check), null);
     }
 }

@@ -8,23 +8,21 @@ namespace OrleansStore.Archive.Writing;
 internal sealed class ParentCheck
 {
     private const int MaxReads = 1000;
+    private const int MaxFailedReads = 8;
     private const int ConcurrentReads = 4;
 
     private readonly ObjectFiles _files;
-    private readonly NumberSet<(string Area, BackupId Run)> _present = new();
+    private readonly SortedSet<string> _keyspaces = new(StringComparer.Ordinal);
+    private (string Area, ObjectReference Object)? _oldestLost;
+    private int _failedReads;
 
-    // One object in this many is read. The seed makes each run choose others.
-    private readonly ulong _stride;
-    private readonly ulong _seed;
-    private ulong _oldestLostRun = ulong.MaxValue;
+    private ParentCheck(ObjectFiles files, BackupId backup) => (_files, Backup) = (files, backup);
 
-    private ParentCheck(ObjectFiles files, ulong stride, ulong seed) => (_files, _stride, _seed) = (files, stride, seed);
+    /// <summary>The backup that was checked.</summary>
+    public BackupId Backup { get; }
 
-    /// <summary>The chunks and blobs that are missing or altered. A run numbers both kinds in one series.</summary>
+    /// <summary>The chunks and blobs that are missing, altered or unreadable. A run numbers both kinds in one series.</summary>
     public NumberSet<BackupId> Lost { get; } = new();
-
-    /// <summary>The name of the lost object that was written first; null if none is lost.</summary>
-    public string? OldestLost { get; private set; }
 
     /// <summary>The chunks that are lost, or that refer to a lost blob.</summary>
     public HashSet<ObjectReference> AffectedChunks { get; } = [];
@@ -35,48 +33,80 @@ internal sealed class ParentCheck
     public static async Task<ParentCheck> RunAsync(
         StoreFolder folder, BackupManifest parent, ObjectCodec codec, long maxReadBytes, CancellationToken cancellationToken)
     {
-        var chunks = parent.Keyspaces.SelectMany(keyspace => keyspace.Buckets).SelectMany(bucket => bucket.AllChunks).ToList();
-        var stride = 1 + Math.Max(parent.Summary.StoredBytes / maxReadBytes, chunks.Sum(chunk => 1L + chunk.Blobs.Count) / MaxReads);
-        var check = new ParentCheck(new ObjectFiles(folder, codec), (ulong)stride, new SplitMix64(parent.Summary.Id.Sequence).NextUInt64());
+        NumberSet<(string Area, BackupId Run)> present = new();
         foreach (var area in (string[])[Area.Chunks, Area.Blobs])
         {
             await foreach (var name in folder.ListAsync(area, cancellationToken))
             {
                 if (ObjectFiles.ParseName(name) is var (run, number))
                 {
-                    check._present.Add((area, run), number);
+                    present.Add((area, run), number);
                 }
             }
         }
 
-        foreach (var batch in chunks.Chunk(ConcurrentReads))
-        {
-            foreach (var (chunk, lost) in batch.Zip(await Task.WhenAll(batch.Select(chunk => check.FindLostAsync(chunk, cancellationToken)))))
-            {
-                lost.ForEach(each => check.AddLost(each == chunk.Object ? Area.Chunks : Area.Blobs, each));
-                check.AffectedChunks.UnionWith(lost.Count > 0 ? [chunk.Object] : []);
-            }
-        }
-
+        // One object in this many is read. The seed makes each check choose others.
+        var objects = parent.Keyspaces.SelectMany(ChunksOf).Sum(chunk => 1L + chunk.Blobs.Count);
+        var stride = (ulong)(1 + Math.Max(parent.Summary.StoredBytes / maxReadBytes, objects / MaxReads));
+        var seed = new SplitMix64(parent.Summary.Id.Sequence).NextUInt64();
+        var check = new ParentCheck(new ObjectFiles(folder, codec), parent.Summary.Id);
+        var rules = new Rules(
+            (area, each) => present.Contains((area, each.Run), each.Number),
+            each => new SplitMix64(seed ^ ((ulong)each.Number << 32) ^ each.Checksum).NextUInt64() % stride == 0,
+            ReadsAll: stride == 1);
+        await check.AddAsync(parent, static _ => true, rules, cancellationToken);
         return check;
     }
 
-    private void AddLost(string area, ObjectReference lost)
+    /// <summary>Finds the objects that this check found lost in a later backup. It lists nothing, and reads only the chunks that may refer to them.</summary>
+    public async Task<ParentCheck> FollowAsync(BackupManifest later, CancellationToken cancellationToken)
     {
-        Lost.Add(lost.Run, lost.Number);
-        if (lost.Run.Sequence < _oldestLostRun)
+        var check = new ParentCheck(_files, later.Summary.Id) { MayHaveMissedDamage = MayHaveMissedDamage };
+        await check.AddAsync(
+            later,
+            chunk => chunk.Object.Run.Sequence > Backup.Sequence || AffectedChunks.Contains(chunk.Object),
+            new Rules((_, each) => !Lost.Contains(each.Run, each.Number), static _ => false, ReadsAll: true),
+            cancellationToken);
+        return check;
+    }
+
+    /// <summary>Returns the marker for the backup. Some object must be lost.</summary>
+    public DamageMarker Describe()
+    {
+        var (area, oldest) = _oldestLost!.Value;
+        var message = $"{Lost.Count} objects of backup {Backup} are missing, altered or unreadable. "
+            + $"All backups since the run of {ObjectFiles.NameOf(area, oldest)} are affected.";
+        return new DamageMarker(message, oldest.Run) { IsRewritten = !MayHaveMissedDamage, Keyspaces = [.. _keyspaces] };
+    }
+
+    private static IEnumerable<ChunkReference> ChunksOf(BackupKeyspace keyspace) => keyspace.Buckets.SelectMany(static bucket => bucket.AllChunks);
+
+    private async Task AddAsync(BackupManifest backup, Func<ChunkReference, bool> isSuspect, Rules rules, CancellationToken cancellationToken)
+    {
+        var chunks = backup.Keyspaces.SelectMany(keyspace => ChunksOf(keyspace).Where(isSuspect), static (keyspace, chunk) => (keyspace.Name, Chunk: chunk));
+        foreach (var batch in chunks.Chunk(ConcurrentReads))
         {
-            (_oldestLostRun, OldestLost) = (lost.Run.Sequence, ObjectFiles.NameOf(area, lost));
+            foreach (var ((keyspace, chunk), lost) in batch.Zip(await Task.WhenAll(batch.Select(each => FindLostAsync(each.Chunk, rules, cancellationToken)))))
+            {
+                foreach (var each in lost)
+                {
+                    Lost.Add(each.Run, each.Number);
+                    AffectedChunks.Add(chunk.Object);
+                    _keyspaces.Add(keyspace);
+                    _oldestLost = _oldestLost?.Object.Run.Sequence <= each.Run.Sequence ? _oldestLost : (each == chunk.Object ? Area.Chunks : Area.Blobs, each);
+                }
+            }
         }
     }
 
-    private async Task<List<ObjectReference>> FindLostAsync(ChunkReference chunk, CancellationToken cancellationToken)
+    private async Task<List<ObjectReference>> FindLostAsync(ChunkReference chunk, Rules rules, CancellationToken cancellationToken)
     {
         List<ObjectReference> blobs = [];
-        List<ObjectReference> lost = await IsIntactAsync(Area.Chunks, chunk.Object, mustRead: chunk.Blobs.Count > 0, ListBlobsAsync) ? [] : [chunk.Object];
+        var isIntact = await IsIntactAsync(Area.Chunks, chunk.Object, rules, mustRead: chunk.Blobs.Count > 0, ListBlobsAsync);
+        List<ObjectReference> lost = isIntact ? [] : [chunk.Object];
         foreach (var blob in blobs)
         {
-            if (!await IsIntactAsync(Area.Blobs, blob, mustRead: false, () => _files.CheckAsync(Area.Blobs, blob, cancellationToken)))
+            if (!await IsIntactAsync(Area.Blobs, blob, rules, mustRead: false, () => _files.CheckAsync(Area.Blobs, blob, cancellationToken)))
             {
                 lost.Add(blob);
             }
@@ -91,23 +121,29 @@ internal sealed class ParentCheck
         }
     }
 
-    private async Task<bool> IsIntactAsync(string area, ObjectReference reference, bool mustRead, Func<Task> read)
+    private async Task<bool> IsIntactAsync(string area, ObjectReference reference, Rules rules, bool mustRead, Func<Task> read)
     {
-        if (!_present.Contains((area, reference.Run), reference.Number))
+        if (!rules.IsPresent(area, reference))
         {
             return false;
         }
 
         try
         {
-            var isChosen = new SplitMix64(_seed ^ ((ulong)reference.Number << 32) ^ reference.Checksum).NextUInt64() % _stride == 0;
-            await (mustRead || isChosen ? read() : Task.CompletedTask);
+            // Once no object is reused, further reads would only cost time, and each unreadable object can take a minute.
+            await (!MayHaveMissedDamage && (mustRead || rules.IsSampled(reference)) ? read() : Task.CompletedTask);
             return true;
         }
         catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
         {
-            MayHaveMissedDamage = _stride > 1;
+            if (!rules.ReadsAll || Interlocked.Increment(ref _failedReads) == MaxFailedReads)
+            {
+                MayHaveMissedDamage = true;
+            }
+
             return false;
         }
     }
+
+    private sealed record Rules(Func<string, ObjectReference, bool> IsPresent, Func<ObjectReference, bool> IsSampled, bool ReadsAll);
 }

@@ -1,3 +1,5 @@
+using OrleansStore.Archive.Manifests;
+
 namespace OrleansStore.Archive.Writing;
 
 /// <summary>The settings of one run of a <see cref="BackupWriter"/>.</summary>
@@ -11,6 +13,18 @@ internal sealed record RunOptions
 
     /// <summary>The size of its sample of the previous backup; null to trust that backup, without even listing its objects.</summary>
     public long? CheckedBytes { get; init; } = MaxCheckedBytes;
+
+    /// <summary>Whether it must not build on the previous backup.</summary>
+    public bool IsFull { get; init; }
+
+    /// <summary>The result of a check that ran beside the backups and found lost objects. It replaces the run's own check.</summary>
+    public ParentCheck? Finding { get; init; }
+
+    /// <summary>The newest backup, if the caller has just seen it under its lock and knows of no unfinished run. The run then lists neither again.</summary>
+    public BackupManifest? Newest { get; init; }
+
+    /// <summary>Returns whether the caller certainly still has its lock. That proves without a list that no later run has finished.</summary>
+    public Func<CancellationToken, Task<bool>>? HasLockAsync { get; init; }
 
     /// <summary>Whether the target has a frequent schedule. The run then keeps unused blocks, so that changes of files fit into a layer.</summary>
     public bool IsFrequent { get; init; }

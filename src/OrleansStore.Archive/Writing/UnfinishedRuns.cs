@@ -56,8 +56,18 @@ internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec, int 
         }
     }
 
-    private async Task<ObjectReference?> TryReadAsync(string name, CancellationToken cancellationToken) =>
-        await TryReadAsync(name, UsualBytes, cancellationToken) ?? await TryReadAsync(name, ObjectReference.MaxStoredBytes + 1, cancellationToken);
+    private async Task<ObjectReference?> TryReadAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryReadAsync(name, UsualBytes, cancellationToken) ?? await TryReadAsync(name, ObjectReference.MaxStoredBytes + 1, cancellationToken);
+        }
+        catch (StoreException unreadable) when (unreadable.Code == ErrorCode.BackupDamaged)
+        {
+            // The run writes its content again.
+            return null;
+        }
+    }
 
     private async Task<ObjectReference?> TryReadAsync(string name, int bufferBytes, CancellationToken cancellationToken)
     {

@@ -88,7 +88,8 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         keyspaces.RemoveAll(unavailable.Contains);
         var described = keyspaces.Select(keyspace => Describe(topology, keyspace, topology.CountOf(keyspace.Id).Value));
         writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, described);
-        unavailable.ForEach(keyspace => writer.AddOmission($"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
+        unavailable.ForEach(keyspace =>
+            writer.AddOmission(keyspace.Name, $"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
         foreach (var keyspace in keyspaces)
         {
             try
@@ -133,7 +134,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                 {
                     var old = name.Key.Namespace == NamespaceId.Versions ? $"the old version {VersionKeys.IdOf(name.Key.Bytes.Span)} of " : "";
                     var file = $"{old}the file '{VersionKeys.NameOf(name.Key).GetText()}' of the keyspace {keyspace.Name}";
-                    writer.AddOmission(error == ErrorCode.FileDamaged
+                    writer.AddOmission(keyspace.Name, error == ErrorCode.FileDamaged
                         ? $"The backup lacks {file}, because no intact copy of one of its blocks could be read."
                         : throw new CutLostException($"the blocks of {file} were removed before they were copied"));
                 }

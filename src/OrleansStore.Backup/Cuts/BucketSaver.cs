@@ -37,7 +37,8 @@ internal sealed class BucketSaver(Cut cut, CutReader reader, KeyspaceStatus keys
         var decided = await Task.WhenAll(halves.Select(half => reader.DecideAsync(half, cancellationToken)));
         if (decided.Any(static half => half.HasUndecided))
         {
-            writer.AddOmission($"Bucket {id.Number} of the keyspace {keyspace.Name} may lack a transaction with a keyspace that has no majority.");
+            writer.AddOmission(
+                keyspace.Name, $"Bucket {id.Number} of the keyspace {keyspace.Name} may lack a transaction with a keyspace that has no majority.");
         }
 
         var position = new BucketPosition(Origin, index, decided.Max(static half => half.Revision.Value), decided.Any(static half => half.HadPrepared));

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Archive.Writing;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Work;
 
@@ -14,6 +15,7 @@ namespace OrleansStore.Backup.Hosting;
 /// <param name="Logger">The logger.</param>
 /// <param name="Work">Runs the checks of the schedules.</param>
 /// <param name="MaxResumedObjects">How many objects of failed runs a backup can reuse.</param>
+/// <param name="ReadTopology">Returns the current topology.</param>
 internal sealed record BackupEnvironment(
     IStoreService Store, Func<BackupWriter, CancellationToken, Task> CopyAsync, TimeProvider Time, IRandomSource Random, TaskScheduler Scheduler,
-    ILogger Logger, WorkGroup Work, int MaxResumedObjects);
+    ILogger Logger, WorkGroup Work, int MaxResumedObjects, Func<Topology> ReadTopology);

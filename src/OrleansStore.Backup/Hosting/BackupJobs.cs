@@ -1,5 +1,6 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Archive.Writing;
@@ -9,8 +10,13 @@ using OrleansStore.Storage.Space;
 namespace OrleansStore.Backup.Hosting;
 
 /// <summary>The steps of operations on one folder. Requests and schedules share them.</summary>
-internal sealed class BackupJobs(BackupService service, StoreFolder folder, RunningOperation operation)
+internal sealed class BackupJobs(BackupService service, string target, StoreFolder found, RunningOperation operation)
 {
+    private readonly TargetMemory _memory = service.MemoryOf(target);
+
+    /// <summary>The folder, for the calls of a backup.</summary>
+    public StoreFolder Folder { get; } = service.ForWriting(found, operation);
+
     /// <summary>Returns the error with which the run of a partial backup ends.</summary>
     public static StoreException PartialFailure(BackupSummary backup) => new(
         ErrorCode.BackupDamaged,
@@ -21,14 +27,22 @@ internal sealed class BackupJobs(BackupService service, StoreFolder folder, Runn
     public async Task<BackupSummary> CreateAsync(RunnerLock held, BackupSpec spec, CancellationToken cancellationToken)
     {
         operation.Step = "checking";
-        await (spec.IsNewTarget ? Task.CompletedTask : service.Guard.CheckAsync(folder, cancellationToken));
-        await (spec.AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(folder, cancellationToken));
+        RequireRightClock();
+
+        // A run that continues the previous one of this process knows the state of the target.
+        var (folder, newest) = (Folder, _memory.TakeCommitted() is { } last && last.Summary.Id == spec.Newest && held.IsHeld ? last : null);
+        await (spec.IsNewTarget || newest is not null ? Task.CompletedTask : service.Guard.CheckAsync(folder, cancellationToken));
+        await (spec.AllowsPlaintext || newest is not null ? Task.CompletedTask : TargetGuard.RequireKeyAsync(folder, cancellationToken));
         var now = service.Time.GetUtcNow();
         var id = held.IsHeld ? BackupId.Create(folder.Store, now, held.FencingToken) : BackupId.ForRescue(folder.Store, now);
         var options = new RunOptions
         {
             MaxResumedObjects = service.Environment.MaxResumedObjects,
-            CheckedBytes = service.Upkeep.ChooseCheckedBytes(folder, spec.IsFrequent),
+            CheckedBytes = spec.IsFrequent ? null : _memory.ChooseCheckedBytes(),
+            IsFull = spec.IsFull,
+            Finding = _memory.Finding,
+            Newest = newest,
+            HasLockAsync = newest is null ? null : held.IsStillHeldAsync,
             IsFrequent = spec.IsFrequent && held.IsHeld,
             Runner = spec.Runner,
         };
@@ -45,17 +59,14 @@ internal sealed class BackupJobs(BackupService service, StoreFolder folder, Runn
             operation.FollowRecords(() => writer.Records);
             await service.Environment.CopyAsync(writer, cancellationToken);
             writer.Ended = service.Time.GetUtcNow();
+            RequireRightClock();
             var manifest = await writer.CommitAsync(cancellationToken);
-            if (options.CheckedBytes is not null)
-            {
-                service.Upkeep.NoteChecked(folder);
-            }
-
+            _memory.NoteCommitted(manifest, options);
             var summary = manifest.Summary;
             operation.AddNote($"The backup takes {ByteText.Of(summary.StoredBytes)}, of which this run wrote {ByteText.Of(summary.WrittenBytes)}.");
             AddNotes(writer.ResumedBytes > 0 ? [$"It uses {ByteText.Of(writer.ResumedBytes)} that unfinished runs had saved."] : []);
             AddNotes(manifest.Notes);
-            await (held.IsHeld ? service.Guard.CheckAsync(folder, cancellationToken) : Task.CompletedTask);
+            await (held.IsHeld && newest is null ? service.Guard.CheckAsync(folder, cancellationToken) : Task.CompletedTask);
             return summary;
         }
         catch (StoreException failure)
@@ -73,27 +84,82 @@ internal sealed class BackupJobs(BackupService service, StoreFolder folder, Runn
     {
         (operation.Step, operation.Records) = ("verifying", 0);
         var warning = await BackupCatalog.VerifyAsync(
-            folder, id, service.Time, (done, total) => (operation.Records, operation.TotalRecords) = (done, total), cancellationToken);
+            service.ForReading(found, operation), id, service.Time, (done, total) => (operation.Records, operation.TotalRecords) = (done, total),
+            cancellationToken);
         AddNotes(warning is null ? [] : [warning]);
     }
 
-    public async Task PruneAsync(RunnerLock held, Retention retention, bool isDryRun, CancellationToken cancellationToken)
+    /// <summary>Looks for lost objects of a backup, while other backups go on. The next one writes them again.</summary>
+    /// <returns>Whether none is lost.</returns>
+    public async Task<bool> CheckAsync(BackupId id, CancellationToken cancellationToken)
     {
-        operation.Step = "pruning";
-        await held.ConfirmAsync(cancellationToken);
-        Report(await new Pruner(folder, held.ConfirmAsync).PruneAsync(retention, service.Time.GetUtcNow(), isDryRun, cancellationToken), isDryRun);
+        operation.Step = "checking";
+        var manifest = await Folder.ReadManifestAsync(id, cancellationToken);
+        var codec = ObjectCodec.ForReading(manifest.Summary, Folder.Keys);
+        var check = await ParentCheck.RunAsync(Folder, manifest, codec, RunOptions.MaxCheckedBytes, cancellationToken);
+
+        // The objects of a backup that was deleted meanwhile are not lost.
+        if (check.Lost.Count > 0 && await Folder.ExistsAsync($"{Area.Manifests}/{id}", cancellationToken))
+        {
+            _memory.Finding = check;
+            operation.AddNote(check.Describe().Message);
+        }
+
+        return check.Lost.Count == 0;
     }
 
-    public async Task DeleteAsync(RunnerLock held, BackupId id, CancellationToken cancellationToken)
+    /// <param name="retention">The backups to keep.</param>
+    /// <param name="every">The interval of the schedule, if there is one.</param>
+    /// <param name="isDryRun">Whether to report only what would be deleted.</param>
+    /// <param name="trustsClock">Whether gaps between the backups count towards their age.</param>
+    /// <param name="cancellationToken">Ends the work.</param>
+    public async Task<PruneResult> PruneAsync(Retention retention, TimeSpan? every, bool isDryRun, bool trustsClock, CancellationToken cancellationToken)
+    {
+        operation.Step = "pruning";
+        RequireRightClock();
+        var result = await CreatePruner(every, trustsClock).PruneAsync(retention, service.Time.GetUtcNow(), isDryRun, cancellationToken);
+        Report(result, isDryRun);
+        return result;
+    }
+
+    public async Task DeleteAsync(BackupId id, CancellationToken cancellationToken)
     {
         operation.Step = "deleting";
-        await held.ConfirmAsync(cancellationToken);
-        Report(await new Pruner(folder, held.ConfirmAsync).DeleteAsync(id, cancellationToken), isDryRun: false);
+        Report(await CreatePruner(every: null, trustsClock: false).DeleteAsync(id, cancellationToken), isDryRun: false);
     }
+
+    private void RequireRightClock()
+    {
+        if (service.ClockError is { } error)
+        {
+            throw error;
+        }
+    }
+
+    private Pruner CreatePruner(TimeSpan? every, bool trustsClock) => new(service.ForPruning(found, operation), RunLockedAsync)
+    {
+        Summaries = _memory.Summaries,
+        Every = every,
+        TrustsClock = trustsClock,
+        IsPinHeldAsync = (pin, token) => BackupPin.IsHeldAsync(service, pin, token),
+
+        // The mark of a restore by prefix has a suffix after the id.
+        IsBeingRestored = id => service.Environment.ReadTopology().Restores.Any(mark => mark.Backup.Split('~')[0] == id.ToString()),
+    };
+
+    private Task RunLockedAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => service.ExclusiveAsync(
+        async (held, token) =>
+        {
+            await (held.IsHeld ? Task.CompletedTask : held.ConfirmAsync(token));
+            await step(token);
+            await held.ConfirmAsync(token);
+        },
+        cancellationToken);
 
     private void Report(PruneResult result, bool isDryRun)
     {
         var backups = result.Backups.Count == 1 ? "1 backup" : $"{result.Backups.Count} backups";
+        AddNotes(result.Doubt is null ? [] : [result.Doubt]);
         operation.AddNote(isDryRun ? $"Pruning would delete {backups}." : $"Deleted {backups}, and {result.Objects} objects that no backup needs.");
         AddNotes([.. result.Notes, .. result.Backups.Select(id => isDryRun ? $"Would delete {id}." : $"Deleted {id}.")]);
     }

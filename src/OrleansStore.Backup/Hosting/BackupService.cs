@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using OrleansStore.Archive.Folders;
@@ -6,6 +7,7 @@ using OrleansStore.Archive.Reading;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Service;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Storage.Encryption;
@@ -18,6 +20,14 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SlowTargetWait = TimeSpan.FromSeconds(1);
 
+    // A run holds the lock and its cut while it repeats a call, and the next one continues its work. A restore would have to begin again.
+    private static readonly TimeSpan WritingRetryTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReadingRetryTime = TimeSpan.FromMinutes(10);
+
+    // All targets share the lock, so one that fails must soon leave it to the others.
+    private static readonly TimeSpan SharedRetryTime = TimeSpan.FromSeconds(15);
+
+    private readonly ConcurrentDictionary<string, TargetMemory> _memories = new(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _failing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private volatile StrongBox<StoreId>? _storeId;
 
@@ -43,7 +53,13 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public TargetGuard Guard { get; } = new(environment.Store);
 
-    public TargetUpkeep Upkeep { get; } = new(environment.Time);
+    /// <summary>The error with which backups and pruning are refused while the other datacenters disagree with this one's clock; otherwise null.</summary>
+    public StoreException? ClockError => Store.Readiness.Reasons.Any(static reason => reason.Code == ReadinessCodes.ClockOff)
+        ? new StoreException(
+            ErrorCode.Unavailable,
+            $"{Store.Datacenter} neither makes nor prunes backups, because its clock differs from the others. Correct it, or use another datacenter.",
+            isTransient: true)
+        : null;
 
     public IReadOnlyList<string> TargetNames { get; } = [.. options.Targets.Keys.Order(StringComparer.Ordinal)];
 
@@ -80,17 +96,32 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
             : throw new StoreException(ErrorCode.NotFound, $"{Store.Datacenter} has no such backup target. It has: {string.Join(", ", TargetNames)}."),
     };
 
-    public IBackupTarget Target(string? name) => options.Targets[NameOf(name)];
+    /// <summary>Returns the calls of one request to a target. Without a time, a call that fails gets only a few quick attempts.</summary>
+    public TargetCalls Target(string? name, TimeSpan retryTime = default) => new(options.Targets[NameOf(name)], Time, retryTime);
+
+    public TargetMemory MemoryOf(string target) => _memories.GetOrAdd(target, _ => new TargetMemory(Time));
 
     /// <summary>Returns the folder of this store in a target.</summary>
-    public StoreFolder Folder(string? target) => Folder(target, StoreId);
+    public StoreFolder Folder(string? target) => Folder(target, StoreId, retryTime: default);
+
+    /// <summary>Returns a folder for an operation that can write lost objects again. The operation shows the calls that are repeated.</summary>
+    public StoreFolder ForWriting(StoreFolder folder, RunningOperation operation) => folder.With(target =>
+        operation.Follow(new TargetCalls(target, Time, TargetNames.Count > 1 ? SharedRetryTime : WritingRetryTime) { GivesUpObjects = true }));
+
+    /// <summary>Returns a folder for a pruner, which must not take an object for damaged because the target was failing.</summary>
+    public StoreFolder ForPruning(StoreFolder folder, RunningOperation operation) =>
+        folder.With(target => operation.Follow(new TargetCalls(target, Time, SharedRetryTime)));
+
+    /// <summary>Returns a folder for an operation that is costly to begin again. The operation shows the calls that are repeated.</summary>
+    public StoreFolder ForReading(StoreFolder folder, RunningOperation operation) =>
+        folder.With(target => operation.Follow(new TargetCalls(target, Time, ReadingRetryTime)));
 
     /// <summary>Finds a backup of any store, in one target or else in all.</summary>
-    public async Task<(string Target, StoreFolder Folder)> FindAsync(BackupId id, string? target, CancellationToken cancellationToken)
+    public async Task<(string Target, StoreFolder Folder)> FindAsync(BackupId id, string? target, TimeSpan retryTime, CancellationToken cancellationToken)
     {
         var names = target is null && TargetNames.Count > 0 ? TargetNames : [NameOf(target)];
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var searches = names.Select(name => (Name: name, Search: StoreFolder.FindAsync(Target(name), id, Keys, stop.Token))).ToList();
+        var searches = names.Select(name => (Name: name, Search: StoreFolder.FindAsync(Target(name, retryTime), id, Keys, stop.Token))).ToList();
         try
         {
             // The first target by name wins, but one that fails or hangs must not hide the backups of the others.
@@ -105,13 +136,13 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
                 {
                     if (search.IsCompletedSuccessfully && await search is { } folder)
                     {
-                        return (name, Folder(name, folder.Store));
+                        return (name, Folder(name, folder.Store, retryTime));
                     }
                 }
             }
 
             await all;
-            throw ManifestFiles.NotFound(id, string.Join(" or ", names.Select(name => Target(name).Location)));
+            throw ManifestFiles.NotFound(id, string.Join(" or ", names.Select(name => options.Targets[name].Location)));
         }
         finally
         {
@@ -119,14 +150,14 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
         }
     }
 
-    public async Task<BackupReader> OpenAsync(BackupId id, string? target, CancellationToken cancellationToken) =>
-        await BackupReader.OpenAsync((await FindAsync(id, target, cancellationToken)).Folder, id, cancellationToken);
+    public async Task<BackupReader> OpenAsync(BackupId id, string? target, TimeSpan retryTime, CancellationToken cancellationToken) =>
+        await BackupReader.OpenAsync((await FindAsync(id, target, retryTime, cancellationToken)).Folder, id, cancellationToken);
 
     /// <summary>Reads a page of an export, as <see cref="RecordPage.ReadAsync"/> does.</summary>
     public async Task<RecordPage> ReadPageAsync(
-        BackupId id, string? target, string keyspace, ReadOnlyMemory<byte> prefix, int cursor, CancellationToken cancellationToken)
+        BackupId id, string? target, string keyspace, ReadOnlyMemory<byte> prefix, int cursor, TimeSpan retryTime, CancellationToken cancellationToken)
     {
-        var (_, folder) = await FindAsync(id, target, cancellationToken);
+        var (_, folder) = await FindAsync(id, target, retryTime, cancellationToken);
         var reader = cursor > 0 && _exported is { } open && open.Manifest.Summary.Id == id && open.Folder.Location == folder.Location
             ? open
             : await BackupReader.OpenAsync(folder, id, cancellationToken);
@@ -136,12 +167,9 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     }
 
     /// <summary>Runs work under the one-runner lock, so that this store prunes nothing meanwhile.</summary>
-    public Task ExclusiveAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken) =>
-        ExclusiveAsync((_, token) => work(token), cancellationToken);
-
     public async Task ExclusiveAsync(Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        if (!await RunnerLock.TryRunAsync(Store, Time, LockWait, work, cancellationToken))
+        if (!await RunnerLock.TryRunAsync(Store, Time, RunnerLock.Name, LockWait, work, cancellationToken))
         {
             throw new StoreException(
                 ErrorCode.LockHeld, $"Another operation has held the lock {RunnerLock.Name} for {Durations.Format(LockWait)}. Try again when it has ended.");
@@ -160,5 +188,6 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     public ValueTask DisposeAsync() => Operations.DisposeAsync();
 
-    private StoreFolder Folder(string? target, StoreId store) => new(Target(target), store, Keys) { MemoryBytes = Memory.LimitBytes };
+    private StoreFolder Folder(string? target, StoreId store, TimeSpan retryTime) =>
+        new(Target(target, retryTime), store, Keys) { MemoryBytes = Memory.LimitBytes };
 }

@@ -1,3 +1,4 @@
+using OrleansStore.Archive.Manifests;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Backup.Hosting;
@@ -15,6 +16,12 @@ internal sealed record BackupSpec
 
     /// <summary>Whether the target may be empty although it had backups.</summary>
     public bool IsNewTarget { get; init; }
+
+    /// <inheritdoc cref="Archive.Writing.RunOptions.IsFull"/>
+    public bool IsFull { get; init; }
+
+    /// <summary>The newest backup, if the caller has just seen it and the schedule in the target, under its lock.</summary>
+    public BackupId? Newest { get; init; }
 
     /// <inheritdoc cref="Archive.Writing.RunOptions.IsFrequent"/>
     public bool IsFrequent { get; init; }

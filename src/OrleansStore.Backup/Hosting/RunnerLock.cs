@@ -6,7 +6,7 @@ using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Backup.Hosting;
 
-/// <summary>The store lock that lets one process at a time write or prune backups.</summary>
+/// <summary>The store lock that lets one process at a time write or delete backups, or the lock of one restore.</summary>
 /// <remarks>A store that has no space even for deletions grants the lock to no process. The work then runs without it.</remarks>
 internal sealed class RunnerLock
 {
@@ -19,9 +19,10 @@ internal sealed class RunnerLock
     private static readonly RequestContext ReleaseContext = Context with { Timeout = TimeSpan.FromSeconds(2) };
 
     private readonly IStoreService _store;
+    private readonly string _name;
     private readonly LockToken _token;
 
-    private RunnerLock(IStoreService store, LockToken token) => (_store, _token) = (store, token);
+    private RunnerLock(IStoreService store, string name, LockToken token) => (_store, _name, _token) = (store, name, token);
 
     public ulong FencingToken => _token.Fence.Value;
 
@@ -31,9 +32,9 @@ internal sealed class RunnerLock
     /// <returns>False if another runner held the lock for all of <paramref name="wait"/>.</returns>
     /// <exception cref="StoreException">The store did not serve the request for the lock, or the lock was lost.</exception>
     public static async Task<bool> TryRunAsync(
-        IStoreService store, TimeProvider time, TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
+        IStoreService store, TimeProvider time, string name, TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        var request = new AcquireLockRequest(Placement.Keyspace.DefaultName, BackupKeys.Lock, TimeToLive, identity: default, time)
+        var request = new AcquireLockRequest(Placement.Keyspace.DefaultName, StoreKey.FromText(name), TimeToLive, identity: default, time)
         {
             Wait = wait,
             Value = Encoding.UTF8.GetBytes(store.Datacenter),
@@ -46,13 +47,13 @@ internal sealed class RunnerLock
 
         if (reply.Write?.Status is WriteStatus.DiskFull or WriteStatus.MemoryFull)
         {
-            await work(new RunnerLock(store, token: default), cancellationToken);
+            await work(new RunnerLock(store, name, token: default), cancellationToken);
             return true;
         }
 
-        var held = reply.Status == CoordinationStatus.Ok ? new RunnerLock(store, reply.Value) : throw new StoreException(
+        var held = reply.Status == CoordinationStatus.Ok ? new RunnerLock(store, name, reply.Value) : throw new StoreException(
             ErrorCode.Unavailable,
-            $"The lock {Name} could not be taken: {reply.Write?.Status}. Its bucket needs a majority. See 'ostore status'.",
+            $"The lock {name} could not be taken: {reply.Write?.Status}. Its bucket needs a majority. See 'ostore status'.",
             isTransient: true);
         using var working = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var keeping = held.KeepAsync(time, working);
@@ -63,7 +64,7 @@ internal sealed class RunnerLock
         }
         catch (OperationCanceledException) when (working.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw Lost();
+            throw held.Lost();
         }
         finally
         {
@@ -75,6 +76,14 @@ internal sealed class RunnerLock
             await new ReleaseLockRequest(held._token, identity: default).RunAsync(store, ReleaseContext, CancellationToken.None);
         }
     }
+
+    /// <summary>Returns false only if a lock is certainly free.</summary>
+    public static async Task<bool> MayBeHeldAsync(IStoreService store, string name, CancellationToken cancellationToken) =>
+        (await new GetLockRequest(StoreKey.FromText(name)).RunAsync(store, Context, cancellationToken)).Status != CoordinationStatus.NotFound;
+
+    /// <summary>Returns true only if no other runner has had the lock since it was taken.</summary>
+    public async Task<bool> IsStillHeldAsync(CancellationToken cancellationToken) =>
+        IsHeld && (await new KeepLockRequest(_token).RunAsync(_store, Context, cancellationToken)).Status == CoordinationStatus.Ok;
 
     /// <summary>Proves with a linearizable read that no other runner has had the lock since it was taken. Without the lock, proves that it is free.</summary>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
@@ -90,19 +99,18 @@ internal sealed class RunnerLock
         {
             throw reply.Status == CoordinationStatus.Lost
                 ? Lost()
-                : new StoreException(ErrorCode.Unavailable, $"The lock {Name} could not be confirmed: {reply.Read?.Status}.", isTransient: true);
+                : new StoreException(ErrorCode.Unavailable, $"The lock {_name} could not be confirmed: {reply.Read?.Status}.", isTransient: true);
         }
     }
 
-    private static StoreException Lost() => new(ErrorCode.LockLost, $"The operation was stopped, because it lost the lock {Name}. Start it again.");
+    private StoreException Lost() => new(ErrorCode.LockLost, $"The operation was stopped, because it lost the lock {_name}. Start it again.");
 
     private async Task RequireFreeAsync(CancellationToken cancellationToken)
     {
-        var reply = await new GetLockRequest(BackupKeys.Lock).RunAsync(_store, Context, cancellationToken);
-        if (reply.Status != CoordinationStatus.NotFound)
+        if (await MayBeHeldAsync(_store, _name, cancellationToken))
         {
             throw new StoreException(
-                ErrorCode.Unavailable, $"The store is too full to grant the lock {Name}, and another operation may hold it. Add space.", isTransient: true);
+                ErrorCode.Unavailable, $"The store is too full to grant the lock {_name}, and another operation may hold it. Add space.", isTransient: true);
         }
     }
 

@@ -11,6 +11,12 @@ internal sealed record OperationStatus(string Id, string Kind, string? Target, D
 {
     public BackupId? Backup { get; init; }
 
+    /// <summary>Whether a schedule has started it.</summary>
+    public bool IsScheduled { get; init; }
+
+    /// <summary>The failure of a call to the target that is being repeated; null if there is none.</summary>
+    public string? Retrying { get; init; }
+
     /// <summary>The current step, such as <c>copying</c>.</summary>
     public string? Step { get; init; }
 

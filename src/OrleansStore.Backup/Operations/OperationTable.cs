@@ -19,7 +19,7 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
 
     /// <summary>Starts an operation. An exception of the work makes it fail.</summary>
     /// <exception cref="StoreException">Too many operations are running, or the process is stopping.</exception>
-    public OperationStatus Start(string kind, string? target, BackupId? backup, Func<RunningOperation, CancellationToken, Task> work)
+    public OperationStatus Start(string kind, string? target, BackupId? backup, Func<RunningOperation, CancellationToken, Task> work, bool isScheduled = false)
     {
         lock (_operations)
         {
@@ -28,7 +28,8 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
                 throw new StoreException(ErrorCode.Unavailable, "This datacenter is stopping.", isTransient: true);
             }
 
-            if (_operations.Count(each => each.Status.Ended is null) >= MaxRunning)
+            // A schedule runs at most two operations, and requests must not keep it waiting.
+            if (!isScheduled && _operations.Count(each => each.Status is { Ended: null, IsScheduled: false }) >= MaxRunning)
             {
                 throw new StoreException(ErrorCode.Throttled, $"This process already runs {MaxRunning} operations. Wait for one to end.", isTransient: true);
             }
@@ -36,11 +37,11 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
             if (_operations.Count == MaxRemembered)
             {
                 // Frequent backups must not displace the result of a restore.
-                var backups = _operations.FindAll(each => each.Status is { Kind: "backup", Ended: not null });
+                var backups = _operations.FindAll(each => each.Status is { Ended: not null } and ({ Kind: "backup" } or { IsScheduled: true }));
                 _operations.Remove(backups.Count > MaxRemembered / 2 ? backups[0] : _operations.First(each => each.Status.Ended is not null));
             }
 
-            var status = new OperationStatus($"{random.NextUInt64():x16}", kind, target, time.GetUtcNow()) { Backup = backup };
+            var status = new OperationStatus($"{random.NextUInt64():x16}", kind, target, time.GetUtcNow()) { Backup = backup, IsScheduled = isScheduled };
             var operation = new RunningOperation(status);
             operation.Completion = Task.Factory
                 .StartNew(() => RunAsync(operation, work), CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler).Unwrap();

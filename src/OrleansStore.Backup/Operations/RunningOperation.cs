@@ -1,4 +1,5 @@
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Targets;
 
 namespace OrleansStore.Backup.Operations;
 
@@ -8,6 +9,7 @@ internal sealed class RunningOperation(OperationStatus initial)
     private const int MaxNotes = 1000;
 
     private readonly Lock _gate = new();
+    private readonly List<TargetCalls> _calls = [];
     private OperationStatus _status = initial;
     private Func<long>? _readRecords;
 
@@ -17,7 +19,11 @@ internal sealed class RunningOperation(OperationStatus initial)
         {
             lock (_gate)
             {
-                return _readRecords is null ? _status : _status with { Records = _readRecords() };
+                return _status with
+                {
+                    Records = _readRecords?.Invoke() ?? _status.Records,
+                    Retrying = _calls.Select(static calls => calls.Retrying).FirstOrDefault(static failure => failure is not null),
+                };
             }
         }
     }
@@ -61,6 +67,16 @@ internal sealed class RunningOperation(OperationStatus initial)
         }
     }
 
+    /// <summary>Shows in the status when some calls are being repeated, and in the notes that they were.</summary>
+    public TargetCalls Follow(TargetCalls calls)
+    {
+        lock (_gate)
+        {
+            _calls.Add(calls);
+            return calls;
+        }
+    }
+
     /// <summary>Adds a remark for the user. Remarks after the first thousand are dropped.</summary>
     public void AddNote(string note) => Update(status => status.Notes.Count switch
     {
@@ -72,6 +88,12 @@ internal sealed class RunningOperation(OperationStatus initial)
     public void End(DateTimeOffset now, StoreException? error)
     {
         FollowRecords(null);
+        lock (_gate)
+        {
+            _calls.Select(static calls => calls.Report).OfType<string>().ToList().ForEach(AddNote);
+            _calls.Clear();
+        }
+
         Update(status => status with { Ended = now, Error = error, Step = error is null ? null : status.Step });
     }
 

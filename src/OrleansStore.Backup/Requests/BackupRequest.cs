@@ -12,6 +12,9 @@ internal abstract class BackupRequest<TResult> : StoreRequest<TResult>
     /// <summary>The router of the default keyspace. It is set when <see cref="RunAsync"/> is called.</summary>
     protected KeyspaceRouter Router { get; private set; } = null!;
 
+    /// <summary>For how long the request repeats a call to a target. It leaves time to answer with the target's own error.</summary>
+    protected TimeSpan RetryTime { get; private set; }
+
     public override void RequireAccess(AccessCheck access) => access.Admin();
 
     public sealed override async ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
@@ -19,7 +22,7 @@ internal abstract class BackupRequest<TResult> : StoreRequest<TResult>
         // A target can hang, for example on a network volume. The caller must get an answer before its deadline.
         using var timeout = new CancellationTokenSource(context.Timeout > TimeSpan.Zero ? context.Timeout * 0.9 : context.Timeout, router.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        Router = router;
+        (Router, RetryTime) = (router, context.Timeout / 2);
         try
         {
             return await RunAsync(BackupService.Of(router), context, either.Token).WaitAsync(either.Token);

@@ -1,5 +1,6 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Schedules;
 
@@ -10,6 +11,8 @@ internal sealed class BackupTimeline
 {
     /// <summary>The most backups that a search for a usable one reads in each direction.</summary>
     public const int MaxSearched = 64;
+
+    private const int ConcurrentReads = 8;
 
     private readonly StoreFolder _folder;
     private readonly List<BackupId> _ids;
@@ -39,7 +42,7 @@ internal sealed class BackupTimeline
         }
 
         // An id has the time at which its run began, which precedes the cut. So no later id qualifies, and usually the last or the one before it does.
-        var timeline = new BackupTimeline(target, folder, ids, await ReadScheduleAsync(folder, cancellationToken));
+        var timeline = new BackupTimeline(target, folder, ids, await BackupSchedule.TryReadAsync(folder, cancellationToken));
         for (timeline._last = ids.FindLastIndex(id => id.Time <= time); timeline._last >= 0; timeline._last--)
         {
             if (await BackupCatalog.DescribeAsync(folder, ids[timeline._last], hasMarker: true, cancellationToken) is { } backup && backup.Time <= time)
@@ -56,8 +59,8 @@ internal sealed class BackupTimeline
     public (ErrorCode Code, string Text)? FindFlaw(ListedBackup backup, string? keyspace) => backup switch
     {
         { Summary: null } => (ErrorCode.BackupDamaged, "cannot be read"),
-        { Damage: not null } => (ErrorCode.BackupDamaged, "is damaged"),
-        { Summary.IsPartial: true } => (ErrorCode.BackupDamaged, "is partial"),
+        { Damage: not null } when Concerns(backup.DamagedKeyspaces, keyspace) => (ErrorCode.BackupDamaged, "is damaged"),
+        { Summary.IsPartial: true } when Concerns(backup.Summary.PartialKeyspaces, keyspace) => (ErrorCode.BackupDamaged, "is partial"),
         { Summary: var summary } when keyspace is not null => summary.Keyspaces.Contains(keyspace)
             ? null
             : (ErrorCode.NotFound, summary.Excluded?.Contains(keyspace) == true ? $"excludes the keyspace {keyspace}" : $"has no keyspace {keyspace}"),
@@ -71,29 +74,62 @@ internal sealed class BackupTimeline
     /// <summary>Returns the nearest backup without a flaw that is not after the time, or the nearest one after it.</summary>
     public async Task<ListedBackup?> FindUsableAsync(bool isAfter, string? keyspace, CancellationToken cancellationToken)
     {
-        var ids = isAfter ? _ids.Skip(_last + 1) : _ids.Take(_last + 1).Reverse();
-        foreach (var batch in ids.Take(MaxSearched).Chunk(8))
+        List<(BackupId Id, DamageMarker Marker)> known = [];
+        foreach (var id in (await _folder.ListIdsAsync(Area.Damaged, cancellationToken)).TakeLast(MaxSearched))
         {
-            var backups = await Task.WhenAll(batch.Select(id => BackupCatalog.DescribeAsync(_folder, id, hasMarker: true, cancellationToken)));
-            if (Array.Find(backups, backup => backup is not null && FindFlaw(backup, keyspace) is null) is { } usable)
+            if (await DamageMarker.ReadAsync(_folder, id, cancellationToken) is { } marker && Concerns(marker.Keyspaces, keyspace))
             {
-                return usable;
+                known.Add((id, marker));
+            }
+        }
+
+        var ids = new Queue<BackupId>(isAfter ? _ids.Skip(_last + 1) : _ids.Take(_last + 1).Reverse());
+        for (var searched = 0; searched < MaxSearched && ids.Count > 0; searched += ConcurrentReads)
+        {
+            // Every backup from the run of a lost object up to the damaged one needs that object. There can be thousands, so they are not read.
+            var batch = Dequeue(ids).Where(id => !known.Exists(each => each.Marker.Run?.Sequence <= id.Sequence && id.Sequence <= each.Id.Sequence));
+            var backups = await Task.WhenAll(batch.Take(ConcurrentReads).Select(id => BackupCatalog.DescribeAsync(_folder, id, true, cancellationToken)));
+            foreach (var backup in backups.OfType<ListedBackup>().Where(backup => FindFlaw(backup, keyspace) is null))
+            {
+                if (known.Exists(each => SharedDamage.Affects(each.Marker, each.Id, backup.Summary!)))
+                {
+                    continue;
+                }
+
+                // A restore stops at the first damage, so a marker may name only one of many lost objects.
+                if (known.Count == 0 || await ProbeAsync(backup.Id, keyspace, cancellationToken) is not { } damage)
+                {
+                    return backup;
+                }
+
+                known.Add((backup.Id, damage));
             }
         }
 
         return null;
+
+        static IEnumerable<BackupId> Dequeue(Queue<BackupId> queue)
+        {
+            while (queue.TryDequeue(out var id))
+            {
+                yield return id;
+            }
+        }
     }
 
-    private static async Task<BackupSchedule?> ReadScheduleAsync(StoreFolder folder, CancellationToken cancellationToken)
+    private static bool Concerns(IReadOnlyList<string>? flawed, string? keyspace) => keyspace is null || flawed is null || flawed.Contains(keyspace);
+
+    private async Task<DamageMarker?> ProbeAsync(BackupId id, string? keyspace, CancellationToken cancellationToken)
     {
         try
         {
-            return (await BackupSchedule.ReadAsync(folder, cancellationToken)).Schedule;
-        }
-        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
-        {
-            // A damaged schedule must not prevent a restore. Without one, the rules are only stricter.
+            await (await BackupReader.OpenAsync(_folder, id, cancellationToken)).ProbeAsync(keyspace, cancellationToken);
             return null;
+        }
+        catch (StoreException failure) when (ManifestFiles.IsUnreadable(failure))
+        {
+            // Without its key a backup cannot be probed, but may be intact.
+            return failure.Code == ErrorCode.BadRequest ? null : DamageMarker.Of(failure, keyspace);
         }
     }
 }

@@ -77,7 +77,7 @@ internal sealed class GetBackupRequest(BackupId id, string? target) : BackupRequ
     protected override async Task<(string Target, bool IsOwn, ListedBackup Backup, BackupManifest Manifest)> RunAsync(
         BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
-        var (name, folder) = await service.FindAsync(id, target, cancellationToken);
+        var (name, folder) = await service.FindAsync(id, target, RetryTime, cancellationToken);
         var reader = await BackupReader.OpenAsync(folder, id, cancellationToken);
         return (name, folder.Store == service.StoreId, await BackupCatalog.DescribeAsync(reader, cancellationToken), reader.Manifest);
     }
@@ -91,5 +91,5 @@ internal sealed class ReadBackupRequest(BackupId id, string? target, string keys
     public override string? ChangeDescription => cursor == 0 ? $"export of backup {id}" : null;
 
     protected override Task<RecordPage> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) =>
-        service.ReadPageAsync(id, target, keyspace, prefix, cursor, cancellationToken);
+        service.ReadPageAsync(id, target, keyspace, prefix, cursor, RetryTime, cancellationToken);
 }

@@ -63,7 +63,7 @@ internal sealed class FindBackupRequest(WallTime at, string? target, string? key
     {
         try
         {
-            var folders = await StoreFolder.ListAllAsync(service.Target(name), keys: null, timeout).WaitAsync(timeout);
+            var folders = await StoreFolder.ListAllAsync(service.Target(name, RetryTime), service.Keys, timeout).WaitAsync(timeout);
             var timelines = await Task.WhenAll(folders.Select(folder => BackupTimeline.ReadAsync(name, folder, _time, timeout))).WaitAsync(timeout);
             return [.. timelines.OfType<BackupTimeline>()];
         }

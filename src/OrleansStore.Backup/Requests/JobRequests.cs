@@ -17,7 +17,7 @@ internal abstract class JobRequest : BackupRequest<OperationStatus>
         var started = service.Operations.Start(kind, target, backup, (operation, cancellationToken) =>
         {
             operation.Step = "waiting";
-            return work(new BackupJobs(service, folder, operation), cancellationToken);
+            return work(new BackupJobs(service, target, folder, operation), cancellationToken);
         });
 
         // The check updates the metrics.
@@ -38,19 +38,20 @@ internal sealed class CreateBackupRequest(string? target, BackupSpec? spec = nul
     public override string OperationName => "create-backup";
 
     public override string ChangeDescription => $"a backup to {Describe(target)}"
-        + (spec?.AllowsPlaintext == true ? ", allowing plaintext" : null) + (spec?.IsNewTarget == true ? ", as a new target" : null);
+        + (spec?.AllowsPlaintext == true ? ", allowing plaintext" : null) + (spec?.IsNewTarget == true ? ", as a new target" : null)
+        + (spec?.IsFull == true ? ", in full" : null);
 
     protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         BackupSpec.CheckExcluded(spec?.Excluded ?? [], Router.Map.Topology);
         var folder = service.Folder(target);
         return Task.FromResult(Start(service, "backup", service.NameOf(target), folder, backup: null, (jobs, token) =>
-            service.ExclusiveAsync((held, inner) => CreateAsync(jobs, folder, held, inner), token)));
+            service.ExclusiveAsync((held, inner) => CreateAsync(jobs, held, inner), token)));
     }
 
-    private async Task CreateAsync(BackupJobs jobs, StoreFolder folder, RunnerLock held, CancellationToken cancellationToken)
+    private async Task CreateAsync(BackupJobs jobs, RunnerLock held, CancellationToken cancellationToken)
     {
-        var whole = (spec ?? new BackupSpec()) with { IsFrequent = await BackupSchedule.IsFrequentAsync(folder, cancellationToken) };
+        var whole = (spec ?? new BackupSpec()) with { IsFrequent = await BackupSchedule.TryReadAsync(jobs.Folder, cancellationToken) is { IsFrequent: true } };
         if (await jobs.CreateAsync(held, whole, cancellationToken) is { IsPartial: true } backup)
         {
             throw BackupJobs.PartialFailure(backup);
@@ -67,7 +68,7 @@ internal sealed class VerifyBackupRequest(BackupId id, string? target) : JobRequ
 
     protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
-        var (name, folder) = await service.FindAsync(id, target, cancellationToken);
+        var (name, folder) = await service.FindAsync(id, target, RetryTime, cancellationToken);
         return Start(service, "verify", name, folder, id, (jobs, token) => jobs.VerifyAsync(id, token));
     }
 }
@@ -81,9 +82,9 @@ internal sealed class DeleteBackupRequest(BackupId id, string? target) : JobRequ
 
     protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
-        var (name, folder) = await service.FindAsync(id, target, cancellationToken);
+        var (name, folder) = await service.FindAsync(id, target, RetryTime, cancellationToken);
         return folder.Store == service.StoreId
-            ? Start(service, "delete", name, folder, id, (jobs, token) => service.ExclusiveAsync((held, inner) => jobs.DeleteAsync(held, id, inner), token))
+            ? Start(service, "delete", name, folder, id, (jobs, token) => jobs.DeleteAsync(id, token))
             : throw new StoreException(
                 ErrorCode.Unsafe, $"Backup {id} belongs to another store, so it was not deleted. If that store is gone, remove its folder yourself.");
     }
@@ -95,16 +96,22 @@ internal sealed class DeleteBackupRequest(BackupId id, string? target) : JobRequ
 /// <param name="isDryRun">Whether to report only what would be deleted.</param>
 internal sealed class PruneBackupsRequest(string? target, Retention? retention, bool isDryRun) : JobRequest
 {
+    /// <inheritdoc cref="Pruner.TrustsClock"/>
+    public bool TrustsClock { get; init; }
+
     public override string OperationName => "prune-backups";
 
-    public override string? ChangeDescription => isDryRun ? null : $"pruning of {Describe(target)} to {retention?.ToString() ?? "its schedule"}";
+    public override string? ChangeDescription =>
+        isDryRun ? null : $"pruning of {Describe(target)} to {retention?.ToString() ?? "its schedule"}{(TrustsClock ? ", trusting the clock" : null)}";
 
     protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         var (name, folder) = (service.NameOf(target), service.Folder(target));
-        var keep = retention ?? (await BackupSchedule.ReadAsync(folder, cancellationToken)).Schedule?.Keep ?? throw new StoreException(
+        var schedule = retention is null
+            ? (await BackupSchedule.ReadAsync(folder, cancellationToken)).Schedule
+            : await BackupSchedule.TryReadAsync(folder, cancellationToken);
+        var keep = retention ?? schedule?.Keep ?? throw new StoreException(
             ErrorCode.BadRequest, $"The target {name} has no schedule, so name the backups to keep, for example with --keep 24h,14d,8w.");
-        return Start(service, "prune", name, folder, backup: null, (jobs, token) =>
-            service.ExclusiveAsync((held, inner) => jobs.PruneAsync(held, keep, isDryRun, inner), token));
+        return Start(service, "prune", name, folder, backup: null, (jobs, token) => jobs.PruneAsync(keep, schedule?.Every, isDryRun, TrustsClock, token));
     }
 }

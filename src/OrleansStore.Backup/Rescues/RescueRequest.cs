@@ -1,3 +1,4 @@
+using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Backup.Hosting;
@@ -26,20 +27,21 @@ internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isD
     protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         var (store, name) = (service.StoreId, isDryRun && target is null ? null : service.NameOf(target));
-        var filling = fillFrom is { } id ? await service.OpenAsync(id, target: null, cancellationToken) : null;
+        var filling = fillFrom is { } id ? await service.OpenAsync(id, target: null, RetryTime, cancellationToken) : null;
         if (filling is not null && filling.Manifest.Summary.Store != store)
         {
             throw new StoreException(ErrorCode.BadRequest, $"The backup {fillFrom} belongs to another store, so it cannot fill in buckets of this one.");
         }
 
-        var run = new RescueRun(Router, filling);
-        return service.Operations.Start("rescue", name, backup: null, (operation, stopping) => run.RunAsync(operation, isDryRun ? null : StartAsync, stopping));
+        return service.Operations.Start("rescue", name, backup: null, (operation, stopping) =>
+            new RescueRun(Router, filling?.Through(service.ForReading(filling.Folder, operation)))
+                .RunAsync(operation, isDryRun ? null : token => StartAsync(service.ForReading(service.Folder(name), operation), token), stopping));
 
-        async Task<BackupWriter> StartAsync(CancellationToken token)
+        async Task<BackupWriter> StartAsync(StoreFolder folder, CancellationToken token)
         {
-            await (IsNewTarget ? Task.CompletedTask : service.Guard.CheckForRescueAsync(service.Folder(name), token));
-            await (AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(service.Folder(name), token));
-            return await BackupWriter.StartAsync(service.Folder(name), BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
+            await (IsNewTarget ? Task.CompletedTask : service.Guard.CheckForRescueAsync(folder, token));
+            await (AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(folder, token));
+            return await BackupWriter.StartAsync(folder, BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
         }
     }
 }

@@ -46,10 +46,9 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
     protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         await LevelGate.RequireAsync(Router.Status, Router.Time, "A restore", cancellationToken);
-        var (target, folder) = await service.FindAsync(spec.Backup, spec.Target, cancellationToken);
+        var (target, folder) = await service.FindAsync(spec.Backup, spec.Target, RetryTime, cancellationToken);
         var reader = await BackupReader.OpenAsync(folder, spec.Backup, cancellationToken);
-        var run = new RestoreRun(Router, reader, spec);
-        await run.PlanAsync(cancellationToken);
+        await new RestoreRun(Router, reader, spec).PlanAsync(cancellationToken);
         return service.Operations.Start("restore", target, spec.Backup, (operation, stopping) =>
         {
             if (At is { } time)
@@ -69,8 +68,9 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
 
             // Only this store could prune the backup while it is read.
             operation.Step = "waiting";
+            var run = new RestoreRun(Router, reader.Through(service.ForReading(folder, operation)), spec);
             return reader.Manifest.Summary.Store == service.StoreId
-                ? service.ExclusiveAsync(token => run.RunAsync(operation, token), stopping)
+                ? BackupPin.RunAsync(service, service.ForWriting(folder, operation), spec.Backup, operation, token => run.RunAsync(operation, token), stopping)
                 : run.RunAsync(operation, stopping);
         });
     }

@@ -1,3 +1,4 @@
+using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Operations;
@@ -108,7 +109,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             }
             finally
             {
-                await RecordDamageAsync(verified.Damage, operation, token);
+                await RecordDamageAsync(verified.Damage is { } damage ? DamageMarker.Of(damage, plan.Source.Name) : null, operation, token);
             }
         }
 
@@ -116,7 +117,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     }
 
     // The mark raises the alert, and keeps the next backup from reusing the damaged objects.
-    private async Task RecordDamageAsync(StoreException? damage, RunningOperation operation, CancellationToken cancellationToken)
+    private async Task RecordDamageAsync(DamageMarker? damage, RunningOperation operation, CancellationToken cancellationToken)
     {
         try
         {

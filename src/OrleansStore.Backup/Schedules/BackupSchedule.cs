@@ -29,19 +29,33 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
     /// <returns>The schedule, if there is one, and whether the target has the object at all.</returns>
-    public static async Task<(BackupSchedule? Schedule, bool IsStored)> ReadAsync(StoreFolder folder, CancellationToken cancellationToken) =>
+    public static Task<(BackupSchedule? Schedule, bool IsStored)> ReadAsync(StoreFolder folder, CancellationToken cancellationToken) =>
+        ReadAsync(folder, excluded: null, cancellationToken);
+
+    /// <summary>Reads the schedule, but not its exclusions if they are given.</summary>
+    public static async Task<(BackupSchedule? Schedule, bool IsStored)> ReadAsync(
+        StoreFolder folder, IReadOnlyList<string>? excluded, CancellationToken cancellationToken) =>
         await folder.ReadTextAsync(Area.Schedule, cancellationToken) switch
         {
             null => (null, false),
             Off => (null, true),
             var text when Parse(text) is { } schedule =>
-                (schedule with { Excluded = (await folder.ReadTextAsync(ExcludedName, cancellationToken))?.Split(',') ?? [] }, true),
+                (schedule with { Excluded = excluded ?? (await folder.ReadTextAsync(ExcludedName, cancellationToken))?.Split(',') ?? [] }, true),
             _ => throw folder.Damage(Area.Schedule, "it is not a schedule. Set it again with 'ostore backup schedule'"),
         };
 
-    /// <summary>Returns whether a target has a frequent schedule. A damaged schedule must not prevent a backup on request, and counts as none.</summary>
-    public static async Task<bool> IsFrequentAsync(StoreFolder folder, CancellationToken cancellationToken) =>
-        await folder.ReadTextAsync(Area.Schedule, cancellationToken) is { } text && Parse(text) is { IsFrequent: true };
+    /// <summary>Returns the schedule, or null. A damaged one must not prevent an operation on request, and counts as none.</summary>
+    public static async Task<BackupSchedule?> TryReadAsync(StoreFolder folder, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadAsync(folder, cancellationToken)).Schedule;
+        }
+        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Stores a schedule, or turns it off with null.</summary>
     public static async Task WriteAsync(StoreFolder folder, BackupSchedule? schedule, CancellationToken cancellationToken)

@@ -30,9 +30,12 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
     /// <summary>Whether a rescue is at least as new as every backup.</summary>
     public bool EndsWithRescue { get; init; }
 
-    public static async Task<TargetContents> ReadAsync(StoreFolder folder, CancellationToken cancellationToken)
+    public static async Task<TargetContents> ReadAsync(StoreFolder folder, CancellationToken cancellationToken) =>
+        await ReadAsync(folder, await BackupSchedule.ReadAsync(folder, cancellationToken), cancellationToken);
+
+    public static async Task<TargetContents> ReadAsync(StoreFolder folder, (BackupSchedule? Schedule, bool IsStored) read, CancellationToken cancellationToken)
     {
-        var (schedule, isStored) = await BackupSchedule.ReadAsync(folder, cancellationToken);
+        var (schedule, isStored) = read;
         var all = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
         var backups = all.FindAll(id => !id.IsRescue);
         var verified = backups.Intersect(await folder.ListIdsAsync(Area.Verified, cancellationToken));

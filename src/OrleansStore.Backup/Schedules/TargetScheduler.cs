@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Targets;
 using OrleansStore.Backup.Hosting;
-using OrleansStore.Backup.Operations;
 
 namespace OrleansStore.Backup.Schedules;
 
@@ -22,6 +23,8 @@ internal sealed partial class TargetScheduler : IDisposable
     private readonly Func<ScheduleState, Task> _save;
     private readonly ILogger _logger;
     private readonly ScheduleMetrics _metrics;
+    private readonly TargetView _view;
+    private readonly ScheduledUpkeep _upkeep;
     private readonly CancellationTokenSource _disposal = new();
     private readonly CancellationToken _disposed;
     private ScheduleState _state;
@@ -30,7 +33,8 @@ internal sealed partial class TargetScheduler : IDisposable
     private long? _checkedAt;
     private string? _checkError;
     private string? _backupError;
-    private string? _operation;
+    private string? _runError;
+    private (string Operation, ScheduledRun Run)? _running;
     private bool _isDisposed;
 
     // The number of timers that were set. Only the last one counts.
@@ -45,6 +49,7 @@ internal sealed partial class TargetScheduler : IDisposable
         (_service, _target, _save, _saved, _logger) = (service, target, save, state, service.Environment.Logger);
         _disposed = _disposal.Token;
         _metrics = new ScheduleMetrics(service.Store.Datacenter, target, service.Time);
+        (_view, _upkeep) = (new TargetView(service.Time), new ScheduledUpkeep(service, target, () => CheckAsync(TimeSpan.Zero)));
         _state = state.RunningSince is not { } since ? state : new ScheduleState(
             state.WasScheduled,
             FailedAt: since,
@@ -52,21 +57,14 @@ internal sealed partial class TargetScheduler : IDisposable
     }
 
     /// <summary>The reason why backups currently fail, or null.</summary>
-    public string? Error => _checkError ?? _state.Error ?? _backupError;
+    public string? Error => _checkError ?? _runError ?? _state.Error ?? _backupError ?? _upkeep.Error;
 
     private DateTimeOffset Now => _service.Time.GetUtcNow();
 
     /// <summary>Reads the target and starts a run if one is due. It does nothing if the last check began less than <paramref name="maxAge"/> ago.</summary>
-    public Task CheckAsync(TimeSpan maxAge)
-    {
-        if (_isDisposed || !_service.IsStarted || (_checkedAt is { } last && _service.Time.GetElapsedTime(last) < maxAge))
-        {
-            return Task.CompletedTask;
-        }
-
-        _checkedAt = _service.Time.GetTimestamp();
-        return _checking = CheckAfterAsync(_checking);
-    }
+    /// <remarks>An age of zero says that the target has changed.</remarks>
+    public Task CheckAsync(TimeSpan maxAge) =>
+        _checkedAt is { } last && _service.Time.GetElapsedTime(last) < maxAge ? Task.CompletedTask : QueueCheck(readsAll: maxAge == TimeSpan.Zero);
 
     /// <summary>Ends the checks and saves. A running backup goes on, and the next scheduler finds it in the target.</summary>
     public void Dispose()
@@ -83,7 +81,18 @@ internal sealed partial class TargetScheduler : IDisposable
         _service.SetFailing(_target, isFailing: false);
     }
 
-    private async Task CheckAfterAsync(Task previous)
+    private Task QueueCheck(bool readsAll)
+    {
+        if (_isDisposed || !_service.IsStarted)
+        {
+            return Task.CompletedTask;
+        }
+
+        _checkedAt = _service.Time.GetTimestamp();
+        return _checking = CheckAfterAsync(_checking, readsAll);
+    }
+
+    private async Task CheckAfterAsync(Task previous, bool readsAll)
     {
         await previous.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         using var timeout = new CancellationTokenSource(CheckTimeout, _service.Time);
@@ -91,19 +100,19 @@ internal sealed partial class TargetScheduler : IDisposable
         try
         {
             await FollowRunAsync();
-            var folder = _service.Folder(_target);
-            var contents = await TargetContents.ReadAsync(folder, timeout.Token).WaitAsync(timeout.Token);
-            _metrics.Contents = contents;
-            _backupError = FindBackupError(contents);
-            await TargetGuard.RequireKeyAsync(folder, timeout.Token).WaitAsync(timeout.Token);
-            var hasLostSchedule = await _service.Guard.CheckAsync(folder, timeout.Token).WaitAsync(timeout.Token);
-            _checkError = hasLostSchedule || (_state.WasScheduled && !contents.HasScheduleObject)
-                ? "The schedule has vanished from the target. If a volume is not mounted, mount it. Otherwise set the schedule again."
-                : null;
-            if (_checkError is null)
+
+            // An old object that keeps failing must not prevent the backup that replaces it.
+            var folder = _service.Folder(_target).With(target => new TargetCalls(target, _service.Time, TimeSpan.Zero) { GivesUpObjects = true });
+            var contents = (readsAll || _checkError is not null ? null : await RecallAsync(folder, timeout.Token)) ?? await ReadAsync(folder, timeout.Token);
+            (_metrics.Contents, _backupError, _checkError) = (contents, FindBackupError(contents), null);
+            if (contents.Schedule is not null && _service.ClockError is { } refusal)
+            {
+                _backupError = refusal.Message;
+            }
+            else
             {
                 Act(contents);
-                VerifyIfDue(contents);
+                _upkeep.StartIfDue(contents);
             }
         }
         catch (Exception failure)
@@ -130,6 +139,31 @@ internal sealed partial class TargetScheduler : IDisposable
         }
     }
 
+    /// <summary>Returns the contents of a target with a frequent schedule, or null if they must be read as a whole.</summary>
+    private async Task<TargetContents?> RecallAsync(StoreFolder folder, CancellationToken timeout)
+    {
+        // The runs of this datacenter keep the view up to date. A standby looks only as often as a takeover requires.
+        var (known, datacenter) = (_view.Current, _service.Store.Datacenter);
+        if (known is null || !known.IsStandby(datacenter) || (!known.IsDue(Now, datacenter) && _view.Age < 2 * known.Schedule!.Every))
+        {
+            return known;
+        }
+
+        return await _view.TryRefreshAsync(folder, timeout) is { } contents && !contents.IsDue(Now, datacenter) ? contents : null;
+    }
+
+    private async Task<TargetContents> ReadAsync(StoreFolder folder, CancellationToken timeout)
+    {
+        // A target that has lost its schedule does not replace the last known contents, because the alerts need its interval and the age of its backups.
+        var contents = await _view.ReadAsync(folder, timeout);
+        _metrics.Contents = contents.HasScheduleObject ? contents : _metrics.Contents ?? contents;
+        await TargetGuard.RequireKeyAsync(folder, timeout);
+        return await _service.Guard.CheckAsync(folder, timeout).WaitAsync(timeout) || (_state.WasScheduled && !contents.HasScheduleObject)
+            ? throw new StoreException(
+                ErrorCode.Unsafe, "The schedule has vanished from the target. If a volume is not mounted, mount it. Otherwise set the schedule again.")
+            : contents;
+    }
+
     // This also covers the backups that an operator or a script has started.
     private string? FindBackupError(TargetContents contents)
     {
@@ -137,27 +171,34 @@ internal sealed partial class TargetScheduler : IDisposable
             .MaxBy(static each => each.Ended);
         return last is { Error: { } error } && !(contents.Summary?.Time > last.Ended) ? error.Message
             : contents.Summary is { IsPartial: true } newest ? BackupJobs.PartialFailure(newest).Message
-            : contents.Schedule is { IsFrequent: true } && contents.IsVerificationDue(Now) && FindLastVerification()?.Error is { } failure
-                ? $"Nothing is pruned until a backup has passed its verification. {failure.Message}"
             : null;
     }
 
     private async Task FollowRunAsync()
     {
-        if (_operation is not { } id)
+        if (_running is not var (id, scheduled))
         {
             return;
         }
 
-        _operation = null;
+        _running = null;
         var run = await _service.Operations.WaitAsync(id, TimeSpan.Zero, CancellationToken.None);
-        (_operation, _state) = run switch
+        (_running, _runError) = run.Ended is null ? ((id, scheduled), run.Retrying) : default(((string, ScheduledRun)?, string?));
+        _state = run switch
         {
-            { Ended: null } => (id, _state with { Records = run.Records }),
-            { Error: { } error } => (null, new ScheduleState(_state.WasScheduled, FailedAt: run.Ended, Error: error.Message)),
-            { Backup: null } => (null, _state with { RunningSince = null }),
-            _ => ((string?)null, new ScheduleState(_state.WasScheduled)),
+            { Ended: null } => _state with { Records = run.Records },
+            { Error: { } error } => new ScheduleState(_state.WasScheduled, FailedAt: run.Ended, Error: error.Message),
+            { Backup: null } => _state with { RunningSince = null },
+            _ => new ScheduleState(_state.WasScheduled),
         };
+        if (run.Ended is not null && scheduled.Taken is not null)
+        {
+            _upkeep.NoteBackup();
+        }
+        else if (run.Error is not null)
+        {
+            _view.Invalidate();
+        }
     }
 
     private void Act(TargetContents contents)
@@ -171,37 +212,20 @@ internal sealed partial class TargetScheduler : IDisposable
 
         var retryDelay = contents.Schedule is { IsFrequent: true } schedule ? schedule.Every : RetryDelay;
         var isWaiting = _state.FailedAt is { } failed && failed <= Now && Now - failed < retryDelay;
-        if (_operation is null && !isWaiting && contents.IsDue(Now, _service.Store.Datacenter))
+        if (_running is null && !isWaiting && contents.IsDue(Now, _service.Store.Datacenter))
         {
-            var (folder, isStandby) = (_service.Folder(_target), contents.IsStandby(_service.Store.Datacenter));
-            _operation = _service.Operations.Start(
-                "backup", _target, backup: null, (run, stop) => new ScheduledRun(_service, folder, run, isStandby).RunAsync(stop)).Id;
-            _state = _state with { RunningSince = Now, Records = 0 };
-            _ = CheckWhenEndedAsync(_operation);
+            var run = new ScheduledRun(_service, _target, _view, contents.IsStandby(_service.Store.Datacenter));
+            var operation = _service.Operations.Start("backup", _target, backup: null, run.RunAsync, isScheduled: true).Id;
+            (_running, _state) = ((operation, run), _state with { RunningSince = Now, Records = 0 });
+            _ = CheckWhenEndedAsync(operation);
         }
     }
 
-    // The result is saved and shown at once. A run that found the lock taken waits for the next regular check, or it would try again without a pause.
+    // The result is saved and shown at once. A run that found the lock taken has waited for it, and the next one joins the queue again.
     private async Task CheckWhenEndedAsync(string operation)
     {
-        if (await _service.Operations.WaitAsync(operation, Timeout.InfiniteTimeSpan, CancellationToken.None) is not { Backup: null, Error: null })
-        {
-            await CheckAsync(TimeSpan.Zero);
-        }
-    }
-
-    private OperationStatus? FindLastVerification() => _service.Operations.List().FirstOrDefault(each => each.Kind == "verify" && each.Target == _target);
-
-    // It needs no lock, so backups go on meanwhile.
-    private void VerifyIfDue(TargetContents contents)
-    {
-        var last = FindLastVerification();
-        if (contents is { Schedule.IsFrequent: true, Summary: { } newest } && newest.Runner == _service.Store.Datacenter && contents.IsVerificationDue(Now)
-            && (last is null || (Now - last.Ended)?.Duration() >= RetryDelay))
-        {
-            var folder = _service.Folder(_target);
-            _service.Operations.Start("verify", _target, newest.Id, (run, stop) => new BackupJobs(_service, folder, run).VerifyAsync(newest.Id, stop));
-        }
+        await _service.Operations.WaitAsync(operation, Timeout.InfiniteTimeSpan, CancellationToken.None);
+        await QueueCheck(readsAll: false);
     }
 
     // The driver's minute is too coarse for a frequent schedule.
@@ -219,7 +243,7 @@ internal sealed partial class TargetScheduler : IDisposable
     {
         await Task.Delay(delay, _service.Time, _disposed)
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        await (timer == _timers ? CheckAsync(TimeSpan.Zero) : Task.CompletedTask);
+        await (timer == _timers ? QueueCheck(readsAll: false) : Task.CompletedTask);
     }
 
     [LoggerMessage(9110, LogLevel.Error, "The backup target {Target} cannot be used: {Reason}")]

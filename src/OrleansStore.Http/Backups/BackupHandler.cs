@@ -72,12 +72,13 @@ internal static class BackupHandler
 
     public static async Task CreateAsync(Exchange exchange)
     {
-        var query = exchange.ReadQuery("target", "exclude", "allow-plaintext", "new-target");
+        var query = exchange.ReadQuery("target", "exclude", "allow-plaintext", "new-target", "full");
         var spec = new BackupSpec
         {
             Excluded = query.NonEmpty(1) is { } names ? Uri.UnescapeDataString(names).Split(',') : [],
             AllowsPlaintext = query.Flag(2, "allow-plaintext") == true,
             IsNewTarget = query.Flag(3, "new-target") == true,
+            IsFull = query.Flag(4, "full") == true,
         };
         await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new CreateBackupRequest(query.NonEmpty(0), spec)));
     }
@@ -90,10 +91,13 @@ internal static class BackupHandler
 
     public static async Task PruneAsync(Exchange exchange)
     {
-        var query = exchange.ReadQuery("target", "keep", "dry-run");
+        var query = exchange.ReadQuery("target", "keep", "dry-run", "trust-clock");
         var retention = query[1] is { } keep ? Retention.Parse(Uri.UnescapeDataString(keep)) : null;
-        await OperationAnswers.AcceptedAsync(
-            exchange, await exchange.AdministerAsync(new PruneBackupsRequest(query.NonEmpty(0), retention, query.Flag(2, "dry-run") == true)));
+        var request = new PruneBackupsRequest(query.NonEmpty(0), retention, query.Flag(2, "dry-run") == true)
+        {
+            TrustsClock = query.Flag(3, "trust-clock") == true,
+        };
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(request));
     }
 
     public static async Task PutScheduleAsync(Exchange exchange)

@@ -56,5 +56,7 @@ internal static class OperationAnswers
         status.Ended is { } ended ? TimeOf(ended) : null,
         status.Step,
         status.TotalRecords,
-        status.Error is { } error ? new OperationErrorEntry(WireNames.Of(error.Code) ?? ProblemTypes.Internal.Code, error.Message) : null);
+        status.Error is { } error ? new OperationErrorEntry(WireNames.Of(error.Code) ?? ProblemTypes.Internal.Code, error.Message) : null,
+        status.IsScheduled ? true : null,
+        status.Retrying);
 }

@@ -11,6 +11,7 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Backups;
@@ -173,14 +174,15 @@ public sealed class ScheduleTests : IDisposable
     }
 
     [Theory, InlineData(100), InlineData(115), InlineData(130), InlineData(145)]
-    public void FrequentSchedule_KeepsItsRunner_WhenPruningTakesSeveralIntervals(int seconds)
+    public void FrequentSchedule_KeepsItsRunner_WhenTheLockIsTakenForSeveralIntervals(int seconds)
     {
-        _target.Before = (action, name) => action == "list" && name.EndsWith("/chunks", StringComparison.Ordinal)
-            ? _store.World.Delay(TimeSpan.FromSeconds(seconds))
-            : Task.CompletedTask;
-
+        var service = BackupService.Of(((StoreRouter)_store[1].Store).DefaultKeyspace);
         Schedule(0.5 * Minute, "1h");
-        _store.World.RunFor(TimeSpan.FromSeconds(seconds + 75));
+        _store.World.RunFor(TimeSpan.FromSeconds(31));
+
+        // The pruning and the restores of release 0.7 hold it for so long.
+        _store.ProcessOf(1).Start(() => service.ExclusiveAsync((_, token) => Task.Delay(TimeSpan.FromSeconds(seconds), service.Time, token), default));
+        _store.World.RunFor(TimeSpan.FromSeconds(seconds + 44));
 
         Assert.Equal(["dc1", "dc1", "dc1", "dc1"], List(1).Backups.Select(static each => each.Summary!.Runner));
     }
@@ -211,8 +213,8 @@ public sealed class ScheduleTests : IDisposable
         _store.Run(1, () => Task.FromResult(verification.TrySetResult()));
         _store.World.RunFor(2 * Minute);
 
-        // The verified backup, the one that was followed by pruning, and three later ones.
-        Assert.Equal((5, 1), (List(1).Backups.Count, lists));
+        // The verified backup, the newest one at the time of the pruning, and four later ones.
+        Assert.Equal((6, 1), (List(1).Backups.Count, lists));
     }
 
     [Fact]

@@ -1,8 +1,9 @@
-using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Targets;
 using OrleansStore.Backup.Hosting;
+using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
 using OrleansStore.Backup.Schedules;
@@ -10,6 +11,7 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Tests.Splits;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
+using OrleansStore.Storage.Testing;
 using OrleansStore.TestKit.Backups;
 using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 
@@ -75,6 +77,19 @@ public sealed class LayeredBackupTests : IDisposable
         {
             store.Restore(new RestoreSpec(id) { Keyspace = "default", As = $"copy{i}" });
             Assert.Equal(Read(store, id), store.List($"copy{i}"));
+        }
+    }
+
+    [Theory, InlineData(1, 3), InlineData(2, 1)]
+    public void EveryListedBackup_Restores_WhileTheTargetFailsRestoresRunAndClocksJump(int seed, int datacenters) => RunWithTroubles(seed, datacenters);
+
+    [Fact, Trait("Category", "Long")]
+    public void EveryListedBackup_Restores_WithTheTroublesOfManySeeds()
+    {
+        for (var seed = 3; seed < 23; seed++)
+        {
+            using var test = new LayeredBackupTests();
+            test.RunWithTroubles(seed, datacenters: 1 + (seed % 2 * 2));
         }
     }
 
@@ -181,6 +196,59 @@ public sealed class LayeredBackupTests : IDisposable
         store.World.RunFor(TimeSpan.FromSeconds(random.Next(2, 12)));
     }
 
+    private void RunWithTroubles(int seed, int datacenters)
+    {
+        var (store, random) = (_scene.StartRemote(datacenters), new Random(seed));
+        store.Fill(200);
+        store.Execute(1, new SetScheduleRequest("only", new BackupSchedule(BackupSchedule.MinEvery, Retention.Parse("1h"))));
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+        _scene.Remote.Fault = (_, _) => random.Next(25) == 0 ? (TargetFault)random.Next(1, 4) : TargetFault.None;
+        _scene.Target.Before = (action, name) => action == "read" && name.Contains("/chunks/", StringComparison.Ordinal)
+            ? store.World.Delay(TimeSpan.FromMilliseconds(random.Next(1000)))
+            : Task.CompletedTask;
+        List<List<string>> states = [store.List()];
+        List<(OperationStatus Started, string Keyspace, List<string> Expected)> restores = [];
+        for (var round = 0; round < 24; round++)
+        {
+            store.Write($"key-{random.Next(220)}", $"round {round}");
+            states.Add(store.List());
+            var (before, kind) = (ListIds(store), round % 8 == 7 ? 0 : random.Next(1, 3));
+            if (kind == 0)
+            {
+                // One of three clocks is wrong for a while, and the only one is wrong for good. The retention covers all backups of the test.
+                restores.ForEach(each => store.Await(each.Started));
+                store.ProcessOf(datacenters).Skew += TimeSpan.FromDays(random.Next(2, 100));
+                store.World.RunFor(TimeSpan.FromSeconds(45));
+                store.Perform(new PruneBackupsRequest(null, retention: null, isDryRun: false));
+                store.ProcessOf(datacenters).Skew *= datacenters == 1 ? 1 : 0;
+                Assert.Empty(before.Except(ListIds(store)));
+            }
+            else
+            {
+                // The restore competes with a pruning that would delete its backup.
+                var id = before[random.Next(before.Count)];
+                var expected = Read(store, id);
+                var restore = store.Execute(1, new RestoreRequest(new RestoreSpec(id) { Keyspace = "default", As = $"copy{round}" }));
+                restores.Add((restore, $"copy{round}", expected));
+                store.RunUntil(() => store.StatusOf(restore) is not { Step: null or "waiting", Ended: null }, TimeSpan.FromMinutes(2));
+                _ = kind == 1 ? store.Perform(new PruneBackupsRequest(null, Retention.Parse("0h"), isDryRun: false)) : null;
+            }
+
+            store.World.RunFor(TimeSpan.FromSeconds(random.Next(2, 12)));
+            Assert.All(ListIds(store), id => Assert.Contains(Read(store, id), states));
+        }
+
+        restores.ForEach(each => store.Await(each.Started));
+        Assert.All(restores, each => Assert.Equal(each.Expected, store.List(each.Keyspace)));
+        store.RunUntil(() => ListIds(store)[^1].Time > store.ProcessOf(1).Time.GetUtcNow() - BackupSchedule.MinEvery, TimeSpan.FromMinutes(2));
+    }
+
+    private List<BackupId> ListIds(VirtualCluster store) =>
+    [
+        .. _scene.Target.Names().Where(name => name.StartsWith($"{BackupService.Of(store.RouterOf(1)).StoreId}/manifests/", StringComparison.Ordinal))
+            .Select(static name => BackupId.Parse(name.Split('/')[^1])).OrderBy(static id => id.Sequence),
+    ];
+
     private VirtualCluster StartWithSchedule(int records, int buckets = 2)
     {
         var store = _scene.Start(datacenters: 1, buckets);
@@ -193,8 +261,10 @@ public sealed class LayeredBackupTests : IDisposable
 
     private List<string> Read(VirtualCluster store, BackupId id)
     {
-        var folder = new StoreFolder(_scene.Target, BackupService.Of(store.RouterOf(1)).StoreId, keys: null);
+        var objects = new MemoryBackupTarget { Objects = _scene.Target.Objects };
+        var folder = BackupService.Of(store.RouterOf(1)).Folder(null).With(_ => new TargetCalls(objects, store.ProcessOf(1).Time, TimeSpan.Zero));
         var backup = store.Run(1, async () => await TakenBackup.ReadAsync(await BackupReader.OpenAsync(folder, id, default)));
-        return [.. backup.Records.Values.Select(static record => $"{record.Key.GetText()}={record.GetText()}")];
+        var records = backup.Records.Where(static each => each.Key.Keyspace == "default");
+        return [.. records.Select(static each => $"{each.Key.Key.GetText()}={each.Value.GetText()}")];
     }
 }

@@ -90,7 +90,8 @@ public sealed class ManyFilesTests
     [Fact]
     public async Task UnfinishedRuns_KeepALimitedNumberOfObjects_OfAnySize()
     {
-        var (folder, codec) = (new StoreFolder(new MemoryBackupTarget(), new StoreId(1), keys: null), ObjectCodec.ForWriting(null));
+        var calls = new TargetCalls(new MemoryBackupTarget(), TimeProvider.System, TimeSpan.Zero);
+        var (folder, codec) = (new StoreFolder(calls, new StoreId(1), keys: null), ObjectCodec.ForWriting(null));
         var run = BackupId.Create(folder.Store, DateTimeOffset.UnixEpoch, 1);
         byte[][] blobs = [new byte[3 << 20], [1], [2], [3]];
         await folder.WriteTextAsync($"{Area.Runs}/{run}", "full", default);

@@ -21,6 +21,9 @@ internal static class RestoreCalls
     public static string? StepOf(this VirtualCluster store, int number) =>
         store.Running.Contains(number) && BackupService.Of(store.RouterOf(number)).Operations.List() is [{ Ended: null } latest, ..] ? latest.Step : null;
 
+    public static OperationStatus StatusOf(this VirtualCluster store, OperationStatus operation) =>
+        BackupService.Of(store.RouterOf(1)).Operations.List().Single(each => each.Id == operation.Id);
+
     /// <summary>Runs until an operation has ended, and throws its error.</summary>
     public static OperationStatus Await(this VirtualCluster store, OperationStatus operation, int through = 1)
     {

@@ -10,8 +10,18 @@ namespace OrleansStore.Files.Tests.Restores;
 internal sealed class RestoreScene(MasterKeys? keys = null) : IDisposable
 {
     private readonly List<VirtualCluster> _stores = [];
+    private RemoteBackupTarget? _remote;
 
     public MemoryBackupTarget Target { get; } = new();
+
+    /// <summary>The same objects behind requests that can fail.</summary>
+    public RemoteBackupTarget Remote => _remote ??= new RemoteBackupTarget(Target);
+
+    /// <summary>Starts a store that uses <see cref="Remote"/>.</summary>
+    public VirtualCluster StartRemote(int datacenters, string target = "only") => Start(datacenters, buckets: 2, adapt: settings => settings with
+    {
+        Backup = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { [target] = Remote }, Keys = keys },
+    });
 
     /// <summary>Starts a store. Each has its own virtual clock, which is first advanced to that of the previous store unless it is to stay behind.</summary>
     public VirtualCluster Start(int datacenters = 3, int buckets = 4, bool isClockBehind = false, Func<ClusterSettings, ClusterSettings>? adapt = null)

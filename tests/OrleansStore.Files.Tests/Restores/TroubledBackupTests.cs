@@ -242,8 +242,9 @@ public sealed class TroubledBackupTests : IDisposable
     [Fact]
     public void DatacenterWithoutAKey_AddsNoPlaintext_UnlessItIsAllowed()
     {
-        var id = BackupService.Of(_store.RouterOf(1)).StoreId;
-        var encrypted = new StoreFolder(_scene.Target, id, MasterKeys.Parse(Enumerable.Repeat((byte)'a', 64).ToArray(), "test"));
+        var service = BackupService.Of(_store.RouterOf(1));
+        var id = service.StoreId;
+        var encrypted = new StoreFolder(service.Target(null), id, MasterKeys.Parse(Enumerable.Repeat((byte)'a', 64).ToArray(), "test"));
         _store.Run(1, async () =>
         {
             var writer = await BackupWriter.StartAsync(encrypted, BackupId.Create(id, DateTimeOffset.UnixEpoch, 1), default);

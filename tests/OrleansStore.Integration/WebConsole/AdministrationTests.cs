@@ -178,6 +178,23 @@ public sealed class AdministrationTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task ResultOfARestore_StaysVisible_BehindManyScheduledBackups()
+    {
+        var operations = Enumerable.Range(0, 20).Select(static i => new
+        {
+            id = $"{i}", kind = i < 19 ? "backup" : "restore", scheduled = i < 19, state = "succeeded", started = "2027-01-05T14:31:00.000Z",
+            notes = (string[])[$"Result {i}."],
+        });
+        await using var tab = await console.OpenAsync("overview");
+        await tab.Page.RouteAsync("**/v1/backup-operations", route => route.FulfillAsync(new() { Json = new { operations } }));
+
+        await tab.GoAsync("backups");
+
+        await Expect(tab.Field("Operations")).ToContainTextAsync("Result 19.");
+        await Expect(tab.Field("Operations")).Not.ToContainTextAsync("Result 3.");
+    }
+
+    [BrowserFact]
     public async Task EveryPage_FitsAPhone_AndTheThemeIsKept()
     {
         await console.ChangeAsync("PUT", $"/v1/kv/{new string('w', 1024)}", "1");

@@ -26,7 +26,7 @@ public sealed class FormatTests
         var (folder, store) = (Folder(kind == "encrypted"), Small());
         var id = BackupId.Parse("20261227T120000Z-3f9a1c2e-17");
         Assert.Equal(store.Describe(), await ReadAsync(folder, id));
-        var keyspace = Assert.Single((await BackupReader.OpenAsync(_target, id, folder.Keys, CancellationToken.None)).Manifest.Keyspaces);
+        var keyspace = Assert.Single((await BackupReader.OpenAsync(CallsTo(_target), id, folder.Keys, CancellationToken.None)).Manifest.Keyspaces);
         Assert.Equal("dc1 synchronous=dc1 acknowledge=all-sync history=1h", $"{keyspace.Primary} {keyspace.Policy}");
 
         // Another position makes the writer encode the records again. It writes nothing only if they have the same hash.
@@ -158,13 +158,13 @@ public sealed class FormatTests
         var store = Small();
         var first = (await store.BackUpAsync(Folder(isEncrypted: true), 1)).Summary.Id;
         Assert.DoesNotContain(_target.Objects.Values, bytes => bytes.AsSpan().IndexOf("secret"u8) >= 0 || bytes.AsSpan().IndexOf("blob-1"u8) >= 0);
-        var second = await store.BackUpAsync(new StoreFolder(_target, Id, Keys('b', 'a')), 2);
+        var second = await store.BackUpAsync(new StoreFolder(CallsTo(_target), Id, Keys('b', 'a')), 2);
 
         Assert.Equal((second.Summary.StoredBytes, second.Summary.Id), (second.Summary.WrittenBytes, second.Summary.Base));
-        await VerifyAsync(new StoreFolder(_target, Id, Keys('b', 'a')), first);
+        await VerifyAsync(new StoreFolder(CallsTo(_target), Id, Keys('b', 'a')), first);
         foreach (var keys in new[] { null, Keys('b') })
         {
-            var failure = await Assert.ThrowsAsync<StoreException>(() => VerifyAsync(new StoreFolder(_target, Id, keys), first));
+            var failure = await Assert.ThrowsAsync<StoreException>(() => VerifyAsync(new StoreFolder(CallsTo(_target), Id, keys), first));
             Assert.Equal(ErrorCode.BadRequest, failure.Code);
             Assert.Contains(Keys('a').CurrentId, failure.Message, StringComparison.Ordinal);
         }
@@ -180,7 +180,7 @@ public sealed class FormatTests
             store.Put(0, Record($"key-{i}", Enumerable.Repeat((byte)i, ChunkBuilder.FullBytes).ToArray()));
         }
 
-        StoreFolder With(long memoryBytes) => new(_target, Id, keys: null) { MemoryBytes = memoryBytes };
+        StoreFolder With(long memoryBytes) => new(CallsTo(_target), Id, keys: null) { MemoryBytes = memoryBytes };
 
         var refusal = await Assert.ThrowsAsync<StoreException>(() => store.BackUpAsync(With(30_000), 1));
         Assert.Equal(ErrorCode.ValueTooLarge, refusal.Code);
@@ -211,7 +211,7 @@ public sealed class FormatTests
         else
         {
             await Assert.ThrowsAsync<StoreException>(() => BackupCatalog.VerifyAsync(folder, first, TimeProvider.System, (_, _) => { }, default));
-            Assert.Contains("altered", (await BackupCatalog.ListAsync(_target, 10, default)).Backups[1].Damage, StringComparison.Ordinal);
+            Assert.Contains("altered", (await BackupCatalog.ListAsync(CallsTo(_target), 10, default)).Backups[1].Damage, StringComparison.Ordinal);
         }
 
         var third = await store.BackUpAsync(folder, 3);
@@ -275,5 +275,5 @@ public sealed class FormatTests
         };
     }
 
-    private StoreFolder Folder(bool isEncrypted = false) => new(_target, Id, isEncrypted ? Keys('a') : null);
+    private StoreFolder Folder(bool isEncrypted = false) => new(CallsTo(_target), Id, isEncrypted ? Keys('a') : null);
 }

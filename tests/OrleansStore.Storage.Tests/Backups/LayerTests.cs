@@ -17,7 +17,7 @@ public sealed class LayerTests
     private readonly ModelStore _store = new(1) { UsesLayers = true };
     private ulong _sequence;
 
-    private StoreFolder Folder => new(_target, Id, keys: null);
+    private StoreFolder Folder => new(CallsTo(_target), Id, keys: null);
 
     [Fact]
     public async Task GoldenBackup_IsRead()
@@ -35,7 +35,7 @@ public sealed class LayerTests
     [Theory, InlineData(1, false), InlineData(2, true), InlineData(3, false)]
     public async Task Backups_EqualTheStore_AfterRandomChangesAndPruning(int seed, bool isEncrypted)
     {
-        var (random, folder) = (new Random(seed), new StoreFolder(_target, Id, isEncrypted ? Keys('a') : null));
+        var (random, folder) = (new Random(seed), new StoreFolder(CallsTo(_target), Id, isEncrypted ? Keys('a') : null));
         Dictionary<BackupId, List<string>> kept = [];
         for (var round = 0; round < 25; round++)
         {
@@ -52,7 +52,7 @@ public sealed class LayerTests
             Assert.Equal(kept[summary.Id].Count, summary.Records);
             if (kept.Keys.ElementAt(random.Next(kept.Count)) is var doomed && doomed != summary.Id && random.Next(4) > 0)
             {
-                await new Pruner(folder, _ => Task.CompletedTask).DeleteAsync(doomed, default);
+                await PrunerOf(folder).DeleteAsync(doomed, default);
                 kept.Remove(doomed);
             }
         }
@@ -142,7 +142,7 @@ public sealed class LayerTests
         for (var day = 1; day < 4; day++)
         {
             await _store.BackUpAsync(Folder, ++_sequence, Noon.AddDays(day));
-            await new Pruner(Folder, _ => Task.CompletedTask).PruneAsync(Retention.Parse("7d"), Noon.AddDays(day), isDryRun: false, default);
+            await PrunerOf(Folder).PruneAsync(Retention.Parse("7d"), Noon.AddDays(day), isDryRun: false, default);
         }
 
         Assert.Equal(expected, await ReadAsync(Folder, ids[0]));
@@ -162,10 +162,12 @@ public sealed class LayerTests
             reads.AddRange(action == "read" ? [name] : []);
             return Task.CompletedTask;
         };
-        var pruned = await new Pruner(Folder, _ => Task.CompletedTask).PruneAsync(Retention.Parse("1h"), Noon.AddDays(1), isDryRun: false, default);
+        var pruned = await PrunerOf(Folder).PruneAsync(Retention.Parse("1h"), Noon.AddDays(1), isDryRun: false, default);
 
         Assert.Equal((10, 9L), (pruned.Backups.Count, pruned.Objects));
-        Assert.Equal(40 + 2, reads.Count);
+
+        // Each summary, the newest one again after the deletions, and the first manifest that is kept.
+        Assert.Equal(40 + 1 + 2, reads.Count);
     }
 
     /// <summary>A release without layers takes their manifests for those of a later format, and treats them as this one treats version 4.</summary>
@@ -180,7 +182,7 @@ public sealed class LayerTests
         Assert.Equal(3, unknown[4]++);
         BinaryPrimitives.WriteUInt32LittleEndian(unknown.AsSpan(16), Castagnoli.Append(0, unknown.AsSpan(0, 16)));
 
-        await new Pruner(Folder, _ => Task.CompletedTask).PruneAsync(Retention.Parse("0h"), Noon, isDryRun: false, default);
+        await PrunerOf(Folder).PruneAsync(Retention.Parse("0h"), Noon, isDryRun: false, default);
 
         _target.Objects[name] = manifest;
         Assert.Equal(_store.Describe(), await ReadAsync(Folder, id));

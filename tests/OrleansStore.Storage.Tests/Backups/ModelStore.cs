@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Targets;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Storage.Encryption;
 
@@ -26,6 +28,11 @@ internal sealed class ModelStore(int buckets = 2)
     public bool UsesLayers { get; init; }
 
     public int BlobsRead { get; private set; }
+
+    /// <summary>Returns calls that get a few quick attempts.</summary>
+    public static TargetCalls CallsTo(IBackupTarget target) => new(target, TimeProvider.System, TimeSpan.Zero);
+
+    public static Pruner PrunerOf(StoreFolder folder) => new(folder, static (step, token) => step(token));
 
     public static MasterKeys Keys(params char[] digits) =>
         MasterKeys.Parse(Encoding.ASCII.GetBytes(string.Join('\n', digits.Select(digit => new string(digit, 64)))), "test");

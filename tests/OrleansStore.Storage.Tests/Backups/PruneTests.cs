@@ -17,7 +17,7 @@ public sealed class PruneTests
     private readonly ModelStore _store = new ModelStore().Put(0, "a", "1").Put(1, "blob-1", "1");
     private ulong _holder;
 
-    private StoreFolder Folder => new(_target, Id, keys: null);
+    private StoreFolder Folder => new(CallsTo(_target), Id, keys: null);
 
     /// <summary>Run 2 backs up and prunes. It stops before each of its calls in turn, while run 3 takes over the lock, and may then go on unaware.</summary>
     [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
@@ -87,7 +87,7 @@ public sealed class PruneTests
     {
         await _store.BackUpAsync(Folder, 1);
         await _store.Put(0, "a", "2").BackUpAsync(Folder, 2);
-        var copy = new StoreFolder(_target, new StoreId(Id.Value + 1), keys: null);
+        var copy = new StoreFolder(CallsTo(_target), new StoreId(Id.Value + 1), keys: null);
         _target.Objects[$"{copy.Store}/chunks/notes.txt"] = _target.Objects[$"{copy.Store}/manifests/.DS_Store"] = _target.Objects["lost+found/x"] = [1];
         _target.Objects[$"{copy.Store}/manifests/"] = _target.Objects[$"{copy.Store}/chunks/"] = [];
         var before = _target.Names();
@@ -96,13 +96,13 @@ public sealed class PruneTests
         await RunAsync(_store.Put(0, "a", "3"), copy, 9);
 
         Assert.Empty(before.Except(_target.Names()));
-        Assert.Equal([9UL, 2, 1], (await BackupCatalog.ListAsync(_target, 10, default)).Backups.Select(backup => backup.Id.Sequence));
+        Assert.Equal([9UL, 2, 1], (await BackupCatalog.ListAsync(CallsTo(_target), 10, default)).Backups.Select(backup => backup.Id.Sequence));
     }
 
     [Fact]
     public async Task Pruning_KeepsRescuesAndTheNewestVerifiedBackup_EvenWithoutItsKey()
     {
-        var encrypted = new StoreFolder(_target, Id, Keys('a'));
+        var encrypted = new StoreFolder(CallsTo(_target), Id, Keys('a'));
         var rescue = (await _store.BackUpAsync(Folder, 0)).Summary.Id;
         await _store.BackUpAsync(encrypted, 1);
         var verified = (await _store.Put(0, "a", "2").BackUpAsync(encrypted, 2)).Summary.Id;
@@ -114,7 +114,7 @@ public sealed class PruneTests
         Assert.Equal([0UL, 2, 4], (await Folder.ListIdsAsync(Area.Manifests, default)).Select(id => id.Sequence));
         await VerifyAsync(encrypted, verified);
         await VerifyAsync(Folder, rescue);
-        var pruner = new Pruner(Folder, _ => Task.CompletedTask);
+        var pruner = PrunerOf(Folder);
         var newest = await Assert.ThrowsAsync<StoreException>(() => pruner.DeleteAsync(verified with { Sequence = 4 }, default));
         Assert.Equal(ErrorCode.Unsafe, newest.Code);
         await pruner.DeleteAsync(rescue, default);
@@ -126,7 +126,7 @@ public sealed class PruneTests
     public async Task Folder_IsPrunedOfPartialFilesAndEmptyFolders_AndIsNotCreatedAgain()
     {
         var root = Directory.CreateTempSubdirectory("backup-");
-        var folder = new StoreFolder(new FolderBackupTarget(root.FullName), Id, keys: null);
+        var folder = new StoreFolder(CallsTo(new FolderBackupTarget(root.FullName)), Id, keys: null);
         try
         {
             var first = (await _store.BackUpAsync(folder, 1)).Summary.Id;
@@ -151,7 +151,7 @@ public sealed class PruneTests
     public async Task Folder_TakesNoObjectBelowItsReserve_ButCanBePruned()
     {
         var (root, isFull) = (Directory.CreateTempSubdirectory("backup-"), false);
-        var folder = new StoreFolder(new FolderBackupTarget(root.FullName).WithReserve(size => isFull ? size : 0), Id, keys: null);
+        var folder = new StoreFolder(CallsTo(new FolderBackupTarget(root.FullName).WithReserve(size => isFull ? size : 0)), Id, keys: null);
         try
         {
             await _store.BackUpAsync(folder, 1);
@@ -180,7 +180,7 @@ public sealed class PruneTests
     {
         await _store.BackUpAsync(Folder, 1);
         var id = (await _store.Put(0, "a", "2").BackUpAsync(Folder, 2)).Summary.Id;
-        _target.Before = (action, _) => action == "write" ? throw new IOException("No space left") : Task.CompletedTask;
+        _target.Before = (action, _) => action == "write" ? throw new Storage.Files.DiskFullException("No space left") : Task.CompletedTask;
 
         Assert.Contains("is intact", await BackupCatalog.VerifyAsync(Folder, id, TimeProvider.System, (_, _) => { }, default), StringComparison.Ordinal);
         Assert.Equal(1, (await PruneAsync(Folder, _holder = 3)).Objects);
@@ -218,7 +218,14 @@ public sealed class PruneTests
     }
 
     private Task<PruneResult> PruneAsync(StoreFolder folder, ulong token) =>
-        new Pruner(folder, _ => Confirm(token)).PruneAsync(OnlyNewest, Noon, isDryRun: false, default);
+        new Pruner(folder, (step, _) => RunLockedAsync(step, token)).PruneAsync(OnlyNewest, Noon, isDryRun: false, default);
+
+    private async Task RunLockedAsync(Func<CancellationToken, Task> step, ulong token)
+    {
+        await Confirm(token);
+        await step(default);
+        await Confirm(token);
+    }
 
     private Task Confirm(ulong token) => _holder == token ? Task.CompletedTask : throw new StoreException(ErrorCode.LockLost, "lost");
 
@@ -226,7 +233,7 @@ public sealed class PruneTests
     {
         var (resume, calls) = (new TaskCompletionSource(), 0);
         var view = new MemoryBackupTarget { Objects = _target.Objects, Before = (_, _) => calls++ >= step ? resume.Task : Task.CompletedTask };
-        return (new StoreFolder(view, Id, keys: null), resume);
+        return (new StoreFolder(CallsTo(view), Id, keys: null), resume);
     }
 
     private async Task AssertAllWholeAsync()

@@ -1,6 +1,7 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Targets;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Backup.Cuts;
 using OrleansStore.Datacenters;
@@ -44,7 +45,8 @@ internal sealed class TestBackups(MasterKeys? keys = null)
 
     private async Task<TakenBackup> WriteAsync(MemoryBackupTarget target, StoreDatacenter datacenter, Func<BackupWriter, Task> copy)
     {
-        var (folder, id) = (new StoreFolder(target, Store, keys), BackupId.Create(Store, datacenter.Files.Router.Time.GetUtcNow(), ++_sequence));
+        var time = datacenter.Files.Router.Time;
+        var (folder, id) = (new StoreFolder(new TargetCalls(target, time, TimeSpan.Zero), Store, keys), BackupId.Create(Store, time.GetUtcNow(), ++_sequence));
         var writer = await BackupWriter.StartAsync(folder, id, Options, CancellationToken.None);
         await copy(writer);
         await writer.CommitAsync(CancellationToken.None);

@@ -28,7 +28,8 @@ internal static class BackupCalls
         ("target", options.Target),
         ("exclude", options.Exclude.Count > 0 ? string.Join(',', options.Exclude) : null),
         ("allow-plaintext", options.AllowPlaintext ? "true" : null),
-        ("new-target", options.NewTarget ? "true" : null)));
+        ("new-target", options.NewTarget ? "true" : null),
+        ("full", options.Full ? "true" : null)));
 
     public static JsonCall<StoreOperation> Verify(string id, string? target) =>
         Start("verify-backup", HttpMethod.Post, Address($"{PathOf(id)}/verify", ("target", target)));
@@ -36,8 +37,9 @@ internal static class BackupCalls
     public static JsonCall<StoreOperation> Delete(string id, string? target) =>
         Start("delete-backup", HttpMethod.Delete, Address(PathOf(id), ("target", target)));
 
-    public static JsonCall<StoreOperation> Prune(string? target, string? keep, bool isDryRun) =>
-        Start("prune-backups", HttpMethod.Post, Address("/v1/backups/prune", ("target", target), ("keep", keep), ("dry-run", isDryRun ? "true" : null)));
+    public static JsonCall<StoreOperation> Prune(string? target, string? keep, bool isDryRun, bool trustsClock = false) =>
+        Start("prune-backups", HttpMethod.Post, Address(
+            "/v1/backups/prune", ("target", target), ("keep", keep), ("dry-run", isDryRun ? "true" : null), ("trust-clock", trustsClock ? "true" : null)));
 
     public static JsonCall<StoreOperation> Restore(string id, RestoreOptions options)
     {

@@ -9,6 +9,7 @@ import { restore } from './restores.js';
 
 const POLL_MS = 2000;
 const MAX_OPERATIONS = 8;
+const MAX_SCHEDULED = 3;
 const MAX_BACKUPS = 10_000;
 
 // The alert OrleansStoreBackupStale has the same threshold.
@@ -132,9 +133,10 @@ function targetCard(target, backups, changing) {
     ], backups.filter(backup => backup.target === target.name), 'This target has no backup.'));
 }
 
-function progressOf({ state, step, records = 0, totalRecords, error, notes = [] }) {
+function progressOf({ state, step, records = 0, totalRecords, error, retrying, notes = [] }) {
+  const doing = `${step ?? 'starting'}, ${count(records, 'record')}${retrying ? `, trying again. ${retrying}` : ''}`;
   return state === 'running'
-    ? h('div.space', {}, totalRecords > 0 && meter(records / totalRecords, 'Progress'), muted(`${step ?? 'starting'}, ${count(records, 'record')}`))
+    ? h('div.space', {}, totalRecords > 0 && meter(records / totalRecords, 'Progress'), muted(doing))
     : error?.message ?? muted(notes.join(' '));
 }
 
@@ -144,6 +146,14 @@ const OPERATIONS = [
   ['State', each => badge({ succeeded: 'good', failed: 'critical' }[each.state] ?? 'info', each.state)],
   ['Details', progressOf, 'main'],
 ];
+
+// Scheduled runs come every few seconds, so they have rows of their own and displace nothing else.
+function latestOf(operations) {
+  const requested = operations.filter(each => !each.scheduled).slice(0, MAX_OPERATIONS);
+  const backups = operations.filter(each => each.scheduled && each.kind === 'backup').slice(0, MAX_SCHEDULED);
+  const upkeep = operations.find(each => each.kind === 'upkeep');
+  return operations.filter(each => each.state === 'running' || each === upkeep || requested.includes(each) || backups.includes(each));
+}
 
 export function backupsPage({ signal }) {
   const changing = (action, message) => async () => {
@@ -184,7 +194,7 @@ export function backupsPage({ signal }) {
 
     const cancel = ({ id, state }) => state === 'running'
       && rowButton('Cancel', id, changing(() => call('DELETE', `v1/backup-operations/${segment(id)}`), 'Cancelled the operation.'), 'danger');
-    return table([...OPERATIONS, ['', cancel, 'buttons']], all.slice(0, MAX_OPERATIONS), 'This process has run no operation.');
+    return table([...OPERATIONS, ['', cancel, 'buttons']], latestOf(all), 'This process has run no operation.');
   }, signal);
   const timer = setInterval(() => document.hidden || ended === null || operations.refresh(), POLL_MS);
   signal.addEventListener('abort', () => clearInterval(timer));
