@@ -61,12 +61,13 @@ internal sealed class ParentCheck
     /// <summary>Finds the objects that this check found lost in a later backup. It lists nothing, and reads only the chunks that may refer to them.</summary>
     public async Task<ParentCheck> FollowAsync(BackupManifest later, CancellationToken cancellationToken)
     {
-        var check = new ParentCheck(_files, later.Summary.Id) { MayHaveMissedDamage = MayHaveMissedDamage };
+        var check = new ParentCheck(_files, later.Summary.Id);
         await check.AddAsync(
             later,
             chunk => chunk.Object.Run.Sequence > Backup.Sequence || AffectedChunks.Contains(chunk.Object),
             new Rules((_, each) => !Lost.Contains(each.Run, each.Number), static _ => false, ReadsAll: true),
             cancellationToken);
+        check.MayHaveMissedDamage |= MayHaveMissedDamage;
         return check;
     }
 

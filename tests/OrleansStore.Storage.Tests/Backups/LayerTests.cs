@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Archive.Writing;
@@ -119,6 +120,20 @@ public sealed class LayerTests
 
         Assert.Equal(ErrorCode.BackupDamaged, failure.Code);
         Assert.Equal([parent.Summary.Id], await Folder.ListIdsAsync(Area.Damaged, default));
+    }
+
+    [Fact]
+    public async Task AlteredBlobInASample_MarksTheNewestBackup_AndMakesTheNextAFullOne()
+    {
+        var examined = await BackUpAsync(store => Enumerable.Range(0, 40).ToList().ForEach(i => store.Put(0, $"blob-{i}", "1")));
+        _target.Objects.Where(static each => each.Key.Contains("/blobs/", StringComparison.Ordinal)).ToList().ForEach(static each => each.Value[^1] ^= 1);
+        var finding = await ParentCheck.RunAsync(Folder, examined, ObjectCodec.ForWriting(keys: null), examined.Summary.StoredBytes / 2, default);
+
+        var (parent, _) = await ParentBackup.ChooseAsync(
+            Folder, examined.Summary.Id, ObjectCodec.ForWriting(keys: null), new RunOptions { CheckedBytes = null, Finding = finding }, default);
+
+        Assert.Null(parent);
+        Assert.Equal([examined.Summary.Id], await Folder.ListIdsAsync(Area.Damaged, default));
     }
 
     [Theory, InlineData(null), InlineData(1), InlineData(3)]
