@@ -43,6 +43,10 @@ class Call(http.server.BaseHTTPRequestHandler):
     def log_message(self, format: str, *args: object) -> None:
         pass
 
+    def handle(self) -> None:
+        with contextlib.suppress(ConnectionError):  # The caller may have given up, or been killed.
+            super().handle()
+
     def serve(self) -> None:
         body, proxy = self.rfile.read(int(self.headers.get("Content-Length", 0))), self.server
         fault = random.choice(FAULTS) if random.random() < proxy.share else None
@@ -59,8 +63,7 @@ class Call(http.server.BaseHTTPRequestHandler):
                 proxy.published.setdefault(self.path.split("/")[-1], time.time())
             headers = "".join(f"{name}: {value}\r\n" for name, value in response.getheaders() if name not in ("Content-Length", "Transfer-Encoding"))
             answer = f"HTTP/1.1 {response.status} -\r\n{headers}Content-Length: {len(content)}\r\n\r\n".encode() + content
-            with contextlib.suppress(ConnectionError):  # The caller may have given up.
-                self.wfile.write(b"" if fault == "lost answer" else answer[:len(answer) - max(1, len(content) // 2)] if fault else answer)
+            self.wfile.write(b"" if fault == "lost answer" else answer[:len(answer) - max(1, len(content) // 2)] if fault else answer)
 
     do_GET = do_PUT = do_DELETE = serve
 
