@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 
 namespace OrleansStore.Client;

@@ -33,7 +33,7 @@ public sealed class StoreTransaction<T>
     {
         // The value may be part of a grain's state, so it is serialized on the caller's scheduler.
         var stored = await _transaction.GetAsync(key, cancellationToken).ConfigureAwait(true);
-        await _transaction.UpdateAsync(key, _serializer.ToBytes(value, stored), _serializer.ContentType, cancellationToken).ConfigureAwait(false);
+        await _transaction.UpdateAsync(key, _serializer.ToBytes(value, stored?.Value), _serializer.ContentType, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="StoreTransaction.Delete"/>

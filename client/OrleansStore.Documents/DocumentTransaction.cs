@@ -75,9 +75,9 @@ public sealed class DocumentTransaction<T>
         }
 
         var old = _collection.Read(item).Value;
-        var known = DocumentJson.TryParse(Serialize(old));
+        var known = DocumentJson.TryParse(Serialize(old, item.Value.Span));
         var document = change(old);
-        var json = Serialize(document);
+        var json = Serialize(document, item.Value.Span);
         if ((DocumentJson.TryParse(item.Value), known, DocumentJson.TryParse(json)) is ({ } stored, { } before, { } after))
         {
             var buffer = new ArrayBufferWriter<byte>();
@@ -102,11 +102,19 @@ public sealed class DocumentTransaction<T>
     /// <summary>Deletes a document without a condition, and returns whether it existed.</summary>
     public ValueTask<bool> DeleteAsync(string id, CancellationToken cancellationToken) => DeleteAsync(id, default, cancellationToken);
 
-    private ReadOnlyMemory<byte> Serialize(T document)
+    private ReadOnlyMemory<byte> Serialize(T document, ReadOnlySpan<byte> stored = default)
     {
         ArgumentNullException.ThrowIfNull(document);
         var buffer = new ArrayBufferWriter<byte>();
-        _collection.Serializer.Serialize(document, buffer);
+        if (stored.IsEmpty)
+        {
+            _collection.Serializer.Serialize(document, buffer);
+        }
+        else
+        {
+            _collection.Serializer.SerializeUpdate(document, stored, buffer);
+        }
+
         return buffer.WrittenMemory;
     }
 }

@@ -37,7 +37,8 @@ internal sealed class DroppedMembers(IEnumerable<JsonPropertyInfo> suspects, Fun
     /// <returns>Whether that changed anything.</returns>
     public bool Restore(JsonNode? stored, JsonNode? read, JsonNode? updated) => (stored, read, updated) switch
     {
-        (JsonObject before, JsonObject after, JsonObject result) => before.Count(each => RestoreMember(each.Key, each.Value, after, result)) > 0,
+        (JsonObject before, JsonObject after, JsonObject result) =>
+            before.Aggregate(false, (hasChanged, each) => RestoreMember(each.Key, each.Value, after, result) || hasChanged),
         (JsonArray before, JsonArray after, JsonArray result) => Find(before, after).Any() && RestoreElements(before, after, result),
         _ => false,
     };
@@ -89,6 +90,7 @@ internal sealed class DroppedMembers(IEnumerable<JsonPropertyInfo> suspects, Fun
                 + "Add a public setter or [JsonIgnore].");
         }
 
-        return matched.Concat(rest.Zip(changed)).Count(pair => Restore(all[pair.Item1].First, all[pair.Item1].Second, pair.Item2)) > 0;
+        return matched.Concat(rest.Zip(changed))
+            .Aggregate(false, (hasChanged, pair) => Restore(all[pair.Item1].First, all[pair.Item1].Second, pair.Item2) || hasChanged);
     }
 }

@@ -68,10 +68,10 @@ internal sealed class JsonCodec
         [.. type.Properties.Where(static member => member is { Get: not null, Set: null, AssociatedParameter: null })];
 
     /// <exception cref="NotSupportedException">The value could not be read back.</exception>
-    public byte[] Write(object? value)
+    public byte[] Write(object? value, bool isChecked = true)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(value, _writing);
-        if (!_readsBack)
+        if (!_readsBack || !isChecked)
         {
             return json;
         }
@@ -95,6 +95,21 @@ internal sealed class JsonCodec
         return json;
     }
 
+    /// <summary>As <see cref="Write"/>, but with the default options it leaves out the public fields that cannot be stored.</summary>
+    public byte[] WriteLeniently(object? value, bool isChecked = true)
+    {
+        try
+        {
+            return Write(value, isChecked);
+        }
+        catch (Exception) when (JsonSerializer.IsReflectionEnabledByDefault && _writing.Options == DefaultJson.Options)
+        {
+            // A fault that is not in a public field is thrown again here.
+            DefaultJson.Lenient.MakeReadOnly();
+            return Of(DefaultJson.Lenient.GetTypeInfo(_writing.Type)).Write(value, isChecked);
+        }
+    }
+
     public object? Read(ReadOnlySpan<byte> json)
     {
         try
@@ -114,9 +129,17 @@ internal sealed class JsonCodec
     /// <exception cref="NotSupportedException">Such a member is in a list whose elements cannot be matched.</exception>
     public byte[] KeepUnread(ReadOnlySpan<byte> stored, byte[] updated)
     {
-        var (read, result) = (ToNode(Read(stored)), Parse(updated));
-        var members = new DroppedMembers(_hidden.Concat(_unread.Where(member => _incomplete.ContainsKey(member.DeclaringType))), IsComputed);
-        return members.Restore(Parse(stored), read, result) ? DroppedMembers.ToBytes(result!, _writing.Options) : updated;
+        try
+        {
+            var (read, result) = (Parse(WriteLeniently(Read(stored), isChecked: false)), Parse(updated));
+            var members = new DroppedMembers(_hidden.Concat(_unread.Where(member => _incomplete.ContainsKey(member.DeclaringType))), IsComputed);
+            return members.Restore(Parse(stored), read, result) ? DroppedMembers.ToBytes(result!, _writing.Options) : updated;
+        }
+        catch (JsonException)
+        {
+            // A transaction may replace a value of another type, which has no members of this one.
+            return updated;
+        }
     }
 
     // A source-generated context in the mode Serialization describes neither members nor a constructor.

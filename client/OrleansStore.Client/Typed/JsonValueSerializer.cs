@@ -20,48 +20,23 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo, IStore? s
 
     public JsonCodec Codec { get; init; } = JsonCodec.Of(typeInfo ?? throw new ArgumentNullException(nameof(typeInfo)));
 
-    private JsonSerializerOptions? Fallback { get; init; }
-
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static JsonValueSerializer<T> ByReflection(JsonSerializerOptions? options, IStore? store = null)
     {
         options ??= ClientSettings.Of(store).Json ?? DefaultJson.Options;
         options.MakeReadOnly(populateMissingResolver: true);
-        return new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)), store) { Fallback = options == DefaultJson.Options ? DefaultJson.Lenient : null };
+        return new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)), store);
     }
 
     public void Serialize(T value, IBufferWriter<byte> destination) =>
-        destination.Write(Update(value, !typeof(T).IsValueType && value is not null && Origins.TryGetValue(value, out var origin) ? origin : default).Span);
+        SerializeUpdate(value, !typeof(T).IsValueType && value is not null && Origins.TryGetValue(value, out var origin) ? origin : default, destination);
 
-    /// <summary>Returns the JSON of a value that replaces the one which was read from <paramref name="stored"/>, if that is not empty.</summary>
-    public ReadOnlyMemory<byte> Update(T value, ReadOnlyMemory<byte> stored)
+    public void SerializeUpdate(T value, ReadOnlySpan<byte> stored, IBufferWriter<byte> destination)
     {
-        byte[] json;
-        try
-        {
-            json = Codec.Write(value);
-        }
-        catch (Exception) when (Fallback is not null)
-        {
-            // A fault that is not in a public field is thrown again here.
-            Fallback.MakeReadOnly();
-            json = JsonCodec.Of(Fallback.GetTypeInfo(typeof(T))).Write(value);
-        }
-
-        try
-        {
-            return stored.IsEmpty || !Codec.MayDrop ? json : Codec.KeepUnread(WithoutByteOrderMark(stored.Span), json);
-        }
-        catch (JsonException)
-        {
-            // A transaction may replace a value of another type, which has no members of this one.
-            return json;
-        }
-        finally
-        {
-            SkippedMembers.Report(ClientSettings.Of(store).Logger);
-        }
+        var json = Codec.WriteLeniently(value);
+        destination.Write(stored.IsEmpty || !Codec.MayDrop ? json : Codec.KeepUnread(WithoutByteOrderMark(stored), json));
+        SkippedMembers.Report(ClientSettings.Of(store).Logger);
     }
 
     public T Deserialize(ReadOnlySpan<byte> bytes)

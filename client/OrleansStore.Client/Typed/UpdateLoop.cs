@@ -58,7 +58,7 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
     {
         var metadata = wanted.MetadataFor(item);
         var operation = wanted.Kind == OperationKind.Put
-            ? metadata.Put(key, serializer.ToBytes(wanted.Value, stored), serializer.ContentType)
+            ? metadata.Put(key, serializer.ToBytes(wanted.Value, stored?.Value), serializer.ContentType)
             : Operation.Delete(key);
         var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen };
         WriteOutcome outcome;

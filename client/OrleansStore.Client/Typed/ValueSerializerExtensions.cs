@@ -6,17 +6,22 @@ namespace OrleansStore.Client.Typed;
 /// <summary>Converts whole values and records with a serializer.</summary>
 internal static class ValueSerializerExtensions
 {
-    public static ReadOnlyMemory<byte> ToBytes<T>(this IValueSerializer<T> serializer, T value)
+    /// <summary>Converts a value, which is an update if a stored record is given.</summary>
+    public static ReadOnlyMemory<byte> ToBytes<T>(this IValueSerializer<T> serializer, T value, ReadOnlyMemory<byte>? stored = null)
     {
         // The buffer is not pooled: a cancelled write may still be sending it.
         var buffer = new ArrayBufferWriter<byte>();
-        serializer.Serialize(value, buffer);
+        if (stored is { } old)
+        {
+            serializer.SerializeUpdate(value, old.Span, buffer);
+        }
+        else
+        {
+            serializer.Serialize(value, buffer);
+        }
+
         return buffer.WrittenMemory;
     }
-
-    /// <summary>Converts a value that is an update of a stored record, which may be missing.</summary>
-    public static ReadOnlyMemory<byte> ToBytes<T>(this IValueSerializer<T> serializer, T value, StoreItem? stored) =>
-        serializer is JsonValueSerializer<T> json && stored is not null ? json.Update(value, stored.Value) : serializer.ToBytes(value);
 
     [return: NotNullIfNotNull(nameof(item))]
     public static StoreItem<T>? Read<T>(this IValueSerializer<T> serializer, StoreItem? item) => item is null

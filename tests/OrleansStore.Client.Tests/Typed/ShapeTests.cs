@@ -62,7 +62,7 @@ public sealed class ShapeTests
         var stored = """{"carts":[{"lines":["tea"]}],"ByName":{"a":{"Lines":["cake"]},"b":{"Lines":["jam"]}}}"""u8.ToArray();
         var read = serializer.Deserialize(stored);
 
-        var updated = serializer.Update(read with { ByName = new() { ["b"] = read.ByName["b"] } }, stored);
+        var updated = serializer.ToBytes(read with { ByName = new() { ["b"] = read.ByName["b"] } }, stored);
 
         Assert.Equal("""{"Carts":[{"Lines":["tea"]}],"ByName":{"b":{"Lines":["jam"]}}}""", Encoding.UTF8.GetString(updated.Span));
 
@@ -98,7 +98,7 @@ public sealed class ShapeTests
             }
 
             var expected = mode == Mode.Reflection && release["read"] is not null ? release["wrote"] : sixth["wrote"];
-            AssertHas(expected, JsonNode.Parse(serializer.Update(read, stored).Span));
+            AssertHas(expected, JsonNode.Parse(serializer.ToBytes(read, stored).Span));
             AssertHas(typeof(T).IsValueType ? null : expected, JsonNode.Parse(serializer.ToBytes(read).Span));
         }
 

@@ -34,6 +34,21 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
     }
 
     [Fact]
+    public async Task Documents_FollowTheRulesOfTypedValues()
+    {
+        var baskets = await _store.OpenCollectionAsync<Basket>("baskets");
+        await _store.PutTextAsync("baskets/@doc/1", """{"Name":"a","Lines":["tea"]}""").ThrowIfNotApplied();
+        var cyclic = new Basket("c");
+        cyclic.Parent = cyclic;
+
+        await baskets.UpdateAsync("1", basket => basket with { Name = "b" });
+        await baskets.PutAsync("2", cyclic);
+
+        Assert.Equal("""{"Name":"b","Lines":["tea"],"Parent":null}""", await _store.GetTextAsync("baskets/@doc/1"));
+        Assert.Equal("c", (await baskets.GetAsync("2"))!.Value.Name);
+    }
+
+    [Fact]
     public async Task Queries_SelectRangesAndPrefixes_InBothDirections()
     {
         var users = await _store.OpenUsersAsync();
@@ -255,4 +270,13 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
     [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
     [JsonSerializable(typeof(Parcel))]
     private sealed partial class WebJson : JsonSerializerContext;
+
+    private sealed record Basket(string Name)
+    {
+        public Basket? Parent;
+
+        private readonly List<string> _lines = [];
+
+        public IReadOnlyList<string> Lines => [.. _lines];
+    }
 }
