@@ -26,6 +26,25 @@ public sealed class OverviewTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task OtherKeyspace_HasItsOwnRing_ItsOwnBucketNumbers_AndIndentedJson()
+    {
+        const string Json = """{"big":12345678901234567890,"text":"a, {b}: \"c\"","none":[]}""";
+        await console.ChangeAsync("PUT", "/v1/keyspaces/ringed", """{"buckets":1}""");
+        await console.ChangeAsync("PUT", "/v1/keyspaces/ringed/kv/order", Json);
+        await using var tab = await console.OpenAsync("overview");
+
+        await tab.Field("Keyspace of the ring").SelectOptionAsync("ringed");
+        await Expect(tab.Main.Locator(".ring text.total")).ToHaveTextAsync("1");
+
+        await tab.GoAsync("keys?keyspace=ringed&name=order");
+        await tab.SeeAsync("0 of ringed");
+        await Expect(tab.Field("Value")).ToHaveValueAsync("{\n  \"big\": 12345678901234567890,\n  \"text\": \"a, {b}: \\\"c\\\"\",\n  \"none\": []\n}");
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("Saved at revision");
+        Assert.Equal(Json, (await console.SendAsync("GET", "/v1/keyspaces/ringed/kv/order")).Body);
+    }
+
+    [BrowserFact]
     public async Task DeadDatacenters_AreNamedWithARemedy_AndRecoveryIsNoticed()
     {
         await using var tab = await console.OpenAsync("overview");

@@ -66,7 +66,8 @@ function recordPage({ parameters, signal, guard, reload }) {
   const draw = record => [
     h('header', {},
       facts([
-        ['Revision', record.revision], ['Size', bytes(record.bytes.length)], ['Bucket', record.bucket],
+        ['Revision', record.revision], ['Size', bytes(record.bytes.length)],
+        ['Bucket', record.bucket && `${BigInt.asUintN(32, BigInt(record.bucket))} of ${keyspace}`],
         ['Expires', record.expires ? time(record.expires) : 'never'], ['Lease', record.lease && code(record.lease)], ['Flags', record.flags || null],
       ]),
       h('div.actions', {}, button('Download', () => saveBytes(record.bytes, name)), button('Delete…', () => remove(record), { kind: 'danger' }))),

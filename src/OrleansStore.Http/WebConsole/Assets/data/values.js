@@ -21,6 +21,20 @@ export function findJsonError(bytes) {
   }
 }
 
+// These two change only the white space between tokens. Parsing would round large numbers, and reorder or drop members.
+const JSON_TOKENS = /"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+
+export const compactJson = text => (text.match(JSON_TOKENS) ?? []).join('');
+
+export function indentJson(text) {
+  let depth = 0;
+  const line = change => `\n${'  '.repeat(Math.min(depth += change, 32))}`;
+  return text.replace(JSON_TOKENS, token => (token === '{' || token === '[' ? token + line(1)
+    : token === '}' || token === ']' ? line(-1) + token
+      : token === ',' ? token + line(0)
+        : token === ':' ? ': ' : token));
+}
+
 export const fromText = (text, newline) => new TextEncoder().encode(text.replaceAll('\n', newline));
 
 export const asHex = bytes => Array.from(bytes, (byte, i) => `${i === 0 ? '' : i % HEX_COLUMNS ? ' ' : '\n'}${hexOf(byte)}`).join('');

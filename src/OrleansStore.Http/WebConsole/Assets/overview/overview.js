@@ -6,6 +6,7 @@ import { session } from '../api/session.js';
 import { monitor } from '../monitor/monitor.js';
 import { h, update } from '../ui/dom.js';
 import { clock, milliseconds, number } from '../ui/format.js';
+import { select } from '../ui/forms.js';
 import { problem } from '../ui/notices.js';
 import { card, empty, heading, hrefOf, muted, region } from '../ui/widgets.js';
 import { trafficChart } from './charts.js';
@@ -47,12 +48,43 @@ function refreshRarely(regions, signal) {
   }, signal);
 }
 
+/** Creates the ring with its choice of keyspace. The monitor has only the buckets of default, so those of another keyspace are requested after each poll. */
+function ringPanel(signal) {
+  const [ring, choice] = [h('div.region', {}, empty('Loading…')), h('span')];
+  let [chosen, listed] = ['default', null];
+  async function draw() {
+    const [state, name] = [monitor.state, chosen];
+    const content = name === 'default' ? drawRing(state)
+      : await get(`v1/keyspaces/${name}/status`, {}, signal).then(status => drawRing({ ...state, status })).catch(problem);
+    if (name === chosen && !signal.aborted) {
+      update(ring, content);
+    }
+  }
+
+  function refresh() {
+    const names = [...new Set(['default', ...(monitor.state.status.keyspaces ?? []).map(each => each.name)])];
+    if (names.join() !== listed) {
+      [listed, chosen] = [names.join(), names.includes(chosen) ? chosen : 'default'];
+      const onchange = event => {
+        chosen = event.target.value;
+        draw();
+      };
+      choice.replaceChildren(select(names, chosen, { 'aria-label': 'Keyspace of the ring', onchange }));
+    }
+
+    draw();
+  }
+
+  return { element: card('Hash ring', [muted('outside: leader, inside: primary'), choice], ring), refresh };
+}
+
 export function overviewPage({ signal }) {
   if (!session.may('monitor')) {
     return [heading('Overview'), problem({ status: 403, message: `The user '${session.caller.user}' needs the right monitor to see the overview.` })];
   }
 
-  const [verdict, map, ring, moves] = Array.from({ length: 4 }, () => h('div.region', {}, empty('Loading…')));
+  const ring = ringPanel(signal);
+  const [verdict, map, moves] = Array.from({ length: 3 }, () => h('div.region', {}, empty('Loading…')));
   const [stamp, panels] = [muted(''), h('div.panels')];
   const disks = region(async () => drawDiskSummary(await listDisks(signal)), signal);
   let backupProblems = [];
@@ -78,13 +110,13 @@ export function overviewPage({ signal }) {
       const engine = state.status.engine && `${state.status.engine} engine`;
       update(stamp, [engine, `epoch ${state.status.epoch}`, `updated ${clock(state.updated)}`].filter(Boolean).join(' · '));
       update(map, drawMap(state));
-      update(ring, drawRing(state));
+      ring.refresh();
       update(moves, drawMoves(state.topology));
     }
   }, signal);
   panels.append(
     card('Datacenters and links', more('datacenters', 'datacenters'), map),
-    card('Hash ring', muted('outside: leader, inside: primary'), ring),
+    ring.element,
     card('Throughput', muted('requests per second, whole store'), trafficChart(THROUGHPUT, number, signal)),
     card('Latency', muted('inside the store'), trafficChart(LATENCY, milliseconds, signal)),
     h('div.trio', {},
