@@ -22,9 +22,10 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
     private readonly Dictionary<RoundKey, Task<StoreFileInfo?>> _files = [];
     private readonly List<string> _changedFiles = [];
     private readonly HashSet<LockToken> _locks = [.. place.Locks];
+    private readonly Increments _increments = new(place);
     private bool _isOver;
 
-    public StorePlace Place => place;
+    public StorePlace Place { get; } = place;
 
     /// <summary>The path of the first file that the round changes; null if there is none.</summary>
     public string? FirstChangedFile => _changedFiles.FirstOrDefault();
@@ -32,7 +33,7 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
     private IEnumerable<Task> Reads => _gets.Values.Concat<Task>(_lists.Values).Concat(_files.Values);
 
     /// <summary>Returns the name of a keyspace in this round, which is null for the transaction's own.</summary>
-    public string? NameOf(string? keyspace) => keyspace == place.Keyspace ? null : keyspace;
+    public string? NameOf(string? keyspace) => keyspace == Place.Keyspace ? null : keyspace;
 
     public async ValueTask<StoreItem?> GetAsync(RoundKey key, CancellationToken cancellationToken)
     {
@@ -126,8 +127,8 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
             Write(_written.GetValueOrDefault(new RoundKey(increment.Keyspace, increment.Key)) switch
             {
                 null => increment,
-                { Kind: OperationKind.Increment } earlier => Increments.Merge(earlier, increment),
-                var earlier => Increments.ToPut(increment, ItemOf(earlier), RecordMetadata.Of(earlier)),
+                { Kind: OperationKind.Increment } earlier => _increments.Merge(earlier, increment),
+                var earlier => _increments.ToPut(increment, ItemOf(earlier), RecordMetadata.Of(earlier)),
             });
         }
     }
@@ -271,7 +272,7 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
         {
             if (_written[key] is { Kind: OperationKind.Increment } increment)
             {
-                Write(Increments.ToPut(increment, stored, stored is null ? default : RecordMetadata.Keep(stored.ExpiresAt, stored.Lease, stored.Flags)));
+                Write(_increments.ToPut(increment, stored, stored is null ? default : RecordMetadata.Keep(stored.ExpiresAt, stored.Lease, stored.Flags)));
             }
 
             return _written[key];
