@@ -45,7 +45,7 @@ internal sealed class JsonCodec
 
         var objects = ObjectsOf(type.Type, options, []).ToList();
         _plain = new(() => ForReading(resolver));
-        _readsBack = !objects.Exists(IsOnlyForWriting);
+        _readsBack = !objects.Exists(IsOnlyForWriting) && !IsView(type);
         _unread = [.. objects.SelectMany(UnreadMembersOf)];
         _hidden = _unread;
         if (JsonSerializer.IsReflectionEnabledByDefault && mayReflect)
@@ -142,9 +142,24 @@ internal sealed class JsonCodec
         }
     }
 
-    // A source-generated context in the mode Serialization describes neither members nor a constructor.
-    private static bool IsOnlyForWriting(JsonTypeInfo type) =>
-        type is { Properties.Count: 0, CreateObject: null, ConstructorAttributeProvider: null, Type.IsAbstract: false };
+    // A source-generated context in the mode Serialization describes neither members nor a constructor. No reader can name an anonymous type.
+    private static bool IsOnlyForWriting(JsonTypeInfo type) => type.Type.Name.Contains("AnonymousType", StringComparison.Ordinal)
+        || type is { Properties.Count: 0, CreateObject: null, ConstructorAttributeProvider: null, Type.IsAbstract: false };
+
+    /// <summary>Whether a value is a collection that cannot be created, such as the result of <c>OrderBy</c>. Programs read it as a list.</summary>
+    private static bool IsView(JsonTypeInfo type)
+    {
+        try
+        {
+            return type.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary
+                && JsonSerializer.Deserialize(type.Kind == JsonTypeInfoKind.Enumerable ? "[]" : "{}", type) is null;
+        }
+        catch (Exception)
+        {
+            // The constructor of an application's collection can throw anything.
+            return true;
+        }
+    }
 
     /// <summary>Returns the contracts of all objects that a value of a type can contain.</summary>
     private static IEnumerable<JsonTypeInfo> ObjectsOf(Type? type, JsonSerializerOptions options, HashSet<Type> seen)

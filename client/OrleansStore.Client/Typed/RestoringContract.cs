@@ -39,7 +39,7 @@ internal sealed class RestoringContract(JsonSerializerOptions writing, Action<Js
         || ((type.PreferredPropertyObjectCreationHandling ?? type.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate
             && member.PropertyType is { IsClass: true } owned && !owned.IsAssignableTo(typeof(IEnumerable)) && !JsonCodec.IsOfFramework(owned));
 
-    /// <summary>Constructs an object as the given one was constructed. Whatever both of them refer to belongs to neither.</summary>
+    /// <summary>Constructs an object as the given one was constructed. A collection that both refer to is shared with other objects.</summary>
     private static object CreateTwin(JsonTypeInfo type, List<JsonPropertyInfo> read, object owner)
     {
         try

@@ -29,7 +29,7 @@ internal static class OrleansInternals
     /// <param name="Type">The full name of its type.</param>
     /// <param name="Method">Its name.</param>
     /// <param name="Arguments">The types of its first arguments; null for one that the filters do not read.</param>
-    /// <param name="Loss">What happens without it, as a sentence.</param>
+    /// <param name="Loss">The consequence of its absence, as a sentence.</param>
     internal sealed record Requirement(string Type, string Method, Type?[] Arguments, string Loss)
     {
         public bool IsMet => typeof(IBatchContainer).Assembly.GetType(Type)?.GetMethods().Any(method => method.Name == Method

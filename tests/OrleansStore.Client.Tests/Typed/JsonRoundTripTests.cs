@@ -76,6 +76,16 @@ public sealed partial class JsonRoundTripTests
     }
 
     [Fact]
+    public void Projections_AreWritten_AlthoughTheyAreReadAsOtherTypes()
+    {
+        List<int> sizes = [2, 1];
+
+        Assert.Equal("[1,2]", Write(sizes.Order()));
+        Assert.Equal("[2,1]", Write(sizes.AsReadOnly()));
+        Assert.Equal("""{"Sizes":[1,2]}""", Write(new { Sizes = sizes.Order() }));
+    }
+
+    [Fact]
     public void ContextThatOnlyWrites_KeepsWorking() =>
         Assert.Equal("""{"Count":3}""", Write(new Counter(3), new JsonValueSerializer<Counter>(WriteOnly.Default.Counter)));
 
