@@ -52,11 +52,13 @@ public sealed class OverviewTests(ConsoleFixture console)
         await dying.SeeAsync("The store is healthy");
 
         // The page asks for the other addresses when it opens, and a datacenter announces its own only after its start.
-        await Until.TrueAsync("the page knows the address of dc1", async () =>
-        {
-            var response = await dying.Page.RunAndWaitForResponseAsync(() => dying.Page.ReloadAsync(), "**/v1/endpoints*");
-            return (await response.TextAsync()).Contains(console.Store.Clients[0].Address.Authority, StringComparison.Ordinal);
-        });
+        await Until.TrueAsync("dc3 knows the address of dc1", async () =>
+            (await console.Store.Clients[2].SendAsync("GET", "/v1/endpoints", body: null, ("Authorization", $"Bearer {console.RootToken}"))).Body
+                .Contains(console.Store.Clients[0].Address.Authority, StringComparison.Ordinal));
+        await dying.Page.ReloadAsync();
+        await Until.TrueAsync(
+            "the page has the addresses",
+            () => dying.Page.EvaluateAsync<bool>("performance.getEntriesByType('resource').some(each => each.name.includes('v1/endpoints'))"));
         await dying.SeeAsync("The store is healthy");
         try
         {
