@@ -91,12 +91,13 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
         }
 
         // The key is copied, because it is a slice of the whole request.
-        return _contests.Count < MaxKeys ? _contests[new StoreKey(key.Namespace, key.Bytes.ToArray())] = new Contest() : null;
+        return _contests.Count < MaxKeys ? _contests[new StoreKey(key.Namespace, key.Bytes.ToArray())] = new Contest(key.Namespace.BelongsToFiles) : null;
     }
 
     private bool IsOver(Contest contest) => clock.Now - contest.LastLoss > 4 * TurnTime;
 
-    private sealed class Contest
+    /// <param name="isOfFile">Whether the key names a file. Silos retry its writes themselves, slowly and only until their timeout.</param>
+    private sealed class Contest(bool isOfFile)
     {
         private readonly Dictionary<DatacenterId, Streak> _streaks = [];
         private MonotonicTime _turnBegan;
@@ -130,10 +131,10 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
 
         public void RecordLoss(DatacenterId silo, ulong expected, MonotonicTime now, TimeSpan turnTime)
         {
-            var streak = _streaks.GetValueOrDefault(silo) ?? (_streaks[silo] = new Streak());
+            var streak = _streaks.GetValueOrDefault(silo) ?? (_streaks[silo] = new Streak { Needed = isOfFile ? FurtherLosses : FirstLosses });
 
             // A caller that does not return within the time of a turn could not use one. The turns of other silos have held it back, so they do not count.
-            if (now - streak.LastLoss > turnTime && now - _turnBegan > turnTime)
+            if (!isOfFile && now - streak.LastLoss > turnTime && now - _turnBegan > turnTime)
             {
                 streak.Expected.Clear();
             }
@@ -155,6 +156,6 @@ internal sealed class KeyTurns(ReplicaClock clock, ReplicaConditions conditions)
 
         public MonotonicTime LastLoss { get; set; }
 
-        public int Needed { get; set; } = FirstLosses;
+        public int Needed { get; set; }
     }
 }
