@@ -13,6 +13,9 @@ internal sealed partial class FileScope(KeyspaceRouter router, RequestContext co
 
     public FileRuntime Runtime { get; } = FileRuntime.Of(router);
 
+    /// <summary>Cancels the request if its caller loses its rights; null if the request is not supervised.</summary>
+    public Service.Pipeline.Supervision? Supervision { get; init; }
+
     public FileRecords Records { get; } = new(router, context);
 
     public KeyspaceRouter Router => router;

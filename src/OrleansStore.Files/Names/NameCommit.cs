@@ -78,6 +78,7 @@ internal sealed class NameCommit(FileScope scope, StoreKey name, FileTerms terms
             planned = (change, plan.StepCount);
             plan.Add(change.Step);
             receipt?.Add(plan, change.File, change.Durability ?? 0);
+            scope.Supervision?.HasSentChange = true;
         }
     }
 

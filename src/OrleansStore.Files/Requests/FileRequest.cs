@@ -22,7 +22,7 @@ internal abstract class FileRequest<TResult> : StoreRequest<TResult>
     }
 
     public sealed override ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        RunAsync(new FileScope(router, context), cancellationToken);
+        RunAsync(new FileScope(router, context) { Supervision = Supervision }, cancellationToken);
 
     /// <summary>Checks the arguments, and resolves what they refer to. It changes nothing in the store.</summary>
     protected abstract ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken);

@@ -161,7 +161,9 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         }
         catch (OperationCanceledException) when (supervision.Refusal is { } refusal)
         {
-            throw refusal.ToException();
+            throw supervision.HasSentChange
+                ? new StoreException(ErrorCode.OutcomeUnknown, $"The write may or may not take effect. {refusal.Message}", isTransient: true)
+                : refusal.ToException();
         }
     }
 

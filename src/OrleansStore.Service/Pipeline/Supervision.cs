@@ -34,6 +34,9 @@ internal sealed class Supervision : IDisposable
         _scheduled = gate.Control.Rechecks.Add(() => _ = CheckAsync());
     }
 
+    /// <summary>Whether the request has sent the write that makes its change. A refusal can then no longer say that nothing has changed.</summary>
+    public bool HasSentChange { get; set; }
+
     /// <summary>Cancelled when the caller cancels, or when <see cref="Refusal"/> is set.</summary>
     public CancellationToken Token => _end.Token;
 
