@@ -31,6 +31,9 @@ public static class FeatureLevels
     /// <summary>The level of release 0.7. The release notes list the changes that wait for it.</summary>
     internal const ushort Contention = 7;
 
+    /// <summary>The level of release 0.8. The release notes list the changes that wait for it.</summary>
+    internal const ushort GrowingKeyspaces = 8;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = Contention;
+    public const ushort Supported = GrowingKeyspaces;
 }

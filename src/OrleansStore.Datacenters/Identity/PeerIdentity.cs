@@ -25,9 +25,10 @@ public sealed record PeerIdentity
     /// <item><term>6</term><description>Release 0.5.</description></item>
     /// <item><term>7</term><description>Release 0.6.</description></item>
     /// <item><term>8</term><description>Release 0.7.</description></item>
+    /// <item><term>9</term><description>Release 0.8.</description></item>
     /// </list>
     /// </remarks>
-    public const uint CurrentFeatureLevel = 8;
+    public const uint CurrentFeatureLevel = 9;
 
     /// <summary>The link feature level of release 0.5. Programs below it know at most feature level 4 of the data.</summary>
     internal const uint GrowthLevel = 6;

@@ -40,6 +40,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
                 : linkLevel < PeerIdentity.GrowthLevel ? FeatureLevels.Trimming
                 : linkLevel == PeerIdentity.GrowthLevel ? FeatureLevels.Growth
                 : linkLevel == PeerIdentity.GrowthLevel + 1 ? FeatureLevels.Hardening
+                : linkLevel == PeerIdentity.GrowthLevel + 2 ? FeatureLevels.Contention
                 : FeatureLevels.Supported,
             levels.Store, levels.Store, 0, string.Empty);
 
