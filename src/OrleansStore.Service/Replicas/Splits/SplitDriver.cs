@@ -33,6 +33,9 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
+    // A preparation that has begun is kept for this long during a backup. Otherwise one that outlasts the pauses of a schedule would never end.
+    private static readonly TimeSpan MaxBackupWait = TimeSpan.FromMinutes(1);
+
     private readonly ConcurrentDictionary<BucketId, int> _slots = new();
     private readonly ConcurrentDictionary<BucketId, MonotonicTime> _retryAt = new();
 
@@ -124,15 +127,18 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
 
     private async Task SplitAsync(BucketId bucket, HashRange range)
     {
+        var keptUntil = services.Clock.Now;
         for (var attempts = 0; attempts < MaxAttempts;)
         {
-            if (services.Hosts.Find(bucket) is not { LastStatus: { } status } host || !CanSplit(bucket, range, status)
+            keptUntil = contents.BackupTime is null ? services.Clock.Now + MaxBackupWait : keptUntil;
+            if (services.Hosts.Find(bucket) is not { LastStatus: { } status } host
+                || !CanSplit(bucket, range, status, ignoresBackups: services.Clock.Now < keptUntil)
                 || await PrepareAsync(bucket, range, status.Config) is not { } areReady)
             {
                 return;
             }
 
-            if (areReady)
+            if (areReady && contents.BackupTime is null)
             {
                 attempts++;
                 host.Post(new HostInput.IfLoaded(replica =>
@@ -186,7 +192,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
     }
 
     /// <summary>Whether a replica can lead its voters through the split now.</summary>
-    private bool CanSplit(BucketId bucket, HashRange range, ReplicaStatus status)
+    private bool CanSplit(BucketId bucket, HashRange range, ReplicaStatus status, bool ignoresBackups = false)
     {
         if (status is not { Role: RaftRole.Leader, IsHollow: false } || status.Splits != range.Splits)
         {
@@ -196,7 +202,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         // A voter checks its own disk, unless it may run release 0.4. A check here would end a preparation because of the space that it uses itself.
         var (config, view) = (status.Config, cluster.View);
         var lacks = DatacenterCondition.MemoryFull | (view.FeatureFloor < FeatureLevels.Growth ? DatacenterCondition.DiskFull : DatacenterCondition.None);
-        var reason = contents.BackupTime is not null ? "A backup is running."
+        var reason = !ignoresBackups && contents.BackupTime is not null ? "A backup is running."
             : Describe(view.FindUnreachable(config).Find(member => config.IsVoter(member) || status.IsChangingMembers), "cannot be reached")
             ?? Describe(config.Voters.FirstOrDefault(voter => (view.ConditionOf(new SiloId(voter.Datacenter)) & lacks) != 0), "is short of space or memory")
             ?? (config.IsJoint || status.IsChangingMembers ? $"Bucket {bucket.Number} is moving." : null);

@@ -1,0 +1,72 @@
+using OrleansStore.Archive.Pruning;
+using OrleansStore.Backup.Hosting;
+using OrleansStore.Backup.Requests;
+using OrleansStore.Backup.Restores;
+using OrleansStore.Backup.Schedules;
+using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Files.Tests.Restores;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Storage.Testing;
+
+namespace OrleansStore.Files.Tests.Splits;
+
+/// <summary>Doublings and a schedule of 30 s do not stop each other.</summary>
+[Trait("Category", "Simulation"), Trait("Category", "Slow"), Trait("Category", "Virtual")]
+public sealed class ScheduledSplitTests : IDisposable
+{
+    private const int Records = 900;
+
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(30);
+
+    private readonly RestoreScene _scene = new();
+
+    public void Dispose() => _scene.Dispose();
+
+    [Fact]
+    public void Split_WhosePreparationOutlastsThePauseBetweenBackups_Ends()
+    {
+        var buckets = new SiloOptions { MinSnapshotLogBytes = 16_384, Tables = new() { ChangeBytes = 16_384 } };
+        var store = _scene.Start(datacenters: 1, buckets: 2, adapt: settings => settings with { Buckets = buckets });
+        store.Fill(Records);
+        store.RunUntil(() => store.DiskOf(1).Files().Count(static file => file.Path.EndsWith(".table", StringComparison.Ordinal)) >= 2);
+        store.DiskOf(1).Latency = operation => operation.Kind == DiskOperationKind.Create && operation.Path.Contains("/snapshots/0/", StringComparison.Ordinal)
+            && store[1].Buckets.StatusOf(new BucketId(0))?.SplitStage == SplitStage.Preparing
+            ? new ValueTask(store.World.Delay(1.2 * Every, store.ProcessOf(1)))
+            : default;
+        Schedule(store);
+
+        store.OrderSplit(4);
+
+        RunUnderWrites(store, () => store[1].Buckets.Placement.BucketCount.Value == 4);
+        AssertNoBackupFailed(store, "default");
+    }
+
+    private static void RunUnderWrites(VirtualCluster store, Func<bool> isDone, string keyspace = "default")
+    {
+        for (var end = store.Now + (20 * Every); !isDone(); store.World.RunFor(TimeSpan.FromSeconds(2)))
+        {
+            Assert.True(store.Now < end, $"{store[1].Splits.Describe(keyspace)}");
+            store.Write("key-0", $"{store.Now}", keyspace);
+        }
+    }
+
+    private static void AssertNoBackupFailed(VirtualCluster store, string keyspace)
+    {
+        store.World.RunFor(2 * Every);
+        var backups = store.Execute(1, new ListBackupsRequest(null, 100))[0].Backups;
+        Assert.All(store.Running.SelectMany(each => BackupService.Of(store.RouterOf(each)).Operations.List()), static each => Assert.Null(each.Error));
+        Assert.All(backups.Zip(backups.Skip(1)), static pair => Assert.InRange(pair.First.Time - pair.Second.Time, TimeSpan.Zero, 2 * Every));
+        Assert.Equal(Records, Assert.Single(backups.Select(static each => each.Summary!.Records).Distinct()));
+        store.Restore(new RestoreSpec(backups[0].Id) { Keyspace = keyspace, As = "copy" });
+        Assert.Equal(store.List(keyspace), store.List("copy"));
+    }
+
+    // Each run keeps its cut for some seconds.
+    private void Schedule(VirtualCluster store)
+    {
+        _scene.Target.Before = (action, name) =>
+            action == "write" && name.Contains("/chunks/", StringComparison.Ordinal) ? store.World.Delay(TimeSpan.FromSeconds(8)) : Task.CompletedTask;
+        store.Execute(1, new SetScheduleRequest("only", new BackupSchedule(Every, Retention.Parse("24h"))));
+    }
+}
