@@ -34,7 +34,8 @@ internal sealed record BackupStatusAnswer(IReadOnlyList<BackupStatusEntry> Targe
 /// <param name="Readable">False if it has failed, or has not answered within two seconds.</param>
 /// <param name="Every">The interval of its schedule.</param>
 /// <param name="Restorable">Its newest restorable backup.</param>
-internal sealed record BackupStatusEntry(string Name, bool Readable, TimeSpan? Every = null, RestorableEntry? Restorable = null);
+/// <param name="PruningWaits">The reason why its expired backups are not pruned yet, and how to delete them.</param>
+internal sealed record BackupStatusEntry(string Name, bool Readable, TimeSpan? Every = null, RestorableEntry? Restorable = null, string? PruningWaits = null);
 
 /// <summary>The schedule of a target.</summary>
 /// <param name="Every">The time between two backups, from 10s to 30d.</param>

@@ -45,6 +45,7 @@ public sealed class StatusReportTests
 
         Assert.Matches(@"main +30s +2m +id\nnfs +- +- +unknown.*\n.* is 2m old.*\n.*keyspace set orders --history-bytes", text);
         Assert.StartsWith("warning: main has a schedule", BackupStatusText.Lines([endpoint with { Backups = [stale with { Restorable = null }] }]).Last());
+        Assert.EndsWith("retention. A gap.", BackupStatusText.Lines([endpoint with { Backups = [new("main", true, PruningWaits: "A gap.")] }]).Last());
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class MemoryBackupTarget : IBackupTarget
     public Func<string, string, Task>? Before { get; set; }
 
     /// <inheritdoc/>
-    public string Location => "memory";
+    public string Location { get; init; } = "memory";
 
     /// <inheritdoc/>
     public async Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)

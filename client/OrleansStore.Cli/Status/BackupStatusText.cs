@@ -21,7 +21,7 @@ internal static class BackupStatusText
     {
         var targets = Collect(endpoints);
         var table = new TextTable("backup target", "every", "#age", "newest restorable backup");
-        foreach (var (name, isReadable, every, backup) in targets)
+        foreach (var (name, isReadable, every, backup, _) in targets)
         {
             table.Add(
                 name, every is { } interval ? Durations.Format(interval) : "-", backup is null ? "-" : AgeOf(backup),
@@ -43,6 +43,11 @@ internal static class BackupStatusText
         if (target is { Readable: true, Restorable: null, Every: not null })
         {
             yield return $"warning: {target.Name} has a schedule, but none of its latest backups is complete and intact. See 'ostore backup list'.";
+        }
+
+        if (target.PruningWaits is { } reason)
+        {
+            yield return $"warning: {target.Name} keeps more than its retention. {reason}";
         }
 
         foreach (var keyspace in target.Restorable?.ShortHistory ?? [])

@@ -48,9 +48,8 @@ internal sealed record DamageMarker(string Message, BackupId? Run)
     {
         if (text.Split('\n', 2) is not [var line, var message] || !line.StartsWith(FirstField, StringComparison.Ordinal))
         {
-            // If a chunk or a blob is damaged, one word of a released marker ends with the name of that object.
-            var runs = text.Split(' ').Select(static word => ObjectFiles.ParseName(string.Join('/', word.Split('/').TakeLast(3)))?.Run);
-            return new(text, runs.FirstOrDefault(static run => run is not null)) { IsRewritten = text.EndsWith(ReleasedEnding, StringComparison.Ordinal) };
+            var run = FindObject(text) is { } name ? ObjectFiles.ParseName(name)?.Run : null;
+            return new(text, run) { IsRewritten = text.EndsWith(ReleasedEnding, StringComparison.Ordinal) };
         }
 
         var fields = line.Split(' ').Select(static field => field.Split('=', 2)).ToLookup(static field => field[0], static field => field[^1]);
@@ -59,6 +58,17 @@ internal sealed record DamageMarker(string Message, BackupId? Run)
             IsRewritten = fields["rewritten"].Contains("yes"),
             Keyspaces = fields["keyspaces"].FirstOrDefault()?.Split(','),
         };
+    }
+
+    /// <summary>Returns the keyspaces that may need the object that a message names; null if it names none. A manifest does not list the blobs.</summary>
+    public static List<string>? FindKeyspaces(string message, BackupManifest manifest)
+    {
+        return FindObject(message) is { } name && manifest.Keyspaces.Where(each => MayNeed(each, name)).ToList() is [_, ..] found
+            ? found.ConvertAll(static each => each.Name)
+            : null;
+
+        static bool MayNeed(BackupKeyspace keyspace, string name) => keyspace.Buckets.SelectMany(static bucket => bucket.AllChunks).Any(chunk =>
+            name.StartsWith(Area.Blobs, StringComparison.Ordinal) ? chunk.Blobs.Count > 0 : ObjectFiles.NameOf(Area.Chunks, chunk.Object) == name);
     }
 
     /// <summary>Stores the marker. The keyspaces of an earlier one stay in it.</summary>
@@ -70,4 +80,8 @@ internal sealed record DamageMarker(string Message, BackupId? Run)
             + (keyspaces is { Count: > 0 and <= MaxKeyspaces } ? $" keyspaces={string.Join(',', keyspaces)}" : null);
         await folder.WriteTextAsync($"{Area.Damaged}/{id}", $"{fields}\n{Message}{(IsRewritten ? $" {ReleasedEnding}" : null)}", cancellationToken);
     }
+
+    // If a chunk or a blob is damaged, one word of the message ends with the name of that object.
+    private static string? FindObject(string message) => message.Split(' ').Select(static word => string.Join('/', word.Split('/').TakeLast(3)))
+        .FirstOrDefault(static name => ObjectFiles.ParseName(name) is not null);
 }

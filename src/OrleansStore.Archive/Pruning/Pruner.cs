@@ -4,7 +4,7 @@ using OrleansStore.Archive.Targets;
 
 namespace OrleansStore.Archive.Pruning;
 
-/// <summary>Runs a short step under the one-runner lock, and throws unless the lock was held throughout.</summary>
+/// <summary>Runs a short step under the lock of the target, and throws unless the lock was held throughout.</summary>
 internal delegate Task LockedStep(Func<CancellationToken, Task> step, CancellationToken cancellationToken);
 
 /// <summary>Deletes backups, and the objects that no other backup needs. The design page lists the rules that make this safe.</summary>
@@ -48,25 +48,8 @@ internal sealed class Pruner(StoreFolder folder, LockedStep locked)
                 .Except(lacking.SelectMany(each => retention.Select(regular, each, now).Concat(regular.Except(each).TakeLast(1)))),
         ];
 
-        var (expired, doubted) = (doomed.Count, default(TimeGap));
-        foreach (var gap in TrustsClock ? [] : TimeGaps.Find(regular, retention, Every, now))
-        {
-            var earlier = regular.FindAll(id => id.Time <= gap.From);
-            if (doomed.RemoveAll(lacking.SelectMany(each => retention.SelectAt(earlier, each, gap.Present)).ToHashSet().Contains) > 0)
-            {
-                doubted ??= gap;
-            }
-        }
-
-        var result = isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken);
-        return doubted is null ? result : result with
-        {
-            Doubt = $"The pruning of {expired - doomed.Count} expired backups waits, because no backup was taken between {Show(doubted.From)} and "
-                + $"{Show(doubted.To)}, so a clock may have jumped. They expire as if that time had not passed. If the clock is right, "
-                + "'ostore backup prune --trust-clock' deletes them now.",
-        };
-
-        static WallTime Show(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
+        var doubt = TrustsClock ? null : TimeGaps.Spare(doomed, regular, lacking, retention, Every, now);
+        return (isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken)) with { Doubt = doubt };
     }
 
     /// <summary>Deletes one backup.</summary>

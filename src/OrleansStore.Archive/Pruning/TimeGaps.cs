@@ -48,6 +48,35 @@ internal static class TimeGaps
         return gaps;
     }
 
+    /// <summary>Removes the backups that a gap protects from a list of expired ones.</summary>
+    /// <param name="expired">The backups that would be deleted.</param>
+    /// <param name="backups">All backups.</param>
+    /// <param name="lacking">The retention is applied once for each of these lists, whose backups never stand for a day or a week.</param>
+    /// <param name="retention">The retention that is to be applied.</param>
+    /// <param name="every">The interval of the schedule, if there is one.</param>
+    /// <param name="now">The current time.</param>
+    /// <returns>The explanation for the operator; null if none was removed.</returns>
+    public static string? Spare(
+        List<BackupId> expired, List<BackupId> backups, List<BackupId>[] lacking, Retention retention, TimeSpan? every, DateTimeOffset now)
+    {
+        var (count, doubted) = (expired.Count, default(TimeGap));
+        foreach (var gap in Find(backups, retention, every, now))
+        {
+            var earlier = backups.FindAll(id => id.Time <= gap.From);
+            if (expired.RemoveAll(lacking.SelectMany(each => retention.SelectAt(earlier, each, gap.Present)).ToHashSet().Contains) > 0)
+            {
+                doubted ??= gap;
+            }
+        }
+
+        return doubted is null ? null
+            : $"The pruning of {count - expired.Count} expired backups waits, because no backup was taken between {Show(doubted.From)} and "
+                + $"{Show(doubted.To)}, so a clock may have jumped. They expire as if that time had not passed. If the clock is right, "
+                + "'ostore backup prune --trust-clock' deletes them now.";
+
+        static WallTime Show(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
+    }
+
     /// <summary>Returns the distance that pruning leaves between the backups of an age.</summary>
     private static TimeSpan ThinningAt(TimeSpan age, Retention retention) =>
         age < TimeSpan.FromHours(retention.Hours) ? TimeSpan.Zero

@@ -147,7 +147,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
         IsBeingRestored = id => service.Environment.ReadTopology().Restores.Any(mark => mark.Backup.Split('~')[0] == id.ToString()),
     };
 
-    private Task RunLockedAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => service.ExclusiveAsync(
+    private Task RunLockedAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => service.LockOf(target).RunAsync(
         async (held, token) =>
         {
             await (held.IsHeld ? Task.CompletedTask : held.ConfirmAsync(token));

@@ -13,14 +13,15 @@ internal static class BackupPin
 
     /// <summary>Runs work while no pruner deletes a backup of this store or its objects.</summary>
     public static async Task RunAsync(
-        BackupService service, StoreFolder folder, BackupId backup, RunningOperation operation, Func<CancellationToken, Task> work, CancellationToken stopping)
+        BackupService service, string target, StoreFolder folder, BackupId backup, RunningOperation operation, Func<CancellationToken, Task> work,
+        CancellationToken stopping)
     {
         var (pin, isPinned) = (BackupId.ForPin(folder.Store, service.Time.GetUtcNow(), service.Random.NextUInt64()), false);
         var name = $"{Area.Runs}/{pin}";
         await RunnerLock.TryRunAsync(service.Store, service.Time, LockOf(pin), TimeSpan.Zero, RunPinnedAsync, stopping);
 
         // A store or a target that takes no writes gets no backups either, so the restore may hold their lock.
-        await (isPinned ? Task.CompletedTask : service.ExclusiveAsync((_, token) => work(token), stopping));
+        await (isPinned ? Task.CompletedTask : service.LockOf(target).RunAsync((_, token) => work(token), stopping));
 
         async Task RunPinnedAsync(RunnerLock held, CancellationToken token)
         {
@@ -31,7 +32,7 @@ internal static class BackupPin
             }
 
             // Pruners look for pins and delete manifests under this lock. A manifest that exists afterwards therefore stays.
-            await service.ExclusiveAsync(static (_, _) => Task.CompletedTask, token);
+            await service.LockOf(target).RunAsync(static (_, _) => Task.CompletedTask, token);
             if (!await folder.ExistsAsync($"{Area.Manifests}/{backup}", token))
             {
                 throw ManifestFiles.NotFound(backup, folder.Location);

@@ -17,15 +17,14 @@ namespace OrleansStore.Backup.Hosting;
 /// <summary>The backup targets and long operations of one process. Safe for concurrent use.</summary>
 internal sealed class BackupService(BackupOptions options, BackupEnvironment environment) : IBackupLayer, IAsyncDisposable
 {
-    private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SlowTargetWait = TimeSpan.FromSeconds(1);
 
     // A run holds the lock and its cut while it repeats a call, and the next one continues its work. A restore would have to begin again.
     private static readonly TimeSpan WritingRetryTime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReadingRetryTime = TimeSpan.FromMinutes(10);
 
-    // All targets share the lock, so one that fails must soon leave it to the others.
-    private static readonly TimeSpan SharedRetryTime = TimeSpan.FromSeconds(15);
+    // The next backup waits for the lock of a pruner.
+    private static readonly TimeSpan PruningRetryTime = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, TargetMemory> _memories = new(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _failing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
@@ -99,6 +98,8 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     /// <summary>Returns the calls of one request to a target. Without a time, a call that fails gets only a few quick attempts.</summary>
     public TargetCalls Target(string? name, TimeSpan retryTime = default) => new(options.Targets[NameOf(name)], Time, retryTime);
 
+    public TargetLock LockOf(string target) => new(environment, target, options.Targets[target].Location);
+
     public TargetMemory MemoryOf(string target) => _memories.GetOrAdd(target, _ => new TargetMemory(Time));
 
     /// <summary>Returns the folder of this store in a target.</summary>
@@ -106,11 +107,11 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
 
     /// <summary>Returns a folder for an operation that can write lost objects again. The operation shows the calls that are repeated.</summary>
     public StoreFolder ForWriting(StoreFolder folder, RunningOperation operation) => folder.With(target =>
-        operation.Follow(new TargetCalls(target, Time, TargetNames.Count > 1 ? SharedRetryTime : WritingRetryTime) { GivesUpObjects = true }));
+        operation.Follow(new TargetCalls(target, Time, WritingRetryTime) { GivesUpObjects = true }));
 
     /// <summary>Returns a folder for a pruner, which must not take an object for damaged because the target was failing.</summary>
     public StoreFolder ForPruning(StoreFolder folder, RunningOperation operation) =>
-        folder.With(target => operation.Follow(new TargetCalls(target, Time, SharedRetryTime)));
+        folder.With(target => operation.Follow(new TargetCalls(target, Time, PruningRetryTime)));
 
     /// <summary>Returns a folder for an operation that is costly to begin again. The operation shows the calls that are repeated.</summary>
     public StoreFolder ForReading(StoreFolder folder, RunningOperation operation) =>
@@ -164,16 +165,6 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
         var page = await RecordPage.ReadAsync(reader, keyspace, prefix, cursor, cancellationToken);
         _exported = page.Next is null ? null : reader;
         return page;
-    }
-
-    /// <summary>Runs work under the one-runner lock, so that this store prunes nothing meanwhile.</summary>
-    public async Task ExclusiveAsync(Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
-    {
-        if (!await RunnerLock.TryRunAsync(Store, Time, RunnerLock.Name, LockWait, work, cancellationToken))
-        {
-            throw new StoreException(
-                ErrorCode.LockHeld, $"Another operation has held the lock {RunnerLock.Name} for {Durations.Format(LockWait)}. Try again when it has ended.");
-        }
     }
 
     /// <summary>Checks the schedule of a target in the background. If that fails, the periodic check repeats it.</summary>

@@ -6,7 +6,7 @@ using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Backup.Hosting;
 
-/// <summary>The store lock that lets one process at a time write or delete backups, or the lock of one restore.</summary>
+/// <summary>A store lock that lets one process at a time write or delete the backups of a target, or the lock of one restore.</summary>
 /// <remarks>A store that has no space even for deletions grants the lock to no process. The work then runs without it.</remarks>
 internal sealed class RunnerLock
 {
@@ -21,10 +21,12 @@ internal sealed class RunnerLock
     private readonly IStoreService _store;
     private readonly string _name;
     private readonly LockToken _token;
+    private readonly RunnerLock? _outer;
 
-    private RunnerLock(IStoreService store, string name, LockToken token) => (_store, _name, _token) = (store, name, token);
+    private RunnerLock(IStoreService store, string name, LockToken token, RunnerLock? outer = null) =>
+        (_store, _name, _token, _outer) = (store, name, token, outer);
 
-    public ulong FencingToken => _token.Fence.Value;
+    public ulong FencingToken => _outer is { IsHeld: false } ? 0 : _token.Fence.Value;
 
     public bool IsHeld => FencingToken != 0;
 
@@ -81,14 +83,19 @@ internal sealed class RunnerLock
     public static async Task<bool> MayBeHeldAsync(IStoreService store, string name, CancellationToken cancellationToken) =>
         (await new GetLockRequest(StoreKey.FromText(name)).RunAsync(store, Context, cancellationToken)).Status != CoordinationStatus.NotFound;
 
+    /// <summary>Returns a lock that stands for this one and for another that was taken before it.</summary>
+    public RunnerLock Within(RunnerLock outer) => new(_store, _name, _token, outer);
+
     /// <summary>Returns true only if no other runner has had the lock since it was taken.</summary>
     public async Task<bool> IsStillHeldAsync(CancellationToken cancellationToken) =>
-        IsHeld && (await new KeepLockRequest(_token).RunAsync(_store, Context, cancellationToken)).Status == CoordinationStatus.Ok;
+        IsHeld && (await new KeepLockRequest(_token).RunAsync(_store, Context, cancellationToken)).Status == CoordinationStatus.Ok
+        && (_outer is null || await _outer.IsStillHeldAsync(cancellationToken));
 
     /// <summary>Proves with a linearizable read that no other runner has had the lock since it was taken. Without the lock, proves that it is free.</summary>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
-        if (!IsHeld)
+        await (_outer?.ConfirmAsync(cancellationToken) ?? Task.CompletedTask);
+        if (_token.Fence == Revision.None)
         {
             await RequireFreeAsync(cancellationToken);
             return;

@@ -47,7 +47,7 @@ internal sealed class BackupTimeline
         {
             if (await BackupCatalog.DescribeAsync(folder, ids[timeline._last], hasMarker: true, cancellationToken) is { } backup && backup.Time <= time)
             {
-                timeline.Last = backup;
+                timeline.Last = await timeline.LocateDamageAsync(backup, cancellationToken);
                 break;
             }
         }
@@ -118,6 +118,22 @@ internal sealed class BackupTimeline
     }
 
     private static bool Concerns(IReadOnlyList<string>? flawed, string? keyspace) => keyspace is null || flawed is null || flawed.Contains(keyspace);
+
+    // A marker of release 0.7 names the lost object, but not its keyspace.
+    private async Task<ListedBackup> LocateDamageAsync(ListedBackup backup, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return backup is { Summary: not null, Damage: { } message, DamagedKeyspaces: null }
+                ? backup with { DamagedKeyspaces = DamageMarker.FindKeyspaces(message, await _folder.ReadManifestAsync(backup.Id, cancellationToken)) }
+                : backup;
+        }
+        catch (StoreException failure) when (ManifestFiles.IsUnreadable(failure))
+        {
+            // The backup then counts as damaged in all keyspaces.
+            return backup;
+        }
+    }
 
     private async Task<DamageMarker?> ProbeAsync(BackupId id, string? keyspace, CancellationToken cancellationToken)
     {

@@ -32,7 +32,7 @@ internal abstract class JobRequest : BackupRequest<OperationStatus>
     }
 }
 
-/// <summary>Starts a backup. It waits for another one to end.</summary>
+/// <summary>Starts a backup. It waits for another one to the same target to end.</summary>
 internal sealed class CreateBackupRequest(string? target, BackupSpec? spec = null) : JobRequest
 {
     public override string OperationName => "create-backup";
@@ -44,9 +44,9 @@ internal sealed class CreateBackupRequest(string? target, BackupSpec? spec = nul
     protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         BackupSpec.CheckExcluded(spec?.Excluded ?? [], Router.Map.Topology);
-        var folder = service.Folder(target);
-        return Task.FromResult(Start(service, "backup", service.NameOf(target), folder, backup: null, (jobs, token) =>
-            service.ExclusiveAsync((held, inner) => CreateAsync(jobs, held, inner), token)));
+        var name = service.NameOf(target);
+        return Task.FromResult(Start(service, "backup", name, service.Folder(name), backup: null, (jobs, token) =>
+            service.LockOf(name).RunAsync((held, inner) => CreateAsync(jobs, held, inner), token)));
     }
 
     private async Task CreateAsync(BackupJobs jobs, RunnerLock held, CancellationToken cancellationToken)

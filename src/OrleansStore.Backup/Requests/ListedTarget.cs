@@ -29,6 +29,9 @@ internal sealed record ListedTarget(string Name, string Location, StoreId Store)
     /// <summary>The reason why scheduled backups currently fail in this datacenter.</summary>
     public string? LastError { get; init; }
 
+    /// <summary>The reason why expired backups are not pruned yet.</summary>
+    public string? PruningWaits { get; init; }
+
     /// <summary>The reason why the target could not be listed completely.</summary>
     public string? Error { get; init; }
 
@@ -42,7 +45,14 @@ internal sealed record ListedTarget(string Name, string Location, StoreId Store)
             {
                 var contents = await TargetContents.ReadAsync(folder, timeout).WaitAsync(timeout);
                 var now = service.Time.GetUtcNow();
-                return listed with { Schedule = contents.Schedule, NextDue = contents.NextDue(now), Restorable = contents.Restorable, ReadAt = now };
+                return listed with
+                {
+                    Schedule = contents.Schedule,
+                    NextDue = contents.NextDue(now),
+                    Restorable = contents.Restorable,
+                    ReadAt = now,
+                    PruningWaits = contents.ExplainWaitingPruning(now),
+                };
             },
             timeout);
     }

@@ -70,7 +70,8 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
             operation.Step = "waiting";
             var run = new RestoreRun(Router, reader.Through(service.ForReading(folder, operation)), spec);
             return reader.Manifest.Summary.Store == service.StoreId
-                ? BackupPin.RunAsync(service, service.ForWriting(folder, operation), spec.Backup, operation, token => run.RunAsync(operation, token), stopping)
+                ? BackupPin.RunAsync(
+                    service, target, service.ForWriting(folder, operation), spec.Backup, operation, token => run.RunAsync(operation, token), stopping)
                 : run.RunAsync(operation, stopping);
         });
     }

@@ -7,7 +7,7 @@ namespace OrleansStore.Backup.Schedules;
 /// <summary>One backup of a schedule.</summary>
 internal sealed class ScheduledRun(BackupService service, string target, TargetView view, bool isStandby)
 {
-    // All targets share the lock. Without a place in its queue, a schedule could meet the run of a frequent one at every attempt.
+    // Without a place in the queue of the lock, a schedule could meet another operation at every attempt.
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StandbyDelay = TimeSpan.FromSeconds(5);
 
@@ -16,7 +16,7 @@ internal sealed class ScheduledRun(BackupService service, string target, TargetV
 
     public async Task RunAsync(RunningOperation operation, CancellationToken stopping)
     {
-        // This comes before the lock, so that a dead target does not keep it from the others.
+        // This comes before the lock, so that a datacenter that cannot reach the target does not keep it from the others.
         var jobs = new BackupJobs(service, target, service.Folder(target), operation);
         await view.CheckScheduleAsync(jobs.Folder, stopping);
         await (isStandby ? TakeOverAsync(jobs, stopping) : TryCreateAsync(jobs, LockWait, stopping));
@@ -33,8 +33,7 @@ internal sealed class ScheduledRun(BackupService service, string target, TargetV
     // If the lock is held, the runner may be late only because it waits for it too. A new runner would copy everything, so the old one goes first.
     private async Task TakeOverAsync(BackupJobs jobs, CancellationToken stopping)
     {
-        if (!await TryCreateAsync(jobs, TimeSpan.Zero, stopping)
-            && await RunnerLock.TryRunAsync(service.Store, service.Time, RunnerLock.Name, LockWait, static (_, _) => Task.CompletedTask, stopping))
+        if (!await TryCreateAsync(jobs, TimeSpan.Zero, stopping) && await service.LockOf(target).TryPassAsync(LockWait, stopping))
         {
             await Task.Delay(StandbyDelay, service.Time, stopping);
             await TryCreateAsync(jobs, LockWait, stopping);
@@ -42,7 +41,7 @@ internal sealed class ScheduledRun(BackupService service, string target, TargetV
     }
 
     private Task<bool> TryCreateAsync(BackupJobs jobs, TimeSpan wait, CancellationToken stopping) =>
-        RunnerLock.TryRunAsync(service.Store, service.Time, RunnerLock.Name, wait, (held, token) => CreateIfDueAsync(jobs, held, token), stopping);
+        service.LockOf(target).TryRunAsync(wait, (held, token) => CreateIfDueAsync(jobs, held, token), stopping);
 
     private async Task CreateIfDueAsync(BackupJobs jobs, RunnerLock held, CancellationToken cancellationToken)
     {

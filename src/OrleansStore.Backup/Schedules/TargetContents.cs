@@ -1,5 +1,6 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Pruning;
 
 namespace OrleansStore.Backup.Schedules;
 
@@ -30,6 +31,9 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
     /// <summary>Whether a rescue is at least as new as every backup.</summary>
     public bool EndsWithRescue { get; init; }
 
+    /// <summary>The backups that existed when all contents were read, oldest first.</summary>
+    private List<BackupId> Listed { get; init; } = [];
+
     public static async Task<TargetContents> ReadAsync(StoreFolder folder, CancellationToken cancellationToken) =>
         await ReadAsync(folder, await BackupSchedule.ReadAsync(folder, cancellationToken), cancellationToken);
 
@@ -44,6 +48,7 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
         return new(schedule, isStored, backups.Cast<BackupId?>().LastOrDefault(), verified.Cast<BackupId?>().LastOrDefault(), damaged.Count)
         {
             Summary = summary,
+            Listed = backups,
             Restorable = await FindRestorableAsync(folder, backups.Except(damaged), summary, cancellationToken),
             EndsWithRescue = all.Exists(id => id.IsRescue && id.UnixSeconds >= backups.LastOrDefault().UnixSeconds),
         };
@@ -77,6 +82,11 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
     public bool IsDue(DateTimeOffset now, string datacenter) => NextDue(now, datacenter) <= (Schedule is { IsFrequent: true } ? now : now + Allowance);
 
     public bool IsVerificationDue(DateTimeOffset now) => NewestVerified is not { } verified || (now - verified.Time).Duration() >= VerifyInterval;
+
+    /// <summary>Returns the reason why pruning keeps expired backups, or null. It goes by the ids alone, so it takes all backups for intact.</summary>
+    public string? ExplainWaitingPruning(DateTimeOffset now) => Schedule is { Keep: var keep, Every: var every }
+        ? TimeGaps.Spare([.. Listed.SkipLast(1).Except(keep.Select(Listed, [], now)).Where(id => id != NewestVerified)], Listed, [[]], keep, every, now)
+        : null;
 
     private static async Task<BackupSummary?> FindRestorableAsync(
         StoreFolder folder, IEnumerable<BackupId> undamaged, BackupSummary? known, CancellationToken cancellationToken)

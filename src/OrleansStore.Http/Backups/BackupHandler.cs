@@ -39,7 +39,8 @@ internal static class BackupHandler
 
         // The errors name locations, which only administrators may see.
         var targets = (await exchange.AdministerAsync(new GetBackupStatusRequest())).Select(static target =>
-            new BackupStatusEntry(target.Name, target.Error is null, target.Schedule?.Every, BackupAnswers.EntryOf(target.Restorable, target.ReadAt)));
+            new BackupStatusEntry(
+                target.Name, target.Error is null, target.Schedule?.Every, BackupAnswers.EntryOf(target.Restorable, target.ReadAt), target.PruningWaits));
         await Reply.JsonAsync(exchange, new BackupStatusAnswer([.. targets]));
     }
 

@@ -355,6 +355,7 @@ public sealed class BucketReplicaTests
 
         Assert.Equal(shortage, Acquire("other"));
         Assert.NotEqual(shortage, Acquire("orleansstore/backup"));
+        Assert.NotEqual(shortage, Acquire("{orleansstore/backup}/name/main"));
 
         WriteStatus Acquire(string name) =>
             group.Write(1, Transaction.Of(Operation.Lock(new LockToken(Key(name), Revision.None, nonce: 1), TimeSpan.FromSeconds(15)))).Status;

@@ -23,7 +23,7 @@ public sealed class ScheduleTests : IDisposable
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly MemoryBackupTarget _target = new();
-    private readonly MemoryBackupTarget _idle = new();
+    private readonly MemoryBackupTarget _idle = new() { Location = "idle" };
     private readonly VirtualCluster _store;
 
     public ScheduleTests()
@@ -63,8 +63,9 @@ public sealed class ScheduleTests : IDisposable
         _target.Before = (action, name) =>
             action == "write" && name.Contains("/chunks/", StringComparison.Ordinal) ? throw new IOException("No space left") : Task.CompletedTask;
 
+        // Each datacenter tries for a minute.
         Schedule(6 * Minute, "1h");
-        _store.World.RunFor(2.5 * Minute);
+        _store.World.RunFor(3.5 * Minute);
 
         Assert.Contains("No space left", List(1).LastError, StringComparison.Ordinal);
         Assert.Contains(_store[1].Store.Readiness.Reasons, WarnsOfMain);
@@ -180,8 +181,9 @@ public sealed class ScheduleTests : IDisposable
         Schedule(0.5 * Minute, "1h");
         _store.World.RunFor(TimeSpan.FromSeconds(31));
 
-        // The pruning and the restores of release 0.7 hold it for so long.
-        _store.ProcessOf(1).Start(() => service.ExclusiveAsync((_, token) => Task.Delay(TimeSpan.FromSeconds(seconds), service.Time, token), default));
+        // A slow backup on request holds it for so long.
+        _store.ProcessOf(1).Start(
+            () => service.LockOf("main").RunAsync((_, token) => Task.Delay(TimeSpan.FromSeconds(seconds), service.Time, token), default));
         _store.World.RunFor(TimeSpan.FromSeconds(seconds + 44));
 
         Assert.Equal(["dc1", "dc1", "dc1", "dc1"], List(1).Backups.Select(static each => each.Summary!.Runner));

@@ -52,8 +52,10 @@ public sealed class UnreliableTargetTests : IDisposable
         _store.World.RunFor(2 * Every);
 
         Assert.Matches("--trust-clock", _store.Perform(Pruning("24h,14d,8w")).Notes[0]);
+        Assert.Matches("--trust-clock", _store.Execute(1, new GetBackupStatusRequest())[0].PruningWaits);
         Assert.Empty(before.Except(Backups()));
         _store.Perform(new PruneBackupsRequest(null, Retention.Parse("24h"), isDryRun: false) { TrustsClock = true });
+        Assert.Null(_store.Execute(1, new GetBackupStatusRequest())[0].PruningWaits);
         Assert.Equal([before[0]], before.Intersect(Backups()));
     }
 
@@ -216,7 +218,7 @@ public sealed class UnreliableTargetTests : IDisposable
 
         // A restore of release 0.7 takes the lock like this, and may have opened a manifest that is now gone.
         var (objects, isHeld) = (_scene.Target.Names(), false);
-        _store.ProcessOf(1).Start(() => Service.ExclusiveAsync((_, _) => (isHeld = listed.TrySetResult()) ? release.Task : listed.Task, default));
+        _store.ProcessOf(1).Start(() => Service.LockOf("only").RunAsync((_, _) => (isHeld = listed.TrySetResult()) ? release.Task : listed.Task, default));
         _store.World.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.True(isHeld);
@@ -338,6 +340,18 @@ public sealed class UnreliableTargetTests : IDisposable
 
         Assert.Equal(Backups()[^1], Find("orders"));
         Assert.All(["media", null], keyspace => Assert.Matches($"intact backup is {before}", Assert.Throws<StoreException>(() => Find(keyspace)).Message));
+    }
+
+    [Theory, InlineData("chunks"), InlineData("blobs")]
+    public void MarkerOfRelease07_DoesNotHideTheBackupOfAnotherKeyspace(string area)
+    {
+        Start(schedules: false);
+        var id = _store.TakeBackup();
+        var message = $"The object {_scene.Target.Names().First(name => name.Split('/')[1] == area)} in memory is damaged: it is missing.\n";
+        _scene.Target.Objects[$"{Service.StoreId}/{Area.Damaged}/{id}"] = System.Text.Encoding.UTF8.GetBytes(message);
+
+        Assert.Equal(id, Find("orders"));
+        Assert.All(["default", null], keyspace => Assert.Matches("is damaged", Assert.Throws<StoreException>(() => Find(keyspace)).Message));
     }
 
     [Theory, InlineData("chunks"), InlineData("blobs")]
